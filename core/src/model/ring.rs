@@ -50,6 +50,7 @@ pub mod change;
 pub mod command;
 pub mod company;
 pub mod counter;
+pub mod held;
 pub mod layout;
 pub mod listing;
 pub mod message;

@@ -80,7 +80,7 @@ impl From<Message> for frame::Message {
                 leaves: leaves.to_vec(),
                 since,
             }),
-            Body::Records(Page { partition, from, next, records, since }) => {
+            Body::Records(Page { partition, from, next, records, since, busy }) => {
                 let none = Round { request: 0, round: 0 };
                 let records = records.into_iter().map(|(key, record)| asked(none, Some(key), Some(record)));
                 frame::Body::Records(frame::Page {
@@ -89,6 +89,7 @@ impl From<Message> for frame::Message {
                     next,
                     records: records.collect(),
                     since,
+                    busy,
                 })
             }
             Body::Offer(offered, since) => {
@@ -268,6 +269,7 @@ impl frame::Message {
                 next: page.next,
                 records: read_records(page.records)?,
                 since: page.since,
+                busy: page.busy,
             }),
             frame::Body::Offer(roots) => {
                 let offered = roots.partitions.into_iter().zip(roots.roots);

@@ -73,7 +73,14 @@ fn messages() -> Vec<Message> {
         Body::Agree(ballot),
         Body::Reject(ballot),
         Body::Pull(Pull { partition: 1, from: 2, leaves: Box::new([9; LEAVES]), since: Some(4) }),
-        Body::Records(Page { partition: 1, from: 2, next: Some(3), records: vec![(key, record)], since: 4 }),
+        Body::Records(Page {
+            partition: 1,
+            from: 2,
+            next: Some(3),
+            records: vec![(key, record)],
+            since: 4,
+            busy: true,
+        }),
         Body::Offer(vec![(0, 8), (3, 9)], 4),
         Body::Taken(vec![0, 3], 4),
     ];

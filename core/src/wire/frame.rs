@@ -316,6 +316,8 @@ pub(crate) struct Page {
     pub records: Vec<Asked>,
     #[prost(uint64, tag = "5")]
     pub since: u64,
+    #[prost(bool, tag = "6")]
+    pub busy: bool,
 }
 
 /// A place among all keys.

@@ -71,13 +71,13 @@ impl Ord for Timed {
 
 /// What a partition holds, without deleted and expired keys: each owner forgets them in its own time.
 fn values(partition: &Partition, now: Stamp) -> Vec<(Key, Version)> {
-    let values = partition.iter().filter(|(_, record)| record.gone_since(now).is_none());
-    values.map(|(key, record)| (key.clone(), record.version)).collect()
+    let values = partition.iter().filter(|held| held.gone_since(now).is_none());
+    values.map(|held| (Key::copy_from_slice(held.key()), held.rank().0)).collect()
 }
 
 /// What a peer has for a key.
 fn held(peer: &Peer, key: u64) -> Option<Record> {
-    peer.partitions().values().find_map(|held| held.get(&name(key))).cloned()
+    peer.partitions().values().find_map(|held| held.get(&name(key)))
 }
 
 /// A place for a process.

@@ -1,5 +1,6 @@
 //! Listing: pages of several owners become one.
 
+use super::super::held::Held;
 use super::super::layout::{Member, Sizes};
 use super::super::placement::Seat;
 use super::super::record::Key;
@@ -21,7 +22,8 @@ fn listing(most: usize) -> Listing {
 }
 
 fn page(listing: &Listing, records: &[(Key, Record)]) -> Page {
-    listing.wanted.find([(0, records.iter().map(|(key, record)| (key, record)))].into_iter())
+    let held: Vec<_> = records.iter().map(|(key, record)| Held::new(key, record.clone(), 0)).collect();
+    listing.wanted.find([(0, held.iter())].into_iter())
 }
 
 const ROUND: Round = Round { request: 7, round: 1 };

@@ -128,4 +128,6 @@ pub struct Page {
     pub records: Vec<(Key, Record)>,
     /// The time of the one who answers, at the first question.
     pub since: u64,
+    /// Whether the one who answers serves calls. A new owner may get none itself, and has to leave time for them all the same.
+    pub busy: bool,
 }

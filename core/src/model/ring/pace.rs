@@ -13,8 +13,8 @@ const RATE: i64 = 50;
 /// For how many milliseconds a peer makes up if it has done less: as long as it may have to wait for its next
 /// [tick](super::peer::TICK).
 const SAVED: i64 = 100;
-/// After how many milliseconds without a call there is no limit.
-const QUIET: u64 = 100;
+/// After how many milliseconds without a call there is no limit. More than a tick: a peer may hear of calls only by the pages.
+const QUIET: u64 = 250;
 /// How many bytes are as much work as a record without any.
 const BYTES: usize = 1 << 10;
 
@@ -46,7 +46,13 @@ impl Pace {
         let time = i64::try_from(now.saturating_sub(self.counted)).unwrap_or(SAVED).min(SAVED);
         self.counted = now;
         self.room = (self.room + time * RATE).min(SAVED * RATE);
-        self.room > 0 || self.called.is_none_or(|called| now >= called + QUIET)
+        self.room > 0 || !self.is_busy(now)
+    }
+
+    /// Whether somebody has called lately.
+    #[must_use]
+    pub fn is_busy(&self, now: u64) -> bool {
+        self.called.is_some_and(|called| now < called + QUIET)
     }
 
     /// So much work was asked for, or less has come than that.

@@ -1,6 +1,7 @@
 //! Pages of keys, in the order of partitions and keys.
 
 use super::PartitionId;
+use super::held::Held;
 use super::record::{Key, Record};
 
 /// About how many bytes a page has at most.
@@ -35,22 +36,23 @@ impl Wanted {
     /// The page that an owner has, of partitions in their order.
     pub fn find<'a, R>(&self, partitions: impl Iterator<Item = (PartitionId, R)>) -> Page
     where
-        R: Iterator<Item = (&'a Key, &'a Record)>,
+        R: Iterator<Item = &'a Held>,
     {
         let (mut page, mut bytes) = (Page::default(), 0);
         for (partition, records) in partitions {
-            let is_behind = |key: &Key| (partition, key) > (self.after.0, &self.after.1);
-            let mut found: Vec<_> =
-                records.filter(|(key, _)| key.starts_with(&self.prefix) && is_behind(key)).collect();
-            found.sort_by_key(|(key, _)| *key);
-            for (key, record) in found {
+            let is_behind = |key: &[u8]| (partition, key) > (self.after.0, &self.after.1[..]);
+            let mut found: Vec<_> = records
+                .filter(|held| held.key().starts_with(&self.prefix) && is_behind(held.key()))
+                .collect();
+            found.sort_by_key(|held| held.key());
+            for (key, record) in found.into_iter().map(Held::entry) {
                 if page.records.len() >= self.most || bytes >= FULL {
                     return page;
                 }
                 let record = record.listed(self.values);
                 bytes += key.len() + record.size();
                 page.records.push((key.clone(), record));
-                page.next = Some((partition, key.clone()));
+                page.next = Some((partition, key));
             }
         }
         Page { next: None, ..page }

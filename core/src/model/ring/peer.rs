@@ -384,7 +384,7 @@ impl Peer {
     }
 
     /// What it has for a key.
-    fn held(&self, key: &Key) -> Option<&Record> {
+    fn held(&self, key: &Key) -> Option<Record> {
         self.partitions.get(&self.partition_of(key))?.get(key)
     }
 

@@ -12,8 +12,6 @@
 
 mod changing;
 
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 
 use self::changing::{Changing, Step};
@@ -22,7 +20,7 @@ use super::agreement::Attempt;
 use super::change::Change;
 use super::message::{Body, Round};
 use super::page::{Page, Wanted};
-use super::quorum::{Level, Owners};
+use super::quorum::{Level, Owners, Peers};
 use super::record::{Key, Record};
 use super::siblings::Edit;
 use super::stamp::Version;
@@ -154,17 +152,17 @@ pub struct Request {
     options: Options,
     owners: Owners,
     /// Who stands in for owners, best first.
-    others: Vec<PeerId>,
+    others: Peers,
     round: u32,
     phase: Phase,
-    answered: BTreeSet<PeerId>,
+    answered: Peers,
     /// The only owners that are asked to read, as long as they answer.
-    few: Option<BTreeSet<PeerId>>,
+    few: Option<Peers>,
     /// Those owners that have the newest record known.
-    holders: BTreeSet<PeerId>,
-    hinted: BTreeSet<PeerId>,
+    holders: Peers,
+    hinted: Peers,
     /// Those owners that have promised the key to others.
-    refused: BTreeSet<PeerId>,
+    refused: Peers,
     told: bool,
     /// Only for a change.
     changing: Option<Box<Changing>>,
@@ -189,7 +187,7 @@ impl Request {
             Op::Edit(edit) => Phase::Write(Record::beside(edit.siblings())),
             _ => Phase::Read(None),
         };
-        let (answered, holders, hinted) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+        let (answered, holders, hinted) = (Peers::default(), Peers::default(), Peers::default());
         let claims = matches!(op, Op::Change(_));
         let others = view.newest().others(partition).collect();
         Self {
@@ -206,7 +204,7 @@ impl Request {
             few: None,
             holders,
             hinted,
-            refused: BTreeSet::new(),
+            refused: Peers::default(),
             told: false,
             changing: claims.then(Box::default),
             claims,
@@ -318,7 +316,7 @@ impl Request {
             }
             Phase::Write(_) => self.holders.contains(peer),
         };
-        let silent: Vec<PeerId> = self.owners.all().filter(|peer| !has_answered(peer)).collect();
+        let silent: Peers = self.owners.all().filter(|peer| !has_answered(peer)).collect();
         let stand_in = late && self.options.sloppy && !self.told && matches!(self.phase, Phase::Write(_));
         let others = self.others.iter().copied().take(if stand_in { silent.len() } else { 0 });
         let others = others.filter(|peer| !self.hinted.contains(peer) && !silent.contains(peer));
@@ -375,7 +373,7 @@ impl Request {
         let newest = newest.clone();
         match self.op.clone() {
             Op::Put(value, expires) if self.owners.reach(Level::Quorum, &self.answered, 0) => {
-                self.write(Record::plain(version(), value, expires), BTreeSet::new())
+                self.write(Record::plain(version(), value, expires), Peers::default())
             }
             Op::Put(..) => Next::Wait,
             Op::Get => self.read_on(newest),
@@ -434,7 +432,7 @@ impl Request {
         }
     }
 
-    fn write(&mut self, record: Record, holders: BTreeSet<PeerId>) -> Next {
+    fn write(&mut self, record: Record, holders: Peers) -> Next {
         self.phase = Phase::Write(record);
         self.begin_round();
         self.holders = holders;
@@ -454,7 +452,7 @@ impl Request {
                     return Next::Wait;
                 }
                 let changed = changing.agreed(self.id, record);
-                return self.write(changed, BTreeSet::new());
+                return self.write(changed, Peers::default());
             }
             _ => return Next::Wait,
         };
@@ -504,7 +502,7 @@ impl Request {
     pub fn is_over(&self) -> bool {
         let has_read = || {
             let few = self.few.as_ref().filter(|_| matches!(self.phase, Phase::Read(_)));
-            few.is_some_and(|few| self.answered.is_superset(few))
+            few.is_some_and(|few| few.iter().all(|peer| self.answered.contains(peer)))
         };
         let is_read = matches!(self.phase, Phase::Read(_)) && self.changing.is_some();
         self.told && (is_read || has_read() || self.owners.are(&self.holders))

@@ -6,6 +6,7 @@
 //! A write changes one of [`LEAVES`] sums, and costs two hashes. Sums and not XOR: there, what is in twice is not in at all.
 
 use super::super::hash::{mix, stable};
+use super::held::Held;
 use super::record::{Key, Rank, Record};
 use super::stamp::Stamp;
 use super::table::Table;
@@ -19,7 +20,7 @@ const SPAN: u64 = u64::MAX / LEAVES as u64 + 1;
 /// The records of one partition.
 #[derive(Clone, Debug)]
 pub struct Partition {
-    records: Table<Held>,
+    records: Table,
     leaves: [u64; LEAVES],
     /// When it was changed last, by the clock of its holder.
     changed: u64,
@@ -30,15 +31,8 @@ pub struct Partition {
 /// About how many bytes a record takes beside its key and its values.
 const OWN: usize = 128;
 
-fn size(key: &Key, record: &Record) -> usize {
-    OWN + key.len() + record.size()
-}
-
-#[derive(Clone, Debug)]
-struct Held {
-    record: Record,
-    /// Since when it is here.
-    since: u64,
+fn size(held: &Held) -> usize {
+    OWN + held.size()
 }
 
 impl Default for Partition {
@@ -62,17 +56,17 @@ fn term(hash: u64, (version, ballot): Rank) -> u64 {
 impl Partition {
     /// The record of a key.
     #[must_use]
-    pub fn get(&self, key: &Key) -> Option<&Record> {
-        self.records.get(stable(key), key).map(|held| &held.record)
+    pub fn get(&self, key: &Key) -> Option<Record> {
+        self.records.get(stable(key), key).map(Held::record)
     }
 
     /// Takes in a record, unless it has one that is as new. Whether it did.
     pub fn put(&mut self, key: &Key, record: Record, now: u64) -> bool {
         let hash = stable(key);
-        let held = self.records.get(hash, key).map(|held| &held.record);
-        let before = held.map(Record::rank);
+        let held = self.records.get(hash, key);
+        let before = held.map(Held::rank);
         let merged = held.and_then(|held| held.merged(&record));
-        let freed = held.map_or(0, |held| size(key, held));
+        let freed = held.map_or(0, size);
         let is_known = match &merged {
             Some(merged) => before == Some(merged.rank()),
             None => before >= Some(record.rank()),
@@ -84,8 +78,9 @@ impl Partition {
         let sum = &mut self.leaves[leaf(hash)];
         let old = before.map_or(0, |rank| term(hash, rank));
         *sum = sum.wrapping_sub(old).wrapping_add(term(hash, record.rank()));
-        self.bytes = self.bytes - freed + size(key, &record);
-        self.records.insert(hash, key.clone(), Held { record, since: now });
+        let held = Held::new(key, record, now);
+        self.bytes = self.bytes - freed + size(&held);
+        self.records.insert(hash, held);
         self.changed = now;
         true
     }
@@ -109,15 +104,14 @@ impl Partition {
     }
 
     /// All records of one part whose hashes are not before `from`, with their hashes.
-    pub fn list(&self, part: usize, from: u64) -> impl Iterator<Item = (u64, &Key, &Record)> {
+    pub fn list(&self, part: usize, from: u64) -> impl Iterator<Item = (u64, &Held)> {
         let first = part as u64 * SPAN;
-        let held = self.records.between(from.max(first), first + (SPAN - 1));
-        held.map(|(hash, key, held)| (hash, key, &held.record))
+        self.records.between(from.max(first), first + (SPAN - 1))
     }
 
     /// All records, in an order that is the same on all peers.
-    pub fn iter(&self) -> impl Iterator<Item = (&Key, &Record)> {
-        self.records.iter().map(|(key, held)| (key, &held.record))
+    pub fn iter(&self) -> impl Iterator<Item = &Held> {
+        self.records.iter()
     }
 
     /// How many records there are, those of deleted keys included.
@@ -140,17 +134,17 @@ impl Partition {
 
     /// Forgets all that is here since before `time`.
     pub fn drop_old(&mut self, time: u64) {
-        self.retain(|held| held.since >= time);
+        self.retain(|held| held.since() >= time);
     }
 
     fn retain(&mut self, stays: impl Fn(&Held) -> bool) {
         let (leaves, bytes) = (&mut self.leaves, &mut self.bytes);
-        self.records.retain(|hash, key, held| {
+        self.records.retain(|hash, held| {
             let stays = stays(held);
             if !stays {
                 let sum = &mut leaves[leaf(hash)];
-                *sum = sum.wrapping_sub(term(hash, held.record.rank()));
-                *bytes -= size(key, &held.record);
+                *sum = sum.wrapping_sub(term(hash, held.rank()));
+                *bytes -= size(held);
             }
             stays
         });
@@ -161,8 +155,8 @@ impl Partition {
     pub fn collect(&mut self, now: Stamp, old: u64, known: u64) -> usize {
         let before = self.records.len();
         self.retain(|held| {
-            let is_old = held.record.gone_since(now).is_some_and(|since| since < old);
-            !is_old || held.since >= known
+            let is_old = held.gone_since(now).is_some_and(|since| since < old);
+            !is_old || held.since() >= known
         });
         before - self.records.len()
     }

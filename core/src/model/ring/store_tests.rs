@@ -29,7 +29,7 @@ fn filled<'a>(writes: impl IntoIterator<Item = &'a (u8, u64, u64, bool)>) -> Par
 }
 
 fn content(partition: &Partition) -> Vec<(Key, Record)> {
-    partition.iter().map(|(key, record)| (key.clone(), record.clone())).collect()
+    partition.iter().map(Held::entry).collect()
 }
 
 proptest! {
@@ -58,7 +58,7 @@ proptest! {
         content(&partition).into_iter().for_each(|(key, record)| { fresh.put(&key, record, 0); });
         prop_assert_eq!((partition.leaves(), partition.bytes()), (fresh.leaves(), fresh.bytes()));
         let is_old = |record: &Record| record.value.is_none() && record.version.stamp.ms() < old;
-        prop_assert!(partition.iter().all(|(_, record)| !is_old(record)));
+        prop_assert!(partition.iter().all(|held| !is_old(&held.record())));
     }
 }
 

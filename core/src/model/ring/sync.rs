@@ -149,6 +149,12 @@ impl Sync {
         self.pace.call(now);
     }
 
+    /// Whether somebody has called lately.
+    #[must_use]
+    pub fn is_busy(&self, now: u64) -> bool {
+        self.pace.is_busy(now)
+    }
+
     /// The questions that are to be asked now.
     pub fn asks(&mut self, now: u64, leaves: impl Fn(PartitionId) -> [u64; LEAVES]) -> Vec<(PeerId, Pull)> {
         let mut asks = Vec::new();
@@ -201,20 +207,27 @@ impl Sync {
 #[must_use]
 pub fn answer(pull: &Pull, partition: Option<&Partition>, now: u64) -> Page {
     let since = pull.since.unwrap_or(now);
-    let mut page =
-        Page { partition: pull.partition, from: pull.from, next: None, records: Vec::new(), since };
+    let mut page = Page {
+        partition: pull.partition,
+        from: pull.from,
+        next: None,
+        records: Vec::new(),
+        since,
+        busy: false,
+    };
     let Some(partition) = partition else { return page };
     let parts = (leaf(pull.from)..LEAVES).filter(|part| partition.leaves()[*part] != pull.leaves[*part]);
     let mut done = 0;
     // The hash of the last record: the next page begins behind it, so that it has all records of one hash.
     let mut last = None;
-    for (hash, key, record) in parts.flat_map(|part| partition.list(part, pull.from)) {
+    for (hash, held) in parts.flat_map(|part| partition.list(part, pull.from)) {
         if done >= PAGE && last != Some(hash) {
             page.next = Some(hash);
             break;
         }
-        (done, last) = (done + work(key, record), Some(hash));
-        page.records.push((key.clone(), record.clone()));
+        let (key, record) = held.entry();
+        (done, last) = (done + work(&key, &record), Some(hash));
+        page.records.push((key, record));
     }
     page
 }

@@ -16,7 +16,7 @@ fn view(copies: usize) -> View {
 
 /// Takes the last page of a pull, of the only partition.
 fn take(sync: &mut Sync, from: PeerId) -> bool {
-    let page = Page { partition: 0, from: 0, next: None, records: Vec::new(), since: 7 };
+    let page = Page { partition: 0, from: 0, next: None, records: Vec::new(), since: 7, busy: false };
     sync.took(from, &page)
 }
 

@@ -2,58 +2,88 @@
 
 use std::collections::BTreeMap;
 
-use super::record::Key;
+use smallvec::SmallVec;
 
-/// Things by their keys.
-#[derive(Clone, Debug)]
-pub struct Table<T> {
+use super::held::Held;
+
+/// Records by their keys.
+#[derive(Clone, Debug, Default)]
+pub struct Table {
     /// By hash, and then by key: two keys may have the same hash.
-    things: BTreeMap<(u64, Key), T>,
+    records: BTreeMap<u64, SmallVec<[Held; 1]>>,
+    len: usize,
 }
 
-impl<T> Default for Table<T> {
-    fn default() -> Self {
-        Self { things: BTreeMap::new() }
-    }
-}
-
-impl<T> Table<T> {
-    /// What there is for a key with this hash.
+impl Table {
+    /// The record of a key with this hash.
     #[must_use]
-    pub fn get(&self, hash: u64, key: &Key) -> Option<&T> {
-        self.things.get(&(hash, key.clone()))
+    pub fn get(&self, hash: u64, key: &[u8]) -> Option<&Held> {
+        self.records.get(&hash)?.iter().find(|held| held.key() == key)
     }
 
-    /// Replaces what there is for a key with this hash.
-    pub fn insert(&mut self, hash: u64, key: Key, thing: T) {
-        self.things.insert((hash, key), thing);
+    /// Replaces the record of a key with this hash.
+    pub fn insert(&mut self, hash: u64, held: Held) {
+        let same_hash = self.records.entry(hash).or_default();
+        match same_hash.binary_search_by(|other| other.key().cmp(held.key())) {
+            Ok(at) => same_hash[at] = held,
+            Err(at) => {
+                same_hash.insert(at, held);
+                self.len += 1;
+            }
+        }
     }
 
-    /// All, with their keys.
-    pub fn iter(&self) -> impl Iterator<Item = (&Key, &T)> {
-        self.things.iter().map(|((_, key), thing)| (key, thing))
+    /// All records.
+    pub fn iter(&self) -> impl Iterator<Item = &Held> {
+        self.records.values().flatten()
     }
 
     /// Those whose keys have a hash from the first to the last one, with that hash.
-    pub fn between(&self, first: u64, last: u64) -> impl Iterator<Item = (u64, &Key, &T)> {
-        let from = self.things.range((first, Key::new())..);
-        from.map(|((hash, key), thing)| (*hash, key, thing)).take_while(move |(hash, ..)| *hash <= last)
+    pub fn between(&self, first: u64, last: u64) -> impl Iterator<Item = (u64, &Held)> {
+        let hashes = self.records.range(first..).take_while(move |(hash, _)| **hash <= last);
+        hashes.flat_map(|(hash, same_hash)| same_hash.iter().map(|held| (*hash, held)))
     }
 
     /// How many there are.
     #[must_use]
-    pub fn len(&self) -> usize {
-        self.things.len()
+    pub const fn len(&self) -> usize {
+        self.len
     }
 
     /// Whether there is none.
     #[must_use]
-    pub fn is_empty(&self) -> bool {
-        self.things.is_empty()
+    pub const fn is_empty(&self) -> bool {
+        self.len == 0
     }
 
-    /// Forgets those that do not `stay`, which is told the key and its hash.
-    pub fn retain(&mut self, mut stays: impl FnMut(u64, &Key, &T) -> bool) {
-        self.things.retain(|(hash, key), thing| stays(*hash, key, thing));
+    /// Forgets those that do not `stay`, which is told the hash.
+    pub fn retain(&mut self, mut stays: impl FnMut(u64, &Held) -> bool) {
+        self.len = 0;
+        self.records.retain(|hash, same_hash| {
+            same_hash.retain(|held| stays(*hash, held));
+            self.len += same_hash.len();
+            !same_hash.is_empty()
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::record::Record;
+    use super::super::stamp::Version;
+    use super::*;
+
+    #[test]
+    fn keys_with_the_same_hash_stay_apart() {
+        let mut table = Table::default();
+        for (key, since) in [(b"b", 1), (b"a", 2), (b"b", 3)] {
+            table.insert(7, Held::new(key, Record::plain(Version::default(), None, None), since));
+        }
+        assert_eq!((table.len(), table.iter().map(Held::since).collect()), (2, vec![2, 3]));
+        table.retain(|_, held| held.key() == b"b");
+        assert_eq!(
+            (table.len(), table.get(7, b"a"), table.get(7, b"b").map(Held::since)),
+            (1, None, Some(3))
+        );
     }
 }

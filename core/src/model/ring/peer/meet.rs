@@ -42,8 +42,9 @@ impl Peer {
         self.contact = now;
         self.strays.clear();
         self.turn(view);
-        for (key, record) in partitions.values().flat_map(Partition::iter) {
-            self.keep(self.partition_of(key), key, record.in_another_ring());
+        for held in partitions.values().flat_map(Partition::iter) {
+            let (key, record) = held.entry();
+            self.keep(self.partition_of(&key), &key, record.in_another_ring());
         }
         self.mixes = Some(now);
         self.out.push(Output::ChangedRings(partitions.values().map(Partition::len).sum()));

@@ -90,6 +90,7 @@ impl Peer {
             }
             Body::Pull(pull) if self.may_answer(pull.partition) => {
                 let page = answer(&pull, self.partitions.get(&pull.partition), self.now.here);
+                let page = Page { busy: self.sync.is_busy(self.now.here), ..page };
                 self.send(from, Body::Records(page));
             }
             Body::Records(page) => self.take(from, page),
@@ -98,6 +99,9 @@ impl Peer {
     }
 
     fn take(&mut self, from: PeerId, page: Page) {
+        if page.busy {
+            self.sync.call(self.now.here);
+        }
         let is_last = self.sync.took(from, &page);
         let now = self.clock.now(self.now.wall);
         // What all have forgotten, or are about to forget, does not come back. In a new view somebody may still have an older value.

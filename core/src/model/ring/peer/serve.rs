@@ -25,7 +25,7 @@ impl Peer {
         self.sync.call(self.now.here);
         let partition = self.partition_of(&key);
         if op == Op::Get && self.is_enough(&view, partition, options.level) {
-            let record = self.held(&key).cloned();
+            let record = self.held(&key);
             return self.out.push(Output::Reply(call, Ok(Done { record, acks: 1, ..Done::default() })));
         }
         self.last += 1;
@@ -126,10 +126,11 @@ impl Peer {
                 self.send(from, Body::Found(round, None));
             }
             Body::Read(round, key) if self.may_answer(self.partition_of(&key)) => {
-                self.send(from, Body::Found(round, self.held(&key).cloned()));
+                self.send(from, Body::Found(round, self.held(&key)));
             }
             Body::Write(round, key, record)
-                if self.held(&key).is_some_and(|held| !held.has_room(&record)) =>
+                if record.siblings().is_some()
+                    && self.held(&key).is_some_and(|held| !held.has_room(&record)) =>
             {
                 self.send(from, Body::Full(round));
             }
@@ -186,7 +187,7 @@ impl Peer {
             let (to, body) = match answer {
                 Answer::Outbid(Claim { from, round, .. }) => (from, Body::Outbid(round)),
                 Answer::Granted(Claim { from, round, key, .. }) => {
-                    (from, Body::Found(round, self.held(&key).cloned()))
+                    (from, Body::Found(round, self.held(&key)))
                 }
             };
             self.send(to, body);
