@@ -140,3 +140,25 @@ pub(crate) fn random_u64() -> u64 {
     }
     getrandom::u64().unwrap_or_else(|_| wall_ms().rotate_left(32) ^ u64::from(std::process::id()))
 }
+
+/// Chance for who needs much of it: one system call gets many numbers. A forked child must not use its parent's.
+#[derive(Default)]
+pub(crate) struct RandomNumbers(parking_lot::Mutex<Vec<[u8; 8]>>);
+
+impl RandomNumbers {
+    /// As [`random_u64`].
+    pub(crate) fn next(&self) -> u64 {
+        #[cfg(feature = "simulation")]
+        if let Some(number) = simulated::random_u64() {
+            return number;
+        }
+        let mut numbers = self.0.lock();
+        if numbers.is_empty() {
+            numbers.resize(64, [0; 8]);
+            if getrandom::fill(numbers.as_flattened_mut()).is_err() {
+                numbers.clear();
+            }
+        }
+        numbers.pop().map_or_else(random_u64, u64::from_ne_bytes)
+    }
+}

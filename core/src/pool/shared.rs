@@ -309,15 +309,23 @@ impl Shared {
         mut roots: Vec<String>,
         step: impl Fn(&mut Store) -> Result<(T, Vec<Change>), Refused>,
     ) -> Result<Result<T, Refused>> {
+        // The names of a new job are mostly free. To guess so saves a round trip, and the engine checks it with the write.
+        let mut may_guess = new.is_some();
         loop {
+            let guesses = std::mem::take(&mut may_guess);
             let (mut visit, mut names) = (Visit::new(slot), roots.clone());
             while !names.is_empty() {
-                let values = self.link.read(slot, names.clone()).await?;
+                let values = if guesses {
+                    vec![None; names.len()]
+                } else {
+                    self.link.read(slot, names.clone()).await?
+                };
                 let foreign = || Error::internal("the pool holds what this version of ponos cannot read");
                 visit.put(names.into_iter().zip(values).collect()).ok_or_else(foreign)?;
                 names = visit.missing();
             }
             let (value, write) = match visit.step(new, &step) {
+                Ok((_, None)) | Err(_) if guesses => continue,
                 Ok(taken) => taken,
                 Err(refused) => return Ok(Err(refused)),
             };

@@ -25,7 +25,7 @@ use crate::url::Callers;
 const FLYING: usize = 2;
 /// From how many callers on that are far it is one: each answer finds a thread to wake, and fewer answers wake fewer.
 const MANY: usize = 9;
-/// The most requests of one call: with them it takes the server well under a millisecond.
+/// The most [work](BatchKind::work) of one call: it takes the server about a millisecond.
 const BATCH: usize = 256;
 /// The most bytes of one call, unless a single request has more.
 const BYTES: usize = 1 << 20;
@@ -43,6 +43,11 @@ pub(super) trait BatchKind: Send + Sync + 'static {
 
     /// About how many bytes a request takes.
     fn size(request: &Self::Request) -> usize;
+
+    /// About how much time a request takes the server; a write to a map is 1.
+    fn work(_request: &Self::Request) -> usize {
+        1
+    }
 
     /// Whether a request shares its call with no other.
     fn alone(_request: &Self::Request) -> bool {
@@ -274,12 +279,13 @@ impl<F: BatchKind> Queue<F> {
 
     /// The requests of the next call: those that came first, as many as fit.
     fn take(&mut self) -> Vec<Waiting<F>> {
-        let mut bytes = 0;
+        let (mut bytes, mut work) = (0, 0);
         let mut batch = Vec::new();
         while let Some(next) = self.waiting.front() {
             let alone = F::alone(&next.request);
             bytes += F::size(&next.request);
-            if !batch.is_empty() && (alone || bytes > BYTES || batch.len() >= BATCH) {
+            work += F::work(&next.request);
+            if !batch.is_empty() && (alone || bytes > BYTES || work > BATCH) {
                 break;
             }
             batch.extend(self.waiting.pop_front().filter(|waiting| !waiting.answer.is_closed()));

@@ -166,6 +166,14 @@ fn write(model: &Cells, chance: &mut Chance) -> Write {
             asks,
         };
     }
+    if new.is_some() && chance.below(2) == 0 {
+        // A plain enqueue: engines have a faster way for it.
+        let waits = |count| Count { waiting: 1, running: 0, freed: 0, ..count };
+        let (by, counts) = (By::Anybody(Vec::new()), counts.into_iter().map(waits).collect());
+        let new = new.map(|(_, value)| (format!("n{}", chance.below(100)), value));
+        let asks = Asks::Wait(u64::from(chance.below(10) == 0));
+        return Write { slot, by, new, more: Vec::new(), cells: Vec::new(), ended: Vec::new(), counts, asks };
+    }
     let seen: Vec<String> = (0..chance.below(3)).map(|_| name(chance)).collect();
     let values = model.read(slot, &seen);
     let mut seen: Vec<Cell> = seen.into_iter().zip(values).collect();

@@ -18,7 +18,7 @@ pub(super) trait Pack: Sized {
 
 /// The bytes of a value.
 pub(super) fn pack(value: &impl Pack) -> Vec<u8> {
-    let mut out = Vec::with_capacity(64);
+    let mut out = Vec::with_capacity(256);
     value.pack(&mut out);
     out
 }

@@ -1,8 +1,9 @@
 //! Changes of cells in shared calls: how a batch of them is sent, and what the answer means.
 
-use std::collections::BTreeMap;
+use std::hash::Hash;
 
 use bytes::BufMut;
+use foldhash::HashMap;
 
 use crate::engine::redis::args::Args;
 use crate::engine::redis::batcher::{BatchKind, Done};
@@ -12,7 +13,8 @@ use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{SETTLE_CELLS, Script, WRITE_CELLS};
 use crate::error::Result;
 use crate::model::pool::cells::member_cell;
-use crate::model::pool::cells::{ASSIGNED, Asks, By, Cell, OWNER, Verdict, Write, limit_cell, owner};
+use crate::model::pool::cells::{ASSIGNED, Asks, By, Cell, Verdict, Write, limit_cell, owner};
+use crate::model::pool::{NodeId, SlotId};
 
 /// What is written to one pool.
 pub(in crate::engine::redis) struct Writes {
@@ -44,17 +46,116 @@ impl Writes {
 
 /// Things with numbers from 1, in the order in which they come first.
 #[derive(Default)]
-struct Numbered(BTreeMap<String, u16>, Vec<String>);
+struct Numbered<T> {
+    numbers: HashMap<T, u16>,
+    things: Vec<T>,
+}
 
-impl Numbered {
-    fn number(&mut self, name: String) -> u16 {
-        if let Some(number) = self.0.get(&name) {
+impl<T: Clone + Eq + Hash> Numbered<T> {
+    fn number(&mut self, thing: &T) -> u16 {
+        if let Some(number) = self.numbers.get(thing) {
             return *number;
         }
-        self.1.push(name.clone());
-        let number = u16::try_from(self.1.len()).expect("a call has fewer requests");
-        self.0.insert(name, number);
+        self.things.push(thing.clone());
+        let number = short(self.things.len());
+        self.numbers.insert(thing.clone(), number);
         number
+    }
+}
+
+fn short(count: usize) -> u16 {
+    u16::try_from(count).unwrap_or(u16::MAX)
+}
+
+/// Whether a request adds one waiting job, and neither reads nor changes anything else.
+fn only_adds(request: &Write) -> bool {
+    let Write { by, new, more, cells, ended, counts, asks, .. } = request;
+    matches!((by, new, asks), (By::Anybody(seen), Some(_), Asks::Wait(_)) if seen.is_empty())
+        && more.len() + cells.len() + ended.len() == 0
+        && counts.iter().all(|count| (count.waiting, count.running, count.freed) == (1, 0, 0))
+}
+
+/// The arguments of `lua/pool/write.lua`, while requests are added.
+#[derive(Default)]
+struct Call<'a> {
+    slots: Numbered<SlotId>,
+    nodes: Numbered<NodeId>,
+    limits: Numbered<&'a str>,
+    shapes: Numbered<Vec<u8>>,
+    /// The shape of the last request: its memory is used again.
+    shape: Vec<u8>,
+    heads: Vec<u8>,
+    cells: Args,
+}
+
+impl<'a> Call<'a> {
+    fn add(&mut self, request: &'a Write) {
+        let (node, seen) = match &request.by {
+            By::Owner(fence, _) => (self.nodes.number(&fence.node), &[][..]),
+            By::Anybody(seen) => (0, &seen[..]),
+        };
+        let shape = self.shape(request, node, seen.len());
+        self.heads.put_u16(self.slots.number(&request.slot));
+        self.heads.put_u16(shape);
+        if let By::Owner(fence, heard) = &request.by {
+            self.heads.put_u64(*heard);
+            self.heads.put_slice(&owner(fence.node, fence.epoch));
+        }
+        let args = &mut self.cells;
+        if let Some((name, value)) = &request.new {
+            args.push(name);
+            args.push(value);
+        }
+        for (name, value) in seen.iter().chain(request.cells.iter().filter(|(_, value)| value.is_some())) {
+            args.push(name);
+            args.push(value.as_deref().unwrap_or_default());
+        }
+        request.cells.iter().filter(|(_, value)| value.is_none()).for_each(|(name, _)| args.push(name));
+        request.ended.iter().for_each(|job| args.push(codec::pool::ended(request.slot, job)));
+        for (slot, name, value) in &request.more {
+            args.push(self.slots.number(slot).to_be_bytes());
+            args.push(name);
+            args.push(value);
+        }
+    }
+
+    /// The number of the shape of a request.
+    fn shape(&mut self, request: &'a Write, node: u16, seen: usize) -> u16 {
+        let sets = request.cells.iter().filter(|(_, value)| value.is_some()).count();
+        let (new, drops) = (usize::from(request.new.is_some()), request.cells.len() - sets);
+        let (asks, at) = match request.asks {
+            Asks::Nothing => (0, 0),
+            Asks::Wait(known) => (1, known),
+            Asks::Start(at) => (2, at),
+        };
+        let shape = &mut self.shape;
+        shape.clear();
+        shape.put_u16(node);
+        for count in [new, seen, sets, drops, request.ended.len(), request.more.len()] {
+            shape.put_u16(short(count));
+        }
+        shape.put_u8(asks);
+        shape.put_u64(at);
+        shape.put_u8(only_adds(request).into());
+        for count in &request.counts {
+            shape.put_u16(self.limits.number(&count.name.as_str()));
+            shape.put_i32(count.waiting);
+            shape.put_i32(count.running);
+            shape.put_i32(count.freed);
+        }
+        self.shapes.number(shape)
+    }
+
+    fn append_to(self, args: &mut Args, requests: usize) {
+        let (slots, nodes, limits) = (self.slots.things, self.nodes.things, self.limits.things);
+        let counts = [slots.len(), nodes.len(), limits.len(), self.shapes.things.len(), requests];
+        args.push_parts(&[counts.map(|count| short(count).to_be_bytes()).as_flattened(), &self.heads]);
+        slots.into_iter().for_each(|slot| args.push_number(slot));
+        nodes.into_iter().for_each(|node| args.push(member_cell(node)));
+        limits.into_iter().for_each(|limit| args.push(limit_cell(limit)));
+        args.push(ASSIGNED);
+        self.shapes.things.iter().for_each(|shape| args.push(shape));
+        args.append(&self.cells);
     }
 }
 
@@ -74,6 +175,10 @@ impl BatchKind for Writes {
         seen + new + more + sizes(&request.cells)
     }
 
+    fn work(request: &Write) -> usize {
+        2 + request.cells.len()
+    }
+
     /// One with many slots: a call has room for the names of so many and no more.
     fn alone(request: &Write) -> bool {
         !request.more.is_empty()
@@ -91,34 +196,10 @@ impl BatchKind for Writes {
     }
 
     fn pack(&self, requests: &[&Write]) -> (ScriptKind, Args) {
-        let (mut slots, mut nodes, mut limits) = <(Numbered, Numbered, Numbered)>::default();
-        let mut rest = Args::default();
-        for request in requests {
-            let slot = slots.number(request.slot.to_string());
-            let node = match &request.by {
-                By::Owner(fence, _) => nodes.number(member_cell(fence.node)),
-                By::Anybody(_) => 0,
-            };
-            let mut counts = Vec::new();
-            for count in &request.counts {
-                counts.put_u16(limits.number(limit_cell(&count.name)));
-                counts.put_i32(count.waiting);
-                counts.put_i32(count.running);
-                counts.put_i32(count.freed);
-            }
-            pack_request(request, (slot, node), &counts, &mut rest);
-            for (slot, name, value) in &request.more {
-                rest.push(slots.number(slot.to_string()).to_be_bytes());
-                rest.push(name);
-                rest.push(value);
-            }
-        }
-        let mut args = self.channels.clone();
-        let numbers = [slots.1.len(), nodes.1.len(), limits.1.len(), requests.len()];
-        numbers.into_iter().for_each(|number| args.push_number(number));
-        slots.1.iter().chain(&nodes.1).chain(&limits.1).for_each(|name| args.push(name));
-        args.push(ASSIGNED);
-        args.append(&rest);
+        let (mut call, mut args) = (Call::default(), self.channels.clone());
+        call.slots.numbers.reserve(requests.len());
+        requests.iter().for_each(|request| call.add(request));
+        call.append_to(&mut args, requests.len());
         let is_new = requests.iter().any(|request| request.new.is_some());
         (if is_new { ScriptKind::New } else { ScriptKind::Known }, args)
     }
@@ -131,49 +212,6 @@ impl BatchKind for Writes {
     }
 
     fn tell(&self, (): ()) {}
-}
-
-fn pack_request(request: &Write, (slot, node): (u16, u16), limits: &[u8], args: &mut Args) {
-    let (heard, name, seen) = match &request.by {
-        By::Owner(fence, heard) => (*heard, owner(fence.node, fence.epoch), &[][..]),
-        By::Anybody(seen) => (0, [0; OWNER], &seen[..]),
-    };
-    let (sets, drops): (Vec<&Cell>, Vec<&Cell>) =
-        request.cells.iter().partition(|(_, value)| value.is_some());
-    let counts = [
-        usize::from(request.new.is_some()),
-        seen.len(),
-        sets.len(),
-        drops.len(),
-        request.ended.len(),
-        request.more.len(),
-    ];
-    let counts = counts.map(|count| u16::try_from(count).unwrap_or(u16::MAX).to_be_bytes());
-    let (asks, at) = match request.asks {
-        Asks::Nothing => (0, 0),
-        Asks::Wait(known) => (1, known),
-        Asks::Start(at) => (2, at),
-    };
-    args.push_parts(&[
-        &slot.to_be_bytes(),
-        &node.to_be_bytes(),
-        &counts.concat(),
-        &[asks],
-        &at.to_be_bytes(),
-        &heard.to_be_bytes(),
-        &name,
-    ]);
-    args.push(limits);
-    if let Some((name, value)) = &request.new {
-        args.push(name);
-        args.push(value);
-    }
-    for (name, value) in seen.iter().chain(sets) {
-        args.push(name);
-        args.push(value.as_deref().unwrap_or_default());
-    }
-    drops.iter().for_each(|(name, _)| args.push(name));
-    request.ended.iter().for_each(|job| args.push(codec::pool::ended(request.slot, job)));
 }
 
 /// What has become of a request.

@@ -6,7 +6,7 @@
 //! consumers by the end of their time.
 //!
 //! `publishes` makes shared calls of what is published, `group` changes groups, `step` does several things at once,
-//! `heartbeat` keeps consumers alive and finds what was lost; `message` and `group_codec` read and write bytes.
+//! `heartbeat` keeps consumers alive and finds what was lost; `../codec` reads and writes bytes.
 
 mod group;
 pub(super) mod heartbeat;

@@ -17,7 +17,7 @@ use super::{Part, Store};
 /// The cell of a job.
 #[must_use]
 pub fn job_cell(id: &str) -> String {
-    format!("j{id}")
+    ["j", id].concat()
 }
 
 /// The cell of a unique name, as a task has it.
