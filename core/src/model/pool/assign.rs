@@ -21,6 +21,10 @@ pub const SLOTS: SlotId = 1_024;
 /// How much more than its share a node may get, in quarters.
 const BOUND: u64 = 5;
 
+/// How many ids a node tries at most, and up to how many pairs of a node and a slot: with more, that would delay its start.
+const ATTEMPTS: u64 = 16;
+const SEARCHED: usize = 16 * SLOTS as usize;
+
 /// A node that slots can go to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Candidate {
@@ -66,6 +70,35 @@ pub fn owners(slots: Range<SlotId>, candidates: &[Candidate]) -> Vec<Option<Node
         Some(candidates[at].node)
     };
     slots.map(&mut owner).collect()
+}
+
+/// An id for a node of this weight that joins `others`, drawn by `chance`.
+///
+/// With any id, a node gets up to a quarter more than its share. So it tries several: it takes the first with which at most 1.1 times
+/// its share moves and no node has more than 1.2 times its own, or else the nearest to that.
+#[must_use]
+pub fn balanced_id(slots: Range<SlotId>, others: &[Candidate], weight: u32, chance: u64) -> NodeId {
+    let id = |attempt: u64| mix(chance.wrapping_add(attempt)).max(1);
+    if others.is_empty() || others.len() * slots.len() > SEARCHED {
+        return id(0);
+    }
+    let total = u64::from(weight) + others.iter().map(|other| u64::from(other.weight)).sum::<u64>();
+    let excess = |count: usize, weight: u32, tenths: u64| {
+        (count as u64).saturating_sub(slots.len() as u64 * u64::from(weight) * tenths / (10 * total.max(1)))
+    };
+    let before = owners(slots.clone(), others);
+    let mut best = ((u64::MAX, 0), id(0));
+    for node in (0..ATTEMPTS).map(id) {
+        let after = owners(slots.clone(), &[others, &[Candidate { node, weight }]].concat());
+        let moved = before.iter().zip(&after).filter(|(before, after)| before != after).count();
+        let load = |node| after.iter().filter(|owner| **owner == Some(node)).count();
+        let overload = others.iter().map(|other| excess(load(other.node), other.weight, 12)).sum();
+        best = best.min(((excess(moved, weight, 11), overload), node));
+        if best.0 == (0, 0) {
+            break;
+        }
+    }
+    best.1
 }
 
 /// Who is nearer, by distance and weight.

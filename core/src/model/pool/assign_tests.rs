@@ -76,6 +76,18 @@ fn when_a_tenth_node_comes_or_the_oldest_of_ten_goes_little_more_than_its_share_
 }
 
 #[test]
+fn with_balanced_ids_that_holds_for_each_pool_and_not_only_on_average() {
+    for seed in 0..15 {
+        let mut nodes = Vec::new();
+        for Candidate { node: chance, weight } in drawn(seed, 10) {
+            nodes.push(Candidate { node: balanced_id(0..SLOTS, &nodes, weight, chance), weight });
+        }
+        let (came, went) = (moved(&nodes[..9], &nodes), moved(&nodes, &nodes[1..]));
+        assert!(came <= 112 && went <= 122, "seed {seed}: {came} and {went} of {SLOTS} moved");
+    }
+}
+
+#[test]
 fn a_job_without_a_key_goes_where_it_can_run_and_little_waits() {
     let group = 8..16;
     let lengths = |slot: SlotId| Some(usize::try_from(slot).expect("small"));

@@ -119,6 +119,13 @@ impl Store {
         groups.flat_map(|(slots, candidates)| assign::owners(slots, &candidates)).collect()
     }
 
+    /// A [balanced id](assign::balanced_id) for a node that joins this group with these kinds.
+    #[must_use]
+    pub fn new_node(&self, group: &str, kinds: &Kinds, weight: u32, chance: u64) -> NodeId {
+        let others = self.members.candidates(group, |theirs| theirs.cover(kinds));
+        assign::balanced_id(self.groups.slots_of(group).unwrap_or(0..0), &others, weight, chance)
+    }
+
     /// Who should own a slot for a job of this kind.
     #[must_use]
     pub fn able(&self, slot: SlotId, kind: &Kind) -> Option<NodeId> {

@@ -273,7 +273,9 @@ impl Node {
         let ear = Arc::new(Ear::default());
         let sink: Arc<dyn PoolSink> = ear.clone();
         let link = shared.engine.pool(shared.id.clone(), Arc::downgrade(&sink)).await?;
-        let state = State::new(time::random_u64().max(1), &handlers, &options, shared.options.lease);
+        let store = board::read(&shared.answer(link.board()).await?.1)?;
+        let me = store.new_node(&options.group, &handlers.kinds(), options.weight, time::random_u64());
+        let state = State::new(me, &handlers, &options, shared.options.lease);
         let node = Arc::new(Self {
             name: shared.id.name.clone(),
             home: shared.home(),
