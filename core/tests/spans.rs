@@ -4,13 +4,23 @@ use std::fmt::Debug;
 use std::sync::{Arc, Mutex};
 
 use ponos::Ponos;
+use ponos::pool::{Handlers, Job};
+use ponos_test_support::soon;
 use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Metadata, Subscriber};
 
-/// Notes the spans of Ponos, as text.
+/// Notes the spans of Ponos, as text, and which of them are entered.
 #[derive(Clone, Default)]
-struct Notes(Arc<Mutex<Vec<String>>>);
+struct Notes(Arc<Mutex<Vec<String>>>, Arc<Mutex<Vec<Id>>>);
+
+impl Notes {
+    /// The span that would be the parent of a new one.
+    fn current(&self) -> String {
+        let id = self.1.lock().expect("no panic").last().expect("a span").into_u64();
+        self.0.lock().expect("no panic")[id as usize - 1].clone()
+    }
+}
 
 struct Text(String);
 
@@ -36,12 +46,16 @@ impl Subscriber for Notes {
     fn record(&self, _: &Id, _: &Record<'_>) {}
     fn record_follows_from(&self, _: &Id, _: &Id) {}
     fn event(&self, _: &Event<'_>) {}
-    fn enter(&self, _: &Id) {}
-    fn exit(&self, _: &Id) {}
+    fn enter(&self, id: &Id) {
+        self.1.lock().expect("no panic").push(id.clone());
+    }
+    fn exit(&self, _: &Id) {
+        self.1.lock().expect("no panic").pop();
+    }
 }
 
 #[test]
-fn a_call_has_a_span_with_its_operation_and_its_object() {
+fn calls_and_handlers_have_a_span_with_their_operation_and_their_object() {
     let notes = Notes::default();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     tracing::subscriber::with_default(notes.clone(), || {
@@ -55,6 +69,7 @@ fn a_call_has_a_span_with_its_operation_and_its_object() {
                 .publish("new", "1")
                 .await
                 .expect("it is published");
+            handlers_run_inside_a_span(&client, &notes).await.expect("no call fails");
         });
     });
     let notes = notes.0.lock().expect("no panic").clone();
@@ -62,4 +77,20 @@ fn a_call_has_a_span_with_its_operation_and_its_object() {
         let wanted = format!("ponos operation={:?} object={:?}", expected.0, expected.1);
         assert!(notes.contains(&wanted), "{wanted} is not in {notes:?}");
     }
+}
+
+async fn handlers_run_inside_a_span(client: &Ponos, notes: &Notes) -> ponos::Result<()> {
+    let (notes, (parents, mut parent)) = (notes.clone(), tokio::sync::mpsc::channel(2));
+    let note = move || std::future::ready(parents.try_send(notes.current()));
+    let (orders, for_event) = (client.stream("served").await?, note.clone());
+    let _serving = orders.serve("billing", move |_, _| for_event()).await?;
+    orders.publish("new", "1").await?;
+    let wanted = r#"ponos operation="stream.serve" object="billing""#;
+    assert_eq!(soon("the event", parent.recv()).await.as_deref(), Some(wanted));
+    let mails = client.pool("mails").await?;
+    let _worker = mails.work(Handlers::new().on("send", move |_: Job| note())).await?;
+    mails.enqueue("send", "").await?;
+    let wanted = r#"ponos operation="pool.work" object="mails""#;
+    assert_eq!(soon("the task", parent.recv()).await.as_deref(), Some(wanted));
+    Ok(())
 }

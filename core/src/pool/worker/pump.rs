@@ -5,6 +5,8 @@ use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tracing::Instrument;
+
 use super::job::Job;
 use super::node::{Node, State};
 use super::run::{Ears, Run, stopped};
@@ -15,6 +17,7 @@ use crate::model::pool::limit::{self, Limit, Meter, is_batch};
 use crate::model::pool::queue::Place;
 use crate::model::pool::{JobId, Refused};
 use crate::pool::BatchCounts;
+use crate::rt::span;
 use crate::stream::{Cancellation, caught};
 use crate::time;
 
@@ -234,7 +237,7 @@ impl Node {
                 // Its time here was over: that is no fault of the task.
                 (!is_fenced).then_some(Outcome::HandedBack(0))
             }
-            ended = caught(async { (handler.call)(job).await }) => match ended {
+            ended = caught(async { (handler.call)(job).await }).instrument(span("pool.work", &self.name)) => match ended {
                 Ok(Ok(done)) => Some(done.outcome(self.engine.now())),
                 Ok(Err(error)) => {
                     tracing::warn!(id, attempt, error, "the handler failed");

@@ -8,11 +8,13 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tracing::Instrument;
+
 use super::Cancellation;
 use super::work::Work;
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::call::Token;
-use crate::rt::{Tasks, set};
+use crate::rt::{Tasks, set, span};
 use crate::stream::event::Item;
 use crate::stream::sink::{Delivery, Sink};
 use crate::time;
@@ -47,7 +49,8 @@ impl Run {
         let Some(handlers) = Tasks::new() else { return };
         let handler = Arc::new(handler);
         let start = |token, event, cancellation| {
-            handlers.spawn(call(self.work.clone(), token, event, cancellation, handler.clone()));
+            let call = call(self.work.clone(), token, event, cancellation, handler.clone());
+            handlers.spawn(call.instrument(span("stream.serve", self.sink.group())));
         };
         self.keep_events(&handlers);
         let end = self.take(start).await;
