@@ -41,6 +41,7 @@ bench: ## measure, beside peers: [ARGS="maps|streams|pools|rings|calls ROUNDS"]
 
 soak: ## run the long randomised tests: [ARGS=…]
 	@PONOS_KILLS=10 cargo test --release -p ponos --test soon failover:: -- --nocapture
+	@PONOS_QUIET=1 cargo test --release -p ponos --test soon --test pool -- --nocapture handover:: work_goes_on_soon
 	@PONOS_TASKS=1000000 cargo test --release -p ponos --test soon many:: -- --nocapture
 	@for seconds in 10 100; do PONOS_PAUSE=$$seconds cargo test --release -p ponos --test pool stopped:: -- --nocapture || exit; done
 	@PONOS_SPLIT=120 cargo test --release -p ponos --test ring faults:: -- --nocapture

@@ -22,7 +22,8 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 LIMIT = 300  # seconds: a test that hangs has noticed
 RAN = re.compile(r"(\d+) passed; (\d+) failed")
 # Nobody steps through these builds, and there are many.
-ENVIRONMENT = {**os.environ, "CARGO_PROFILE_DEV_DEBUG": "0"}
+# The simulation of pools has to notice a change within 200 seeds.
+ENVIRONMENT = {**os.environ, "CARGO_PROFILE_DEV_DEBUG": "0", "PONOS_POOL_SEEDS": "200"}
 
 
 class NoAnswer(Exception):

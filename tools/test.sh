@@ -10,6 +10,8 @@ export PONOS_ROOT=$PWD
 export PONOS_INSTALLED=$PWD/target/installed
 # With checks for overflow and the like; most of it is built for the tests of Rust already.
 export PONOS_PROFILE=dev
+# Everything is built once, and nobody steps through it. A panic still names its line.
+export CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=0
 export PYTHONDONTWRITEBYTECODE=1
 
 test_python() {
@@ -59,8 +61,10 @@ language() {
 stage "setup" tools/setup.sh
 # Simulated time does not pass by any clock: these take the processors while other tests wait.
 beside "simulation" tools/sim.sh
+beside "simulation on memory" tools/sim.sh --memory
 beside "simulation of rings" tools/sim.sh ring
-stage "rust: tests" env RUST_TEST_THREADS=4 cargo test --workspace --no-fail-fast
+# The skipped test is for `make mutants`: the simulation of rings has its seeds, and runs them optimised.
+stage "rust: tests" env RUST_TEST_THREADS=4 cargo test --workspace --no-fail-fast -- --skip where_mistakes_show
 for each in python node go; do language "$each"; done
 
 # What drives all languages. Built with the tests of Rust, they use the same libraries, and those are there already.

@@ -86,6 +86,8 @@ pub enum Climate {
     Rough,
     /// The server loses data too, or comes back with older ones.
     Lossy,
+    /// There is no server: the clients share the memory engine. Clients and workers end and come back.
+    Embedded,
 }
 
 impl Fault {

@@ -25,8 +25,8 @@ struct Wanted {
     seeds: Seeds,
     /// Whether a failing case is made smaller.
     shrink: bool,
-    /// Whether the server may lose data.
-    is_lossy: bool,
+    /// The engine and its faults, if it is not a server that keeps its data.
+    climate: Option<Climate>,
     /// Kinds of faults that are left out, such as `Clock`.
     without: Vec<String>,
 }
@@ -37,13 +37,19 @@ fn wanted() -> Result<Wanted, String> {
     while let Some(word) = words.next() {
         match &*word {
             "--shrink" => wanted.shrink = true,
-            "--lossy" => wanted.is_lossy = true,
+            "--lossy" => wanted.climate = Some(Climate::Lossy),
+            "--memory" => wanted.climate = Some(Climate::Embedded),
             "--without" => {
                 wanted.without =
                     words.next().iter().flat_map(|kinds| kinds.split(',')).map(str::to_owned).collect();
             }
             _ if wanted.seeds.take(&word, &mut words)? => {}
-            _ => return Err(format!("{word} is none of {} --shrink --lossy --without", Seeds::WORDS)),
+            _ => {
+                return Err(format!(
+                    "{word} is none of {} --shrink --lossy --memory --without",
+                    Seeds::WORDS
+                ));
+            }
         }
     }
     Ok(wanted)
@@ -62,7 +68,7 @@ fn main() -> ExitCode {
     };
     let began = Instant::now();
     let sums = Mutex::new((0_u64, 0_u64, 0_u64));
-    let climate = if wanted.is_lossy { Climate::Lossy } else { Climate::Rough };
+    let climate = wanted.climate.unwrap_or(Climate::Rough);
     let is_one = wanted.seeds.count == 1;
     wanted.seeds.run(|seed| {
         let began = Instant::now();

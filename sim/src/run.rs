@@ -2,8 +2,11 @@
 #![allow(clippy::disallowed_methods, reason = "a simulation's clock is that of its paused runtime")]
 
 use std::collections::BTreeMap;
+use std::hash::BuildHasher;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
+use foldhash::fast::FixedState;
 use ponos::stream::{Item, ReaderOptions, Start, Stream};
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinSet;
@@ -18,6 +21,9 @@ use crate::pulse::{Pulse, watched};
 use crate::redis::Asked;
 use crate::world::{World, beside};
 use ponos_test_support::Chance;
+
+/// How many runs this process has begun.
+static RUNS: AtomicU64 = AtomicU64::new(0);
 
 /// What came of a run.
 #[derive(Debug)]
@@ -67,7 +73,8 @@ fn play(case: &Case, pulse: Arc<Pulse>, recorded: bool) -> (Report, Vec<Asked>) 
             world.server().record();
         }
         let history = Shared::default();
-        let stage = Stage { case: Arc::new(case.clone()), net, history, players: Arc::default() };
+        let number = RUNS.fetch_add(1, Ordering::Relaxed);
+        let stage = Stage { number, case: Arc::new(case.clone()), net, history, players: Arc::default() };
         if beside(&mut world, conduct(&stage)).await.is_none() {
             let (haste, last) = (world.haste, world.last_requests());
             stage.wrong(format!("something spins: {haste} commands in one second, the last of them{last}"));
@@ -75,7 +82,10 @@ fn play(case: &Case, pulse: Arc<Pulse>, recorded: bool) -> (Report, Vec<Asked>) 
         let mut history = stage.history.take();
         history.haste = world.haste;
         let broken = invariants::judge(&Run { case, history: &history });
-        let (trace, commands) = (world.trace(), world.server().commands());
+        // The memory engine has no traffic that would tell two runs apart.
+        let starts: Vec<_> = history.tasks.runs.iter().map(|run| (&run.task, run.began.ms)).collect();
+        let trace = FixedState::with_seed(world.trace()).hash_one(starts);
+        let commands = world.server().commands();
         let asked = world.server().recorded();
         (Report { broken, trace, commands, calls: history.calls.len(), history }, asked)
     })

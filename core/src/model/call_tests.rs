@@ -310,6 +310,7 @@ impl World {
 }
 
 proptest! {
+    /// H1.
     #[test]
     fn permits_are_given_up_to_the_limit_and_not_above(steps in steps()) {
         let mut world = World::new();
@@ -325,6 +326,7 @@ proptest! {
         }
     }
 
+    /// H2.
     #[test]
     fn every_call_ends_in_exactly_one_way(steps in steps()) {
         let mut world = World::after(&steps);
@@ -337,6 +339,7 @@ proptest! {
         prop_assert_eq!((open, answered + abandoned + returned), (0, world.seen.len() as u64));
     }
 
+    /// H3.
     #[test]
     fn nothing_is_delivered_or_answered_after_the_end_of_its_lease(steps in steps()) {
         for seen in World::after(&steps).seen.values() {
@@ -346,6 +349,7 @@ proptest! {
         }
     }
 
+    /// H4.
     #[test]
     fn each_rise_of_a_reason_to_end_is_delivered_unless_the_call_was_answered_first(steps in steps()) {
         let mut world = World::after(&steps);
@@ -360,6 +364,7 @@ proptest! {
         }
     }
 
+    /// H5.
     #[test]
     fn closing_ends_in_time_though_no_handler_replies(steps in steps(), grace in 0_u64..3_000, limit in 0_u64..3_000) {
         let mut world = World::after(&steps);
@@ -370,6 +375,7 @@ proptest! {
         prop_assert_eq!((world.calls.counts().open, world.calls.try_reserve()), (0, None));
     }
 
+    /// H6.
     #[test]
     fn a_reply_after_the_end_changes_nothing_and_is_told(steps in steps()) {
         let mut world = World::after(&steps);
@@ -383,6 +389,7 @@ proptest! {
         prop_assert_eq!(before, format!("{:?}", world.calls));
     }
 
+    /// H7.
     #[test]
     fn what_was_not_delivered_goes_back_within_a_turn_of_its_end(steps in steps()) {
         let mut world = World::new();
@@ -394,6 +401,7 @@ proptest! {
         }
     }
 
+    /// H8.
     #[test]
     fn nothing_waits_for_longer_than_a_second_untold(steps in steps()) {
         let world = World::after(&steps);

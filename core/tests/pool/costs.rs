@@ -93,5 +93,7 @@ async fn idle_workers_ask_little() -> Result<()> {
     println!("{each:.0} commands a second of ten idle workers");
     // One for the lease of each, half a look at the others, and now and then the clock and what has changed.
     assert!(each <= 20.0, "{each} commands a second");
+    let connections = server.info("clients", "connected_clients") - 1.0; // without the one that asks
+    assert!(connections <= 2.0 * 10.0 + 1.0, "{connections} connections");
     Ok(())
 }

@@ -9,6 +9,7 @@ mod limits;
 mod misuse;
 mod moves;
 mod odd_servers;
+mod recovery;
 mod residents;
 mod steps;
 mod stopped;

@@ -19,6 +19,8 @@ use crate::ALONE;
 /// Tasks that run until their worker is killed, if it is the one that is.
 const LONG: usize = 60;
 const CALLERS: usize = 50;
+/// Residents that are dispatched right after the kill.
+const LATE: usize = 30;
 
 /// How much is under way.
 #[derive(Clone, Copy)]
@@ -133,7 +135,12 @@ async fn fail_over(lease: u64, load: Load, wait: Duration) -> Result<Vec<Duratio
     tokio::time::sleep(Duration::from_millis(50)).await; // any moment will do
     victim.kill();
     let killed = Instant::now();
-    until("all run elsewhere", async || Ok::<_, Error>(starts.lock().len() == jobs.len())).await?;
+    // A third of these go to slots of the dead worker. They are accepted too, and start with the others.
+    for number in 0..LATE {
+        pool.dispatch("stay", &format!("late {number}"), "").await?;
+    }
+    until("all run elsewhere", async || Ok::<_, Error>(starts.lock().len() == jobs.len() + LATE)).await?;
+    starts.lock().retain(|key, _| !key.starts_with("late"));
     for caller in callers {
         caller.await.expect("it does not panic")?;
     }

@@ -11,9 +11,9 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use ponos::model::pool::assign::slot_of;
-use ponos::pool::{Handlers, Job, Pool, Resident, TaskOptions, Worker};
+use ponos::pool::{BatchOptions, Handlers, Job, Pool, Resident, TaskOptions, Worker};
 use ponos::{Error, Ponos, Result};
-use ponos_test_support::{RedisServer, until};
+use ponos_test_support::{RedisServer, time_limit, until};
 
 use crate::ALONE;
 
@@ -102,7 +102,13 @@ impl Team {
                 Ok::<_, Error>(())
             }
         };
-        self.pools[number].work(Handlers::new().on("short", short).resident("stay", stay)).await
+        let slow = async |_: Job| {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            Ok::<_, Error>(())
+        };
+        self.pools[number]
+            .work(Handlers::new().on("slow", slow).on("short", short).resident("stay", stay))
+            .await
     }
 
     /// How many slots each worker has, by the worker's id.
@@ -144,7 +150,7 @@ impl Team {
     }
 }
 
-/// The median and the longest time. Wanted is a median of 50 ms, which an idle machine and an optimised build have.
+/// The median and the longest time.
 fn tell(what: &str, mut gaps: Vec<Duration>) {
     gaps.sort_unstable();
     let (half, last) = (gaps[gaps.len() / 2], gaps[gaps.len() - 1]);
@@ -152,7 +158,7 @@ fn tell(what: &str, mut gaps: Vec<Duration>) {
         "{} {what} started again {half:.1?} (median) and {last:.1?} (last) after their worker was closed",
         gaps.len()
     );
-    assert!(half < Duration::from_secs(2), "{half:?}");
+    assert!(half < time_limit(Duration::from_millis(50), Duration::from_secs(2)), "{half:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -223,7 +229,12 @@ async fn little_moves_when_a_tenth_worker_comes_and_when_the_oldest_goes() -> Re
         before.iter().filter(|(key, (worker, _))| starts[*key].0 != *worker).count()
     };
     let before = team.starts.lock().clone();
+    let under_way = team.pools[0].enqueue_many("slow", [""; 100], BatchOptions::default()).await?;
     team.join(&server).await?;
+    for task in under_way.tasks {
+        task.result().await?;
+        assert_eq!(task.info().await?.starts, 1, "a task that is under way finishes where it is");
+    }
     team.settle().await?;
     all_run(&team).await?;
     let came = moved(&before, &team);
@@ -234,7 +245,7 @@ async fn little_moves_when_a_tenth_worker_comes_and_when_the_oldest_goes() -> Re
     let went = moved(&before, &team);
     println!("of 1,024 residents {came} moved when the tenth worker came, and {went} when the oldest went");
     assert!(team.running.lock().twice.is_empty(), "{:?}", team.running.lock().twice);
-    // By chance it is up to a quarter more than its share; on average a twentieth: see the tests of `model/pool/assign.rs`.
-    assert!((1..=135).contains(&came) && (1..=135).contains(&went), "{came}, {went}");
+    // Ids are random, and rarely none is found with which the oldest has at most 122: `model/pool/assign_tests.rs` has that bound.
+    assert!((1..=112).contains(&came) && (1..=135).contains(&went), "{came}, {went}");
     Ok(())
 }

@@ -376,6 +376,7 @@ async fn an_event_stays_with_its_handler_for_longer_than_it_may_be_unanswered() 
     Ok(())
 }
 
+/// H9; the other properties of calls are in `model/call_tests.rs`.
 #[tokio::test]
 async fn a_handler_may_acknowledge_and_write_in_one_step() -> Result<()> {
     let client = Ponos::open("memory://serve-step").await?;
@@ -385,7 +386,13 @@ async fn a_handler_may_acknowledge_and_write_in_one_step() -> Result<()> {
     let map = totals.clone();
     let serving = stream.serve_with("g", options(), move |event, _| {
         let step = StepBuilder::new().map(map.txn().incr("all", 1));
-        async move { event.ack_with(step).await }
+        let impossible =
+            StepBuilder::new().map(map.txn().when("none", ponos::Condition::Present).incr("all", 1));
+        async move {
+            // Neither writes nor acknowledges, so the next step still can.
+            event.ack_with(impossible).await.expect_err("its condition does not hold");
+            event.ack_with(step).await
+        }
     });
     let serving = serving.await?;
     done(&serving, 20).await;

@@ -1,6 +1,7 @@
 //! In the end there is nothing that nobody needs: no lines, no consumers of the dead; and at no time was there haste.
 
 use super::{Breaks, Seen};
+use crate::fault::Climate;
 
 /// The lines of a client: one for commands, one for what is pushed.
 const LINES: usize = 2;
@@ -9,7 +10,8 @@ const HASTE: u64 = 1_500;
 
 pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     let history = seen.run.history;
-    let lines = history.lines.iter().enumerate().filter(|(_, lines)| **lines != LINES);
+    let wanted = if seen.run.case.climate == Climate::Embedded { 0 } else { LINES };
+    let lines = history.lines.iter().enumerate().filter(|(_, lines)| **lines != wanted);
     let mut breaks: Breaks =
         lines.map(|(client, lines)| format!("client {client} has {lines} lines at the end")).collect();
     for info in &history.groups {

@@ -19,6 +19,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
 
 use crate::case::{Case, End};
+use crate::fault::Climate;
 use crate::history::{Moment, Shared};
 use crate::net::{Door, Net};
 pub(crate) use errand::{LIMITED, TICK};
@@ -39,6 +40,8 @@ const HANDS: u64 = 3;
 /// What all players share.
 #[derive(Clone, Debug)]
 pub(crate) struct Stage {
+    /// No other run of this process has this number: it names the memory engine.
+    pub(crate) number: u64,
     pub(crate) case: Arc<Case>,
     pub(crate) net: Net,
     pub(crate) history: Shared,
@@ -127,8 +130,11 @@ impl Player {
     }
 
     async fn try_open(stage: &Stage, number: usize, life: u64) -> ponos::Result<Self> {
-        let dialer = Arc::new(stage.net.dialer(number));
-        let client = ponos::simulation::open("redis://simulated", dialer).await?;
+        let client = if stage.case.climate == Climate::Embedded {
+            Ponos::open(&format!("memory://{}", stage.number)).await?
+        } else {
+            ponos::simulation::open("redis://simulated", Arc::new(stage.net.dialer(number))).await?
+        };
         let shop = client.scope(SCOPE);
         let opened = async {
             let (map, done) = (shop.map("map").await?, shop.map("done").await?);

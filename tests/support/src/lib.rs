@@ -1,5 +1,6 @@
 //! What the tests of Ponos attack it with: a real redis-server of one's own, and a proxy that cuts connections.
 
+#[cfg(feature = "tls")]
 mod authority;
 mod chance;
 mod heap;
@@ -12,6 +13,7 @@ mod stats;
 mod victim;
 mod wait;
 
+#[cfg(feature = "tls")]
 pub use authority::Authority;
 pub use chance::Chance;
 pub use heap::give_back;
@@ -21,4 +23,4 @@ pub use saved::SavedServer;
 pub use server::{RedisServer, free_address, free_port, pause};
 pub use stats::{Cost, Spent, spent};
 pub use victim::Victim;
-pub use wait::{soon, until};
+pub use wait::{soon, time_limit, until};

@@ -28,6 +28,8 @@ struct Control {
     pace: AtomicUsize,
     /// Lets that many answers of the server pass, then swallows one and cuts its connection.
     swallow_after: AtomicUsize,
+    /// Counts requests down to the one after which the proxy closes; 0 if there is none.
+    last_request: AtomicUsize,
     /// What a request must hold for its answer to count.
     needle: parking_lot::Mutex<Vec<u8>>,
 }
@@ -45,6 +47,7 @@ impl Proxy {
             closed: AtomicBool::new(false),
             pace: AtomicUsize::new(0),
             swallow_after: AtomicUsize::new(NEVER),
+            last_request: AtomicUsize::new(0),
             needle: parking_lot::Mutex::default(),
         });
         let shared = control.clone();
@@ -73,6 +76,17 @@ impl Proxy {
     pub fn close(&self) {
         self.refuse();
         self.cut();
+    }
+
+    /// Lets so many more requests reach the server, and [closes](Proxy::close) before the last one is answered. 0 cancels that.
+    pub fn close_at_request(&self, number: usize) {
+        self.control.last_request.store(number, Ordering::SeqCst);
+    }
+
+    /// Whether it refuses new connections.
+    #[must_use]
+    pub fn is_closed(&self) -> bool {
+        self.control.closed.load(Ordering::SeqCst)
     }
 
     /// Refuses new connections until [`Proxy::open`]; those that there are go on.
@@ -128,7 +142,7 @@ async fn pass(client: TcpStream, target: u16, control: Arc<Control>) {
                 doomed.store(true, Ordering::SeqCst);
             }
             control.thawed().await;
-            if to_server.write_all(&buffer[..read]).await.is_err() {
+            if to_server.write_all(&buffer[..read]).await.is_err() || control.closes_now() {
                 return;
             }
         }
@@ -156,6 +170,17 @@ async fn pass(client: TcpStream, target: u16, control: Arc<Control>) {
 }
 
 impl Control {
+    /// Counts a request, and closes if it was the last.
+    fn closes_now(&self) -> bool {
+        let left =
+            self.last_request.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1));
+        if left == Ok(1) {
+            self.closed.store(true, Ordering::SeqCst);
+            self.cuts.send_modify(|cuts| *cuts += 1);
+        }
+        left == Ok(1)
+    }
+
     async fn thawed(&self) {
         // The sender lives in `self`, so the wait ends with a value; what it hands out keeps a lock.
         drop(self.frozen.subscribe().wait_for(|frozen| !frozen).await);

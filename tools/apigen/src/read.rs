@@ -341,6 +341,15 @@ mod tests {
     }
 
     #[test]
+    fn an_operation_without_a_scenario_is_refused_with_its_file_and_line() {
+        let surface = read("impl Map {\n/// A.\npub fn set(&self) {}\n/// B.\npub fn sing(&self) {}\n}")
+            .expect("right");
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        let wrong = crate::has_scenarios(&root, &surface).expect_err("no scenario sings");
+        assert_eq!(wrong, ["map.rs:8: map.sing has no scenario: no step in tests/spec does it"]);
+    }
+
+    #[test]
     fn what_is_wrong_is_said_with_its_file_and_line() {
         let of = |text: &str| read(text).expect_err(text);
         let unknown = of("impl Map {\n/// Sets.\npub fn set(&self, key: Rope) {}\n}");
