@@ -1,6 +1,6 @@
 //! `make bench`: runs every program of the comparison several times, each on a server of its own, and writes medians
 //! and ratios to benches/results. Arguments: `maps`, `streams`, `pools`, `rings` or `calls` for one of the five, the number of rounds (default 5);
-//! `tables` runs nothing and makes the tables again of what was measured last; `python`, `node` or `go` measures only that package.
+//! `tables` runs nothing and makes the tables again of what was measured last; `rust`, `python`, `node` or `go` measures only that package.
 #![allow(clippy::print_stdout, clippy::disallowed_methods, reason = "a program with a clock prints")]
 
 use std::path::{Path, PathBuf};
@@ -20,6 +20,10 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 #[tokio::main]
 async fn main() -> ExitCode {
+    if std::env::args().nth(1).as_deref() == Some(ring::OVERHEAD) {
+        println!("{}", ring::overhead().await.expect("a ring on this machine works"));
+        return ExitCode::SUCCESS;
+    }
     let done = match Plan::read(std::env::args().skip(1)) {
         Ok(plan) => measure(&plan).await,
         Err(error) => Err(error),
@@ -50,7 +54,7 @@ async fn measure(plan: &Plan) -> Result<(), String> {
 }
 
 async fn run(root: &Path, work: Work, only: Option<&str>, results: &mut Results) -> Result<(), String> {
-    if only.is_none() {
+    if only.is_none_or(|only| only == "rust") {
         ours(work, results).await?;
     }
     let is_meant = |name: &str| only.is_none_or(|only| name.strip_prefix("ponos ") == Some(only));

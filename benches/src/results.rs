@@ -180,7 +180,7 @@ impl Results {
         let (all, how) = (rows.len(), how(rounds));
         let file = format!("benches/results/{}.md", self.work.file());
         format!(
-            "{shown}\n{how} {reached} of {all} bars are reached; the others are here too, and all are in [{file}](../{file}).\n"
+            "{shown}\n{how} {reached} of {all} goals are met. This table has all that are missed; all rows are in [{file}](../{file}).\n"
         )
     }
 }
@@ -208,7 +208,7 @@ fn replace(path: &Path, mark: &str, with: &str) -> Result<(), String> {
 }
 
 fn lines<'a>(rows: impl Iterator<Item = &'a Row>) -> String {
-    let mut out = String::from("\n| what | Ponos | beside it | ratio | wanted |\n|---|---|---|---|---|\n");
+    let mut out = String::from("\n| what | Ponos | compared with | ratio | goal |\n|---|---|---|---|---|\n");
     // Writing to a string cannot fail.
     for row in rows {
         let _ = writeln!(out, "{}", row.line());

@@ -70,10 +70,10 @@ pub struct Plan {
 }
 
 /// The languages whose packages have programs of their own.
-const LANGUAGES: [&str; 3] = ["python", "node", "go"];
+const LANGUAGES: [&str; 4] = ["rust", "python", "node", "go"];
 
 impl Plan {
-    /// Reads `maps`, `streams`, `pools`, `rings`, `calls` (default: all), `tables`, `python`, `node` or `go` for that package alone, and the
+    /// Reads `maps`, `streams`, `pools`, `rings`, `calls` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
     /// number of rounds (default 5), in any order.
     ///
     /// # Errors

@@ -21,7 +21,6 @@ import (
 
 const (
 	members  = 4
-	callers  = 64
 	keys     = 10_000
 	duration = 2 * time.Second
 )
@@ -63,6 +62,16 @@ func bench(report *measure.Reporter, copies int) error {
 			return err
 		}
 	}
+	for _, callers := range []int{1, 16, 64, 256} {
+		if err := calls(report, copies, callers, set, get); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// calls measures set and get by so many callers.
+func calls(report *measure.Reporter, copies, callers int, set, get func(string) error) error {
 	for _, call := range []struct {
 		name string
 		do   func(key string) error

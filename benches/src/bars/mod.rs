@@ -61,7 +61,12 @@ const fn bar(what: &'static str, ours: Figure, theirs: Figure, wanted: f64, at_l
 
 /// A bar without a peer: at most so many nanoseconds.
 const fn within(what: &'static str, program: &'static str, label: &'static str, wanted: f64) -> Bar {
-    Bar { what, ours: (program, label, GET), theirs: None, beside: "", wanted, at_least: false, shown: false }
+    at_most(what, (program, label, GET), wanted)
+}
+
+/// A bar without a peer: at most so much.
+const fn at_most(what: &'static str, ours: Figure, wanted: f64) -> Bar {
+    Bar { what, ours, theirs: None, beside: "", wanted, at_least: false, shown: false }
 }
 
 /// A bar without a peer: at least so many a second.

@@ -1,6 +1,6 @@
 //! What worker pools are to reach, beside the task queues that Go and Node programs use most, and Pulse.
 
-use super::{Bar, Figure, GET, RATE, RUST, bar};
+use super::{Bar, Figure, GET, RATE, RUST, at_most, bar, rate, within};
 
 const ASYNQ: &str = "asynq";
 const BULLMQ: &str = "bullmq";
@@ -59,6 +59,21 @@ pub(crate) const BARS: &[Bar] = &[
     ),
     cheaper("server's processor time for a task", "server_cpu", GET, ASYNQ).shown(),
     cheaper("server's processor time for a task", "server_cpu", GET, BULLMQ).shown(),
+    within("server's processor time for a task", RUST, "server_cpu", 25_000.0),
+    at_most("commands for a task", (RUST, "commands", "count"), 4.0),
+    at_most("bytes of a waiting task of 100", (RUST, "bytes_waiting", "count"), 350.0),
+    at_most("enqueue to handler, idle worker, p50", pick_up(RUST, "p50_us"), 1_000.0),
+    at_most("enqueue to handler, idle worker, p99", pick_up(RUST, "p99_us"), 3_000.0),
+    rate("long-term aim: run tasks, 64 at once", RUST, PROCESS, 150_000.0),
+    rate("long-term aim: run tasks in Python", "ponos python", PROCESS, 100_000.0),
+    bar(
+        "dispatch and start while 10,000 residents run",
+        (RUST, "dispatch_and_start running=10000", RATE),
+        (RUST, "dispatch_and_start running=0", RATE),
+        0.8,
+        true,
+    )
+    .called("while none runs"),
     cheaper("commands for a task", "commands", "count", ASYNQ),
     cheaper("commands for a task", "commands", "count", BULLMQ),
     cheaper("bytes of a waiting task of 100", "bytes_waiting", "count", ASYNQ),

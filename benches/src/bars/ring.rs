@@ -1,6 +1,6 @@
 //! What rings are to reach, beside a plain Redis server and Olric, whose members are also in one process.
 
-use super::{Bar, GET, RATE, RUST, bar, within};
+use super::{Bar, GET, RATE, RUST, at_most, bar, within};
 
 const OLRIC: &str = "olric";
 const REDIS: &str = "raw redis";
@@ -11,7 +11,16 @@ const fn redis(what: &'static str, label: &'static str, command: &'static str, w
 }
 
 const fn faster(what: &'static str, label: &'static str) -> Bar {
-    bar(what, (RUST, label, RATE), (OLRIC, label, RATE), 1.0, true).shown()
+    beside_olric(what, label).shown()
+}
+
+const fn beside_olric(what: &'static str, label: &'static str) -> Bar {
+    bar(what, (RUST, label, RATE), (OLRIC, label, RATE), 1.0, true)
+}
+
+/// The slowest calls beside the median.
+const fn tail(what: &'static str, label: &'static str) -> Bar {
+    bar(what, (RUST, label, "p99_us"), (RUST, label, "p50_us"), 5.0, false).called("p50")
 }
 
 const SET: &str = "set callers=64 copies=1";
@@ -35,14 +44,32 @@ pub(crate) const BARS: &[Bar] = &[
     within("processor time of a get, 1 copy", RUST, READ, 12_000.0),
     within("processor time of a set, 3 copies", RUST, SET_3, 45_000.0),
     within("processor time of a get, 3 copies", RUST, READ_3, 35_000.0),
-    Bar {
-        what: "a fourth peer joins, 1,000,000 keys",
-        ours: (RUST, "join keys=1000000", "ms"),
-        theirs: None,
-        beside: "",
-        wanted: 20_000.0,
-        at_least: false,
-        shown: true,
-    },
+    at_most("a fourth peer joins, 1,000,000 keys", (RUST, "join keys=1000000", "ms"), 20_000.0).shown(),
+    bar(
+        "get while that peer joins",
+        (RUST, "served joining=true", RATE),
+        (RUST, "served joining=false", RATE),
+        0.7,
+        true,
+    )
+    .called("before")
+    .shown(),
+    at_most("bytes for each key and copy, without key and value", (RUST, "overhead", "count"), 150.0).shown(),
+    tail("p99 of a set, 1 copy", SET),
+    tail("p99 of a get, 1 copy", READ),
+    tail("p99 of a set, 3 copies", SET_3),
+    tail("p99 of a get, 3 copies", READ_3),
+    beside_olric("ring: set, 1 caller, 1 copy", "set callers=1 copies=1"),
+    beside_olric("ring: get, 1 caller, 1 copy", "get callers=1 copies=1"),
+    beside_olric("ring: set, 16 callers, 1 copy", "set callers=16 copies=1"),
+    beside_olric("ring: get, 16 callers, 1 copy", "get callers=16 copies=1"),
+    beside_olric("ring: set, 256 callers, 1 copy", "set callers=256 copies=1"),
+    beside_olric("ring: get, 256 callers, 1 copy", "get callers=256 copies=1"),
+    beside_olric("ring: set, 1 caller, 2 of 3 copies", "set callers=1 copies=3"),
+    beside_olric("ring: get, 1 caller, 2 of 3 copies", "get callers=1 copies=3"),
+    beside_olric("ring: set, 16 callers, 2 of 3 copies", "set callers=16 copies=3"),
+    beside_olric("ring: get, 16 callers, 2 of 3 copies", "get callers=16 copies=3"),
+    beside_olric("ring: set, 256 callers, 2 of 3 copies", "set callers=256 copies=3"),
+    beside_olric("ring: get, 256 callers, 2 of 3 copies", "get callers=256 copies=3"),
     bar("processor time of a set, 3 copies", (RUST, SET_3, GET), (OLRIC, SET_3, GET), 1.0, false),
 ];

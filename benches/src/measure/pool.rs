@@ -1,6 +1,7 @@
 //! Worker pools on Redis: asking for tasks, running them, how soon a handler starts, and what the server pays for it.
 
 use std::convert::Infallible;
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
@@ -10,6 +11,7 @@ use ponos::{Ponos, Result};
 use ponos_test_support::{Cost, RedisServer, Spent};
 use serde_json::json;
 use tokio::sync::{Notify, mpsc};
+use tokio::task::JoinSet;
 
 use super::callers::repeat;
 use crate::sample::Sample;
@@ -21,6 +23,9 @@ const CONCURRENCY: usize = 64;
 /// How many tasks an idle worker gets, one after the other, and how long it has nothing to do between them.
 const PICKED_UP: usize = 200;
 const PAUSE: Duration = Duration::from_millis(23);
+/// So many residents are dispatched to a worker that has none, and to one that runs so many.
+const DISPATCHED: usize = 3_000;
+const RUNNING: usize = 10_000;
 
 fn payload() -> Vec<u8> {
     vec![b't'; 100]
@@ -36,7 +41,7 @@ pub async fn all(server: &RedisServer) -> Result<Vec<Sample>> {
     samples.push(enqueue(&client.pool("enqueue").await?, CONCURRENCY).await?);
     samples.extend(process(server, &client.pool("process").await?).await?);
     samples.push(pick_up(&client.pool("pick-up").await?).await?);
-    samples.push(dispatch(&client.pool("dispatch").await?).await?);
+    samples.extend(dispatch(&client.pool("dispatch").await?).await?);
     client.close().await;
     Ok(samples)
 }
@@ -52,7 +57,7 @@ async fn enqueue(pool: &Pool, callers: usize) -> Result<Sample> {
 }
 
 /// `dispatch` of residents by 16 callers, each under a key of its own, while a worker runs them.
-async fn dispatch(pool: &Pool) -> Result<Sample> {
+async fn dispatch(pool: &Pool) -> Result<[Sample; 3]> {
     let reside = |mut resident: Resident| async move {
         while let Some(turn) = resident.turn().await {
             resident.done(turn).await?;
@@ -60,6 +65,11 @@ async fn dispatch(pool: &Pool) -> Result<Sample> {
         Ok::<_, ponos::Error>(())
     };
     let worker = pool.work(Handlers::new().resident("reside", reside)).await?;
+    // Not measured: the worker takes its slots meanwhile.
+    dispatch_keys(pool, 0..100).await?;
+    let idle = dispatch_keys(pool, 100..DISPATCHED).await?;
+    dispatch_keys(pool, DISPATCHED..RUNNING).await?;
+    let busy = dispatch_keys(pool, RUNNING..RUNNING + DISPATCHED).await?;
     let called = pool.clone();
     let call = move |caller, number| {
         let pool = called.clone();
@@ -67,7 +77,28 @@ async fn dispatch(pool: &Pool) -> Result<Sample> {
     };
     let sample = repeat(16, call).await?.sample("dispatch");
     drop(worker);
-    Ok(sample)
+    let beside = |running: usize, rate| Sample {
+        ops_per_s: Some(rate),
+        ..Sample::new("dispatch_and_start", &[("running", json!(running))])
+    };
+    Ok([sample, beside(0, idle), beside(RUNNING, busy)])
+}
+
+/// 16 callers dispatch residents with these keys. Returns how many a second, until all of them run.
+async fn dispatch_keys(pool: &Pool, keys: Range<usize>) -> Result<f64> {
+    let start = Instant::now();
+    let caller = |caller| {
+        let (pool, keys) = (pool.clone(), keys.clone());
+        async move {
+            for key in keys.skip(caller).step_by(16) {
+                pool.dispatch("reside", &key.to_string(), payload()).await?;
+            }
+            Ok(())
+        }
+    };
+    (0..16).map(caller).collect::<JoinSet<_>>().join_all().await.into_iter().collect::<Result<()>>()?;
+    while pool.counts().await?.iter().any(|count| count.waiting > 0) {}
+    Ok(keys.len() as f64 / start.elapsed().as_secs_f64())
 }
 
 /// A backlog is asked for and then run by one worker: how fast, and what both cost the server.

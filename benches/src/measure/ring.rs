@@ -1,11 +1,15 @@
 //! Rings of four peers on the loopback interface, all in this process: so its processor time is that of the caller and of all peers.
 
+use std::process::Command;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use ponos::Result;
 use ponos::ring::{Ring, Store};
 use ponos_test_support::{free_address, spent};
 use serde_json::json;
+use tokio::task::JoinSet;
 
 use super::callers::repeat;
 use crate::sample::Sample;
@@ -16,7 +20,7 @@ const KEYS: usize = 10_000;
 const MANY: usize = 1_000_000;
 const LOADERS: usize = 256;
 /// How often a peer is asked whether it has what it should have.
-const LOOK: Duration = Duration::from_millis(10);
+const LOOK: Duration = Duration::from_millis(100);
 
 fn value() -> Vec<u8> {
     vec![b'v'; 100]
@@ -38,6 +42,7 @@ pub async fn all() -> Result<Vec<Sample>> {
         close(peers).await;
     }
     samples.extend(join().await?);
+    samples.push(overhead_apart().ok_or_else(|| ponos::Error::internal("the overhead was not measured"))?);
     Ok(samples)
 }
 
@@ -133,26 +138,73 @@ async fn calls(store: &Store, copies: usize, callers: usize) -> Result<[Sample; 
     Ok([sample("set", set, between - before), sample("get", get, after - between)])
 }
 
-/// Another peer joins a ring of three that has many keys, while 64 callers go on: until it has its share, and how much slower they are.
-async fn join() -> Result<[Sample; 2]> {
+/// Another peer joins a ring of three that has many keys, while 64 callers read: how long it takes to get its share, and how many
+/// calls are served before and during that time.
+async fn join() -> Result<[Sample; 3]> {
     let mut peers = peers(3, 3).await?;
     let store = peers[0].store("bench")?;
     fill(&store, MANY).await?;
-    let [_, before] = calls(&store, 3, 64).await?;
+    let served = Arc::new(AtomicUsize::new(0));
+    let reader = |_| {
+        let (store, served) = (store.clone(), served.clone());
+        async move {
+            loop {
+                let key = served.fetch_add(1, Ordering::Relaxed) * 31 % MANY;
+                if let Err(error) = store.get(&key.to_string()).await {
+                    return error;
+                }
+            }
+        }
+    };
+    let mut readers: JoinSet<_> = (0..64).map(reader).collect();
+    let rate = |joining: bool, since: Instant| {
+        let calls = served.swap(0, Ordering::Relaxed) as f64;
+        let ops_per_s = Some(calls / since.elapsed().as_secs_f64());
+        Sample { ops_per_s, ..Sample::new("served", &[("joining", json!(joining))]) }
+    };
+    let start = Instant::now();
+    tokio::time::sleep(Duration::from_secs(5)).await;
+    let before = rate(false, start);
     let others: Vec<&str> = peers.iter().map(Ring::address).collect();
     let url = format!("ring://127.0.0.1:0?copies=3&peers={}", others.join(","));
     let start = Instant::now();
-    let serving = tokio::spawn(async move { calls(&store, 3, 64).await });
     let peer = Ring::join(&url).await?;
     ready(&peer, 4).await?;
-    let ms = Some(start.elapsed().as_secs_f64() * 1e3);
-    let [_, during] = serving.await.unwrap_or_else(|_| Err(ponos::Error::closed("a caller has panicked")))?;
+    let (ms, during) = (Some(start.elapsed().as_secs_f64() * 1e3), rate(true, start));
+    if let Some(Ok(error)) = readers.try_join_next() {
+        return Err(error);
+    }
+    readers.shutdown().await;
     peers.push(peer);
     close(peers).await;
-    let share = during.ops_per_s.unwrap_or_default() / before.ops_per_s.unwrap_or(f64::INFINITY);
-    let keys = [("keys", json!(MANY))];
-    Ok([
-        Sample { ms, ..Sample::new("join", &keys) },
-        Sample { count: Some(share), ..Sample::new("served", &keys) },
-    ])
+    Ok([Sample { ms, ..Sample::new("join", &[("keys", json!(MANY))]) }, before, during])
+}
+
+/// The argument with which this program only prints [`overhead`].
+pub const OVERHEAD: &str = "--ring-overhead";
+
+/// By how many bytes the process grows for each key and copy, without the key and the value.
+///
+/// # Errors
+/// Those of the calls.
+pub async fn overhead() -> Result<f64> {
+    let (copies, keys) = (3, MANY / 2);
+    let peers = peers(copies, copies).await?;
+    let before = resident_bytes();
+    fill(&peers[0].store("bench")?, keys).await?;
+    let own: usize = (0..keys).map(|key| key.to_string().len() + value().len()).sum();
+    Ok(((resident_bytes() - before) / copies as f64 - own as f64) / keys as f64)
+}
+
+/// In a new process: this one would use memory again that earlier measurements have freed.
+fn overhead_apart() -> Option<Sample> {
+    let output = Command::new(std::env::current_exe().ok()?).arg(OVERHEAD).output().ok()?;
+    let count = Some(String::from_utf8_lossy(&output.stdout).trim().parse().ok()?);
+    Some(Sample { count, ..Sample::new("overhead", &[]) })
+}
+
+fn resident_bytes() -> f64 {
+    let status = std::fs::read_to_string("/proc/self/status").expect("this is Linux");
+    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")?.strip_suffix("kB"));
+    1024.0 * line.and_then(|size| size.trim().parse::<f64>().ok()).expect("a size")
 }
