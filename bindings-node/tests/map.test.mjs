@@ -320,3 +320,10 @@ test("the largest values pass, larger ones say how to raise the limit", async ()
   );
   await large.close();
 });
+
+test("a URL object opens the same engine as its text", async () => {
+  const clients = [await open(new URL("memory://as-object")), await open("memory://as-object")];
+  await (await clients[0].map("m", { codec: str })).set("k", "v");
+  assert.equal((await clients[1].map("m", { codec: str })).get("k"), "v");
+  for (const client of clients) await client.close();
+});

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -12,11 +12,21 @@ const tsc = join(modules, "typescript", "bin", "tsc");
 const here = join(dirname(fileURLToPath(import.meta.url)), "types");
 const skip = !existsSync(tsc) && "PONOS_ROOT has no bindings-node/node_modules/typescript";
 
-test("a program that uses everything compiles with --strict, and runs", { skip }, () => {
+/** A file with the examples of the documentation, each in a block after what they take for given. */
+function examples() {
+  const folder = join(process.env.PONOS_ROOT, "docs", "examples");
+  const names = readdirSync(folder).filter((name) => name.endsWith(".ts"));
+  const blocks = names.map((name) => `{ // ${name}\n${readFileSync(join(folder, name))}}\n`);
+  const file = join(here, "examples.mts");
+  writeFileSync(file, readFileSync(join(here, "given.txt")) + blocks.join(""));
+  return file;
+}
+
+test("the examples compile with --strict, and a program that uses everything runs", { skip }, () => {
   const out = join(here, "out");
   const flags =
     "--strict --exactOptionalPropertyTypes --module nodenext --target es2022 --lib es2022,esnext.disposable";
-  const files = [join(here, "usage.mts"), join(here, "require.cts")];
+  const files = [join(here, "usage.mts"), join(here, "require.cts"), examples()];
   const types = ["--typeRoots", join(modules, "@types"), "--types", "node", "--outDir", out];
   const compiled = spawnSync(
     process.execPath,

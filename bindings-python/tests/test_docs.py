@@ -37,6 +37,10 @@ def examples():
         blocks = re.findall(r"(?m)(?<=\n\n)(?: {4}.*\n?|\n)+", text + "\n")
         if blocks:
             yield pytest.param(inspect.cleandoc("\n" + "".join(blocks)), id=name)
+    for page in ("connecting.md", "values.md"):
+        text = (Path(__file__).parents[2] / "docs" / page).read_text()
+        for number, program in enumerate(re.findall(r"(?s)```python\n(.*?)```", text)):
+            yield pytest.param(program, id=f"{page}-{number}")
 
 
 @pytest.mark.parametrize("program", [*examples()])
@@ -44,7 +48,7 @@ def test_an_example_runs(program):
     # Each on an engine of its own: what is dropped and not closed lives on for a moment.
     program = program.replace("memory://", f"memory://example-{next(NUMBERS)}")
     code = compile(program, "example", "exec", flags=ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)
-    done = eval(code, {"ponos": ponos, **STANDARD})
+    done = eval(code, {"__name__": __name__, "ponos": ponos, **STANDARD})
     if inspect.iscoroutine(done):
         asyncio.run(asyncio.wait_for(done, 10))
 

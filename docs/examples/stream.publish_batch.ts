@@ -1,1 +1,4 @@
-await orders.publishBatch([{ topic: "created", payload: 7 }, { topic: "paid", payload: 7, key: "ann" }]);
+await orders.publishBatch([
+  { topic: "created", payload: { id: 7 } },
+  { topic: "paid", payload: { id: 7 }, key: "ann" },
+]);
