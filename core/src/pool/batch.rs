@@ -1,15 +1,19 @@
 //! Many tasks that are added together, and a task that starts when all of them have ended.
 
+use std::borrow::Cow;
+
 use bytes::Bytes;
 use smol_str::format_smolstr;
 
 use super::options::TaskOptions;
+use super::patience::with_room;
 use super::shared::{error, new_id};
 use super::{Pool, Task};
 use crate::error::{Error, Result};
 use crate::limits::{CALL, PARTS};
 use crate::model::pool::assign::slot_of;
 use crate::model::pool::cells::Verdict;
+use crate::model::pool::groups::Groups;
 use crate::model::pool::job::{Batch as Part, Spec};
 use crate::model::pool::visit::add_all;
 use crate::model::pool::{JobId, Refused, SlotId};
@@ -66,6 +70,15 @@ pub struct BatchCounts {
 /// A new task: its id, what is asked for, and what decides its slot.
 pub(super) type New = (JobId, Spec, String);
 
+/// These new tasks, marked for the limits of their keys and of the pool, if there are any.
+fn metered<'a>(new: &'a [New], groups: &Groups) -> Cow<'a, [New]> {
+    let mut new = Cow::Borrowed(new);
+    if groups.limits_on_demand() > 0 {
+        new.to_mut().iter_mut().for_each(|(_, spec, _)| spec.metered = groups.metered(spec));
+    }
+    new
+}
+
 impl Pool {
     /// Enqueues 1 to 1,000 tasks of a kind in one atomic step: all or none.
     ///
@@ -99,15 +112,18 @@ impl Pool {
         payloads: impl IntoIterator<Item = P>,
         options: BatchOptions,
     ) -> Result<Batch> {
-        let asked = async {
+        let payloads: Vec<Bytes> = payloads.into_iter().map(Into::into).collect();
+        let add = || async {
             let _pass = self.shared.enter()?;
             let (is_named, has_end) = (options.task.id.is_some(), options.then.is_some());
-            let new = self.batch(kind, payloads.into_iter().map(Into::into).collect(), options)?;
+            let new = self.batch(kind, payloads.clone(), options.clone())?;
             let mut tasks = self.add_many(&new, is_named).await?;
             let last = if has_end { tasks.pop() } else { None };
             Ok(Batch { tasks, last })
         };
-        asked.await.map_err(|error: Error| error.at("pool.enqueue_many", self.name()))
+        with_room(options.task.wait_for_room, add)
+            .await
+            .map_err(|error: Error| error.at("pool.enqueue_many", self.name()))
     }
 
     /// The tasks of a batch, and at last the one that waits for their end.
@@ -146,6 +162,7 @@ impl Pool {
         let mut attempts = Attempts::until(time::now() + self.shared.timeout);
         loop {
             let groups = self.shared.groups();
+            let new = &*metered(new, &groups);
             let tenant = new.first().map_or("", |(_, spec, _)| &spec.tenant);
             let mut places = groups.places(tenant).into_iter();
             let tasks = |place| new.iter().map(move |new| self.placed(new, &place)).collect::<Vec<Task>>();

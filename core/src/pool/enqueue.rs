@@ -5,6 +5,7 @@ use tracing::Instrument;
 
 use super::Pool;
 use super::options::{TaskOptions, check_name};
+use super::patience::with_room;
 use super::place::Placed;
 use super::shared::new_id;
 use super::task::Task;
@@ -54,8 +55,14 @@ impl Pool {
         payload: impl Into<Bytes>,
         options: TaskOptions,
     ) -> Result<Task> {
-        let asked =
-            self.want(kind, payload.into(), options).instrument(span("pool.enqueue", self.name())).await;
+        let (payload, span) = (payload.into(), span("pool.enqueue", self.name()));
+        let asked = if options.wait_for_room.is_zero() {
+            self.want(kind, payload, options).instrument(span).await
+        } else {
+            let add = || self.want(kind, payload.clone(), options.clone());
+            // Boxed, so that the future of a plain enqueue does not grow.
+            Box::pin(with_room(options.wait_for_room, add)).instrument(span).await
+        };
         asked.map_err(|error| error.at("pool.enqueue", self.name()))
     }
 

@@ -1,13 +1,16 @@
-//! What tenants and kinds of tasks may have: limits, pauses and weights, and how much there is of each.
+//! What tenants, kinds of tasks, keys and the pool may have: limits, pauses and weights, and how much there is of each.
 
 use smol_str::SmolStr;
 
 use super::Pool;
 use super::board::{self, Nodes};
 use super::options::check_name;
-use crate::error::Result;
+use crate::error::{Error, ErrorKind, Result};
 use crate::model::pool::job::Kind;
 use crate::model::pool::limit::{self, Limit};
+
+/// How many limits of keys and of the pool there may be: every client has a copy of their names.
+const ON_DEMAND: usize = 1_000;
 
 /// What a limit applies to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,6 +20,10 @@ pub enum Whose {
     Tenant(String),
     /// That of a kind of tasks, in all its versions.
     Kind(String),
+    /// That of a key. It applies to tasks that are added while it is set; the default [`Limit`] removes it.
+    Key(String),
+    /// That of the whole pool: only [`Limit::waiting`]. It counts tasks that are added while it is set.
+    Pool,
 }
 
 /// How many tasks a tenant or a kind has.
@@ -36,6 +43,8 @@ impl Whose {
         match self {
             Self::Tenant(name) => limit::tenant(name),
             Self::Kind(name) => limit::kind(&Kind { name: name.into(), version: 0 }),
+            Self::Key(key) => limit::key(key),
+            Self::Pool => limit::POOL,
         }
     }
 
@@ -50,11 +59,11 @@ impl Whose {
 }
 
 impl Pool {
-    /// Limits a tenant or a kind, over all workers: how many of its tasks run at the same time, how often one
+    /// Limits a tenant, a kind or a key, over all workers: how many of its tasks run at the same time, how often one
     /// starts, how many may wait, and whether any may start at all. The weight of a tenant is its share,
     /// relative to the others.
     ///
-    /// *Errors*: `Invalid`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: workers hear of it within
+    /// *Errors*: `Limited` if 1,000 keys have limits; `Invalid`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: workers hear of it within
     /// milliseconds after this returns, and start nothing more that exceeds it; running tasks continue. A task
     /// that waits because of a limit uses up no retries. If too many tasks wait already, a new one is refused
     /// with `Limited`. *Cost*: two round trips.
@@ -75,10 +84,19 @@ impl Pool {
         let name = whose.limit();
         let set = async {
             let _pass = self.shared.enter()?;
-            check_name("name", &name)?;
+            match whose {
+                Whose::Tenant(name) | Whose::Kind(name) | Whose::Key(name) => check_name("name", name)?,
+                Whose::Pool if limit == (Limit { waiting: limit.waiting, ..Limit::default() }) => {}
+                Whose::Pool => return Err(Error::invalid("a whole pool limits only how many tasks wait")),
+            }
             let nodes = Nodes::default();
             let change = board::change(&*self.shared.link, None, &nodes, |store| {
                 store.set_limit(&name, limit);
+                if store.groups().limits_on_demand() > ON_DEMAND {
+                    let message =
+                        format!("the pool has {ON_DEMAND} limits of keys: remove some, or limit tenants");
+                    return Err(Error::new(ErrorKind::Limited, message));
+                }
                 Ok(())
             });
             self.shared.answer(change).await.map(drop)
@@ -102,6 +120,6 @@ impl Pool {
             counts.sort_by(|one, other| one.whose.cmp(&other.whose));
             Ok(counts)
         };
-        counts.await.map_err(|error: crate::error::Error| error.at("pool.counts", self.name()))
+        counts.await.map_err(|error: Error| error.at("pool.counts", self.name()))
     }
 }

@@ -30,6 +30,7 @@ mod board;
 mod enqueue;
 mod limits;
 mod options;
+mod patience;
 mod place;
 mod resident;
 mod schedule;

@@ -8,7 +8,7 @@ use crate::model::pool::SlotId;
 use crate::model::pool::assign::SLOTS;
 use crate::model::pool::holding::Moving;
 use crate::model::pool::job::{Moves, Taken, Unique, While};
-use crate::model::pool::retry::Retry;
+use crate::model::pool::retry::{Retry, UsedUp};
 use crate::time;
 
 /// The longest name of a kind, key, tenant or id, in bytes.
@@ -108,6 +108,8 @@ pub struct TaskOptions {
     pub after: Vec<String>,
     /// When it may move to another worker while it runs, because workers have come or gone. Default: always.
     pub moves: Moves,
+    /// How long the call waits if too many tasks wait already, before it fails with `Limited`. Default: not at all.
+    pub wait_for_room: Duration,
 }
 
 impl TaskOptions {
@@ -206,6 +208,20 @@ impl TaskOptions {
     #[must_use]
     pub const fn moves(mut self, when: Moves) -> Self {
         self.moves = when;
+        self
+    }
+
+    /// Parks it when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+    #[must_use]
+    pub const fn park(mut self) -> Self {
+        self.retry.used_up = UsedUp::Park;
+        self
+    }
+
+    /// Sets how long the call waits if too many tasks wait already. Callers that wait are not served in order.
+    #[must_use]
+    pub const fn wait_for_room(mut self, time: Duration) -> Self {
+        self.wait_for_room = time;
         self
     }
 

@@ -117,6 +117,7 @@ impl Pool {
     pub(super) async fn add(&self, mut new: Placed) -> Result<Task> {
         loop {
             let groups = self.shared.groups();
+            new.spec.metered = groups.metered(&new.spec);
             let mut places = groups.places(&new.spec.tenant).into_iter();
             let slot = places.next().map(|place| slot_of(&new.name, &place)).unwrap_or_default();
             if new.slot.is_none() && new.is_named {

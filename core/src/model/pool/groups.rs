@@ -3,13 +3,17 @@
 //! Guarantees: each group has slots of its own, so a tenant's jobs run only on workers of the group that serves it. What was
 //! there before the tenant was assigned to another group stays where it is, and is still found.
 //! Relies on: whoever asks for a new job says which [version](Groups::version) of the assignments it knows, and an engine
-//! refuses an older one. So nothing new comes to a group that the tenant has left.
+//! refuses an older one. So nothing new comes to a group that the tenant has left. The version also rises with a new limit
+//! of a key or of the pool, so no new job escapes that.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::SlotId;
+use smol_str::SmolStr;
+
+use super::job::{Metered, Spec};
 use super::pack::{pack, unpack};
+use super::{SlotId, limit};
 
 /// How many groups a pool may have: every worker looks at the slots of all.
 pub const MOST: usize = 64;
@@ -25,16 +29,18 @@ pub struct Groups {
     version: u64,
     /// For each tenant that was assigned, the group that serves it, and then those that did before, the last one first.
     tenants: BTreeMap<String, Vec<String>>,
+    /// The limits that are set and [count only then](Metered).
+    pub(super) on_demand: BTreeSet<SmolStr>,
 }
 
 impl Groups {
     /// A pool without groups, in which each will have so many slots.
     #[must_use]
     pub const fn new(slots: SlotId) -> Self {
-        Self { slots, names: Vec::new(), version: 0, tenants: BTreeMap::new() }
+        Self { slots, names: Vec::new(), version: 0, tenants: BTreeMap::new(), on_demand: BTreeSet::new() }
     }
 
-    /// Rises with each assignment.
+    /// Rises with each assignment, and with each change of which limits count new jobs.
     #[must_use]
     pub const fn version(&self) -> u64 {
         self.version
@@ -77,6 +83,28 @@ impl Groups {
             groups.insert(0, group.to_owned());
             self.version += 1;
         }
+    }
+
+    /// How many limits of keys and of the pool are set.
+    #[must_use]
+    pub fn limits_on_demand(&self) -> usize {
+        self.on_demand.len()
+    }
+
+    /// Which of them count this job if it is added now.
+    #[must_use]
+    pub fn metered(&self, spec: &Spec) -> Metered {
+        if self.on_demand.is_empty() {
+            return Metered::default();
+        }
+        let key = spec.key.as_deref().is_some_and(|key| self.on_demand.contains(&limit::key(key)));
+        Metered { pool: self.on_demand.contains(&limit::POOL), key }
+    }
+
+    /// From now on a limit counts new jobs, or does not.
+    pub(super) fn meter(&mut self, name: &str, counts: bool) {
+        let changed = if counts { self.on_demand.insert(name.into()) } else { self.on_demand.remove(name) };
+        self.version += u64::from(changed);
     }
 
     /// The assignments as a cell of the board, which begins with their version in eight bytes; none if there are none.

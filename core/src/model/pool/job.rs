@@ -19,7 +19,7 @@ mod state;
 
 use std::collections::BTreeMap;
 
-pub use self::spec::{Batch, Kind, Kinds, Moves, Spec, Taken, Unique, While, Work, resident};
+pub use self::spec::{Batch, Kind, Kinds, Metered, Moves, Spec, Taken, Unique, While, Work, resident};
 pub use self::state::{Cause, Phase, State, Token};
 use super::retry::UsedUp;
 use super::{JobId, Refused};

@@ -31,6 +31,15 @@ pub fn key(key: &str) -> SmolStr {
     format_smolstr!("key/{key}")
 }
 
+/// The limit of the whole pool.
+pub const POOL: SmolStr = SmolStr::new_static("pool");
+
+/// Whether this limit counts jobs [only while it is set](super::job::Metered).
+#[must_use]
+pub fn is_on_demand(name: &str) -> bool {
+    name == POOL || name.starts_with("key/")
+}
+
 /// What counts the tasks of a batch. It is no limit: [`Meter::freed`] is how many have failed.
 #[must_use]
 pub fn batch(name: &str) -> SmolStr {
@@ -48,7 +57,9 @@ const BATCH: &str = "batch/";
 /// The limits that count a job.
 #[must_use]
 pub fn names(spec: &Spec) -> Vec<SmolStr> {
-    [tenant(&spec.tenant), kind(&spec.kind)].into_iter().chain(spec.key.as_deref().map(key)).collect()
+    let key = spec.key.as_deref().filter(|_| spec.metered.key).map(key);
+    let pool = spec.metered.pool.then_some(POOL);
+    [tenant(&spec.tenant), kind(&spec.kind)].into_iter().chain(key).chain(pool).collect()
 }
 
 /// How often something may start.

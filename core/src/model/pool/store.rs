@@ -158,6 +158,13 @@ impl Store {
     /// Sets a limit for a [tenant](super::limit::tenant), a [kind](super::limit::kind) or a [key](super::limit::key): pauses it, lets it go on.
     pub fn set_limit(&mut self, name: &str, limit: Limit) {
         self.limits.insert(name.into(), limit);
+        if super::limit::is_on_demand(name) {
+            let is_set = limit != Limit::default();
+            self.groups.meter(name, is_set);
+            if !is_set {
+                self.limits.remove(name);
+            }
+        }
         self.meters.entry(name.into()).or_default().freed += 1;
     }
 

@@ -54,12 +54,12 @@ fn of_batch(record: &Record, from: Option<Phase>) -> Option<Count> {
     Some(Count { name: limit::batch(name), waiting, running, freed })
 }
 
-/// What these changes do to the limits of tenants and kinds. Jobs of a key are all in one slot, whose owner counts them itself.
+/// What these changes do to the counts of limits.
 #[must_use]
 pub fn counts(changes: &[Change]) -> Vec<Count> {
     let mut counts: Vec<Count> = Vec::new();
     for Change { limits, from, to, .. } in changes.iter().filter(|change| change.from != Some(change.to)) {
-        for name in limits.iter().filter(|name| !name.starts_with("key/")) {
+        for name in limits {
             let at = counts.iter().position(|count| count.name == *name).unwrap_or_else(|| {
                 counts.push(Count { name: name.clone(), waiting: 0, running: 0, freed: 0 });
                 counts.len() - 1

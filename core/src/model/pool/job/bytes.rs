@@ -2,11 +2,13 @@
 
 use super::super::pack::{Pack, fields, lists, sparse, variants};
 use super::{
-    Batch, Cause, Failure, Kind, Kinds, Moves, Record, Spec, State, Taken, Token, Unique, While, Work,
+    Batch, Cause, Failure, Kind, Kinds, Metered, Moves, Record, Spec, State, Taken, Token, Unique, While,
+    Work,
 };
 
 fields!(Kind { name, version });
 fields!(Kinds { 0 });
+fields!(Metered { pool, key });
 fields!(Token { epoch, start });
 fields!(Unique { name, hold, taken });
 fields!(Failure { at, start, error });
@@ -25,7 +27,8 @@ sparse!(Spec {
     moves,
     after,
     unique,
-    batch
+    batch,
+    metered
 });
 // All but its place among the jobs of its slot, which the engine gives it.
 sparse!(Record {

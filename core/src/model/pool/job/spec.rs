@@ -128,6 +128,17 @@ pub enum Batch {
     End(String, u64),
 }
 
+/// Which limits count a job, beside those of its tenant and its kind. Counting costs the engine time, so these count only jobs that
+/// are added while they are set. It never changes, so a job is subtracted wherever it was added.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+#[cfg_attr(feature = "json", derive(serde::Serialize, serde::Deserialize))]
+pub struct Metered {
+    /// That of the whole pool.
+    pub pool: bool,
+    /// That of its key.
+    pub key: bool,
+}
+
 /// What is asked for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "json", derive(serde::Serialize, serde::Deserialize))]
@@ -160,6 +171,8 @@ pub struct Spec {
     pub unique: Option<Unique>,
     /// The batch that it belongs to.
     pub batch: Option<Batch>,
+    /// Which other limits count it.
+    pub metered: Metered,
 }
 
 impl Default for Spec {
@@ -179,6 +192,7 @@ impl Default for Spec {
             after: BTreeSet::new(),
             unique: None,
             batch: None,
+            metered: Metered::default(),
         }
     }
 }

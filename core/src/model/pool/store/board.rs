@@ -7,7 +7,7 @@
 
 use super::super::cells::{self, ASSIGNED, Board, Cell, member_cell};
 use super::super::groups::Groups;
-use super::super::limit::Limit;
+use super::super::limit::{Limit, is_on_demand};
 use super::super::pack::{pack, unpack};
 use super::super::slot::Slot;
 use super::super::{Refused, SlotId};
@@ -75,6 +75,7 @@ impl Store {
                 fresh.members.join(u64::from_str_radix(node, 16).ok()?, unpack(value)?);
             } else if let Some(name) = name.strip_prefix('l') {
                 fresh.limits.insert(name.into(), Limit::of_cell(value)?);
+                fresh.groups.on_demand.extend(is_on_demand(name).then(|| name.into()));
             } else if name == ASSIGNED {
                 fresh.groups.put_cell(value)?;
             } else if name != "g" {

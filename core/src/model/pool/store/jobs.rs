@@ -23,7 +23,10 @@ impl Store {
         spec: Spec,
     ) -> Result<(Added, Vec<Change>), Refused> {
         self.table.slot(slot)?;
-        let spec = spec.named();
+        let mut spec = spec.named();
+        if !self.is_copy {
+            spec.metered = self.groups.metered(&spec); // a copy may lack the board: its caller says it
+        }
         if self.part(slot).is_none_or(|part| part.backlog.is_new(now, id, &spec)) {
             for name in limit::names(&spec) {
                 if let Some(limit) = self.limit(&name) {

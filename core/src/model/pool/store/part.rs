@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::super::backlog::{Added, Backlog, Change, Retention};
-use super::super::job::{Phase, Record, Spec, Work};
+use super::super::job::{Metered, Phase, Record, Spec, Work};
 use super::super::resident::Inbox;
 use super::super::schedule::{Overlap, Schedule, job_of};
 use super::super::zone::Zone;
@@ -69,6 +69,7 @@ impl Part {
         now: u64,
         name: &str,
         zone: &Zone,
+        metered: Metered,
         changes: &mut Vec<Change>,
     ) -> Result<(), Refused> {
         let mut schedule = self.schedules.get(name).ok_or(Refused::NotFound)?.clone();
@@ -76,7 +77,7 @@ impl Part {
             let last = schedule.last.as_deref().and_then(|last| Some((last, self.backlog.get(last)?)));
             let last = last.filter(|(_, record)| record.state.phase() != Phase::Ended);
             let has_next = last.is_some_and(|(_, record)| record.is_fresh());
-            let mut job = schedule.job.clone();
+            let mut job = Spec { metered, ..schedule.job.clone() };
             match (schedule.overlap, last) {
                 (Overlap::Skip, Some(_)) => {
                     schedule.missed += 1;

@@ -36,7 +36,9 @@ impl Store {
     /// # Errors
     /// [`Refused::Fenced`], and [`Refused::NotFound`] if there is none.
     pub fn tick(&mut self, now: u64, fence: Fence, name: &str, zone: &Zone) -> Result<Vec<Change>, Refused> {
-        let step = self.change_owned(fence, |part, changes| part.tick(now, name, zone, changes));
+        let schedule = self.part(fence.slot).and_then(|part| part.schedules.get(name));
+        let metered = schedule.map(|schedule| self.groups.metered(&schedule.job)).unwrap_or_default();
+        let step = self.change_owned(fence, |part, changes| part.tick(now, name, zone, metered, changes));
         step.map(|((), changes)| changes)
     }
 }
