@@ -7,15 +7,16 @@ use tokio::sync::oneshot;
 
 use super::Pool;
 use super::options::{TaskOptions, check_name};
+use super::patience::with_room;
 use super::place::Placed;
 use super::shared::new_id;
 use super::task::Task;
 use crate::engine::Engine;
 use crate::error::{Error, ErrorKind, Result};
-use crate::model::pool::JobId;
-use crate::model::pool::job::{Spec, Work};
+use crate::model::pool::job::{Phase, Spec, Work};
 use crate::model::pool::resident::Letter;
 use crate::model::pool::store::{Store, inbox_cell, job_cell, resident_cell};
+use crate::model::pool::{JobId, Refused};
 use crate::time;
 
 /// With what an answer begins, and what is sent if there is none.
@@ -28,6 +29,14 @@ pub(super) async fn answer(engine: &dyn Engine, to: String, answer: Option<Vec<u
     if let Err(error) = engine.reply(to, said.into()).await {
         tracing::debug!(%error, "an answer is lost: the program that has asked waits until its timeout");
     }
+}
+
+/// Whether a resident can have this key.
+pub(super) fn check_key(key: &str) -> Result<()> {
+    if key.is_empty() {
+        return Err(Error::invalid("the key of a resident must not be empty"));
+    }
+    check_name("key", key)
 }
 
 impl Pool {
@@ -81,17 +90,37 @@ impl Pool {
         payload: impl Into<Bytes>,
         options: TaskOptions,
     ) -> Result<Task> {
-        let dispatched = async {
+        let payload: Bytes = payload.into();
+        let add = || async {
             let _pass = self.shared.enter()?;
-            if key.is_empty() || options.unique.is_some() {
+            check_key(key)?;
+            if options.unique.is_some() {
                 return Err(Error::invalid("a resident is known by its key, and by nothing else"));
             }
             let id = options.id.clone().map_or_else(new_id, JobId::from);
-            let spec = self.spec(kind, payload.into(), options.key(key))?;
+            let spec = self.spec(kind, payload.clone(), options.clone().key(key))?;
             let spec = Spec { work: Work::Resident, ..spec };
             self.add(Placed { id, spec, name: key.into(), slot: None, is_named: true }).await
         };
-        dispatched.await.map_err(|error| error.at("pool.dispatch", self.name()))
+        with_room(options.wait_for_room, add).await.map_err(|error| error.at("pool.dispatch", self.name()))
+    }
+
+    /// Returns the resident of a key, whether it runs or waits for a worker.
+    ///
+    /// *Errors*: `NotFound` if there is none; `Invalid`, `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    pub async fn resident(&self, key: &str) -> Result<Task> {
+        let read = |store: &mut Store| {
+            let is_open = |id: &&JobId| store.job(0, id).is_some_and(|job| job.state.phase() != Phase::Ended);
+            let id = store.resident(0, key).filter(is_open).ok_or(Refused::NotFound)?;
+            Ok((id.clone(), Vec::new()))
+        };
+        let found = async {
+            let _pass = self.shared.enter()?;
+            check_key(key)?;
+            let (slot, id) = self.find((key, vec![resident_cell(key)]), read).await?;
+            Ok(Task { shared: self.shared.clone(), slot, id })
+        };
+        found.await.map_err(|error| self.no_resident(key, error).at("pool.resident", self.name()))
     }
 
     /// Sends a message to the resident of a key. It gets all messages in order, each once.
@@ -138,6 +167,15 @@ impl Pool {
             .map_err(|error| error.at("pool.stop", self.name()))
     }
 
+    /// Says what was not found; other errors stay as they are.
+    fn no_resident(&self, key: &str, error: Error) -> Error {
+        if error.kind() != ErrorKind::NotFound {
+            return error;
+        }
+        let whose = if self.tenant.is_empty() { "" } else { " of this tenant" };
+        Error::not_found(format!("the key {key:?} has no resident{whose}; `dispatch` starts one"))
+    }
+
     async fn post(&self, key: &str, id: String, letter: Letter) -> Result<()> {
         let _pass = self.shared.enter()?;
         check_name("key", key)?;
@@ -155,14 +193,7 @@ impl Pool {
         let last = self.shared.residents.lock().get(key).cloned();
         let cells = last.iter().flat_map(|id| [job_cell(id), inbox_cell(id)]);
         let cells = [resident_cell(key)].into_iter().chain(cells).collect();
-        let posted = self.find((key, cells), post);
-        let posted = posted.await.map_err(|error| match error.kind() {
-            ErrorKind::NotFound => {
-                let whose = if self.tenant.is_empty() { "" } else { " of this tenant" };
-                Error::not_found(format!("the key {key:?} has no resident{whose}; `dispatch` starts one"))
-            }
-            _ => error,
-        });
+        let posted = self.find((key, cells), post).await.map_err(|error| self.no_resident(key, error));
         let (_, (resident, unanswered)) = posted?;
         if resident != last {
             self.shared.note_resident(key, resident);

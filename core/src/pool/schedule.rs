@@ -6,13 +6,18 @@ use bytes::Bytes;
 
 use super::Pool;
 use super::options::{TaskOptions, check_name};
+use super::place::Placed;
+use super::shared::after;
+use super::task::Task;
 use super::zones;
 use crate::error::{Error, ErrorKind, Result};
-use crate::model::pool::Refused;
+use crate::limits::PARTS;
 use crate::model::pool::assign::slot_of;
 use crate::model::pool::cron::NotCron;
-use crate::model::pool::schedule::{CatchUp, Overlap, Rule, Schedule};
+use crate::model::pool::job::Spec;
+use crate::model::pool::schedule::{CatchUp, Overlap, Rule, Schedule, job_of};
 use crate::model::pool::store::{Store, schedule_cell};
+use crate::model::pool::{Refused, SlotId};
 use crate::time;
 
 /// When a schedule creates a task.
@@ -162,7 +167,12 @@ impl Pool {
                 }
             }
             let set = |store: &mut Store| store.set_schedule(0, name, schedule.clone()).map(|()| Vec::new());
-            self.shared.change(slot, schedule_cell(name), set).await
+            self.shared.change(slot, schedule_cell(name), set).await.map_err(|error| match error.kind() {
+                ErrorKind::Conflict => {
+                    Error::conflict(format!("the schedule has a newer version than {version}"))
+                }
+                _ => error,
+            })
         };
         set.await.map_err(|error| error.at("pool.schedule", self.name()))
     }
@@ -184,17 +194,56 @@ impl Pool {
     ///
     /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
     pub async fn schedule_info(&self, name: &str) -> Result<ScheduleInfo> {
-        let read = |store: &mut Store| {
-            let schedule = store.part(0).and_then(|part| part.schedules.get(name)).cloned();
-            schedule.map(|schedule| (schedule, Vec::new())).ok_or(Refused::NotFound)
-        };
         let info = async {
             let _pass = self.shared.enter()?;
-            self.find((name, vec![schedule_cell(name)]), read).await.map_err(missing)
+            self.read_schedule(name).await
         };
         let (slot, info) = info.await.map_err(|error: Error| error.at("pool.schedule_info", self.name()))?;
         let last = info.last.map(|last| format!("{slot}.{last}"));
         Ok(ScheduleInfo { next: info.next, last, missed: info.missed, paused: info.paused })
+    }
+
+    /// Adds the tasks of a schedule for past times, from `start` to before `end`, in milliseconds since 1970. The id of
+    /// each ends with `@` and its time. They run one after the other, unless the schedule [allows](Overlap::Allow)
+    /// overlap. A schedule with a [period](When::Every) has no times before it was set.
+    ///
+    /// *Errors*: `NotFound` if there is none; `Invalid` for more than 1,000 times; those of [`Pool::enqueue`].
+    /// *Consistency*: not atomic; a time whose task is still kept gets no second one; at most the last 100 that are done are kept.
+    /// *Cost*: two round trips, and one for each task.
+    pub async fn backfill(&self, name: &str, start: u64, end: u64) -> Result<Vec<Task>> {
+        let added = async {
+            let _pass = self.shared.enter()?;
+            if end < start {
+                return Err(Error::invalid("the end of a backfill is before its start"));
+            }
+            let (slot, schedule) = self.read_schedule(name).await?;
+            let (zone, end) = (zones::zone(&schedule.zone, start)?, end.min(self.shared.engine.now()));
+            let ticks = schedule.backfill(start, end, &zone, PARTS + 1);
+            if ticks.len() > PARTS {
+                return Err(Error::invalid(format!("a backfill adds at most {PARTS} tasks: make several")));
+            }
+            let mut spec = Spec { unique: None, ..schedule.job };
+            if schedule.overlap != Overlap::Allow {
+                spec.key.get_or_insert_with(|| name.to_owned());
+            }
+            let mut tasks = Vec::new();
+            for tick in ticks {
+                let (id, spec) = (job_of(name, tick), spec.clone());
+                let task =
+                    self.add(Placed { id, spec, name: name.into(), slot: Some(slot), is_named: true }).await;
+                tasks.push(task.map_err(|error| after(tasks.len(), error))?);
+            }
+            Ok(tasks)
+        };
+        added.await.map_err(|error| error.at("pool.backfill", self.name()))
+    }
+
+    async fn read_schedule(&self, name: &str) -> Result<(SlotId, Schedule)> {
+        let read = |store: &mut Store| {
+            let schedule = store.part(0).and_then(|part| part.schedules.get(name)).cloned();
+            schedule.map(|schedule| (schedule, Vec::new())).ok_or(Refused::NotFound)
+        };
+        self.find((name, vec![schedule_cell(name)]), read).await.map_err(missing)
     }
 }
 

@@ -398,3 +398,8 @@ pub(super) fn refused_group(refused: &Refused) -> Error {
         _ => error(refused),
     }
 }
+
+/// The error of a call that makes several changes, after so many were made.
+pub(super) fn after(changes: usize, error: Error) -> Error {
+    if changes > 0 { error.with_maybe_applied(true) } else { error }
+}

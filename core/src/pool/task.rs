@@ -7,7 +7,8 @@ use bytes::Bytes;
 
 use super::Pool;
 use super::options::TaskOptions;
-use super::shared::Shared;
+use super::patience::Patience;
+use super::shared::{Shared, after};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::pool::backlog::Change;
 use crate::model::pool::groups::MOST;
@@ -70,6 +71,14 @@ impl TaskState {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct TaskInfo {
+    /// Its kind.
+    pub kind: String,
+    /// The version of its payload.
+    pub version: u32,
+    /// Its key, if it has one.
+    pub key: Option<String>,
+    /// Its tenant; empty if it has none.
+    pub tenant: String,
     /// Its state.
     pub state: TaskState,
     /// How often it was started.
@@ -97,6 +106,10 @@ impl TaskInfo {
             State::Cancelled(_) => TaskState::Cancelled,
         };
         Self {
+            kind: record.spec.kind.name.to_string(),
+            version: record.spec.kind.version,
+            key: record.spec.key.clone(),
+            tenant: record.spec.tenant.to_string(),
             state,
             starts: record.starts,
             failures: record.failures,
@@ -188,30 +201,65 @@ impl Pool {
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each as it was at some moment of the
     /// search. *Cost*: it reads the tasks of the pool, some hundreds at a time, until it has found enough.
     pub async fn tasks(&self, state: TaskState, most: usize) -> Result<Vec<(Task, TaskInfo)>> {
-        let listed = async {
-            let _pass = self.shared.enter()?;
-            self.shared.look().await?;
-            let slots: Vec<SlotId> = self.shared.groups().all_slots().collect();
-            let ((_, news), mut found) = (self.shared.link.news(slots.clone()).await?, Vec::new());
-            for (slot, _) in slots.into_iter().zip(news).filter(|(_, news)| *news > 0) {
-                let mut cursor = 0;
-                while found.len() < most {
-                    let page = self.shared.link.scan(slot, cursor).await?;
-                    found.extend(page.cells.iter().filter_map(|(name, cell)| {
-                        let info = TaskInfo::new(&record(cell).filter(|_| name.starts_with('j'))?);
-                        let task = Task { shared: self.shared.clone(), slot, id: name[1..].into() };
-                        (info.state == state).then_some((task, info))
-                    }));
-                    cursor = page.cursor;
-                    if cursor == 0 {
-                        break;
-                    }
+        let pick =
+            |task, record| Some((task, TaskInfo::new(&record))).filter(|(_, info)| info.state == state);
+        self.search(most, pick).await.map_err(|error| error.at("pool.tasks", self.name()))
+    }
+
+    /// [Resumes](Task::resume) the tasks that are dead, parked or retrying, at most `most`, and returns how many.
+    ///
+    /// *Errors*: `Invalid` for another state; `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic; a task
+    /// is skipped if it has changed meanwhile, or if its unique name is taken. *Cost*: that of [`Pool::tasks`], and two
+    /// round trips for each.
+    pub async fn resume_all(&self, state: TaskState, most: usize) -> Result<usize> {
+        let resumed = async {
+            if !matches!(state, TaskState::Dead | TaskState::Parked | TaskState::Retrying) {
+                let state = state.as_str();
+                return Err(Error::invalid(format!("state={state} must be dead, parked or retrying")));
+            }
+            let pick = |task, record: Record| {
+                (TaskInfo::new(&record).state == state).then_some(((record.asked, record.seq), task))
+            };
+            let (mut found, mut resumed) = (self.search(most, pick).await?, 0);
+            found.sort_by_key(|(age, _)| *age); // tasks of one key start in their order
+            for (_, task) in found {
+                match task.resume(None).await {
+                    Ok(()) => resumed += 1,
+                    Err(error) if matches!(error.kind(), ErrorKind::Conflict | ErrorKind::NotFound) => {}
+                    Err(error) => return Err(after(resumed, error)),
                 }
             }
-            found.truncate(most);
-            Ok(found)
+            Ok(resumed)
         };
-        listed.await.map_err(|error: Error| error.at("pool.tasks", self.name()))
+        resumed.await.map_err(|error| error.at("pool.resume_all", self.name()))
+    }
+
+    /// Reads the tasks of the pool until `pick` has picked enough.
+    pub(super) async fn search<T>(
+        &self,
+        most: usize,
+        pick: impl Fn(Task, Record) -> Option<T>,
+    ) -> Result<Vec<T>> {
+        let _pass = self.shared.enter()?;
+        self.shared.look().await?;
+        let slots: Vec<SlotId> = self.shared.groups().all_slots().collect();
+        let ((_, news), mut found) = (self.shared.link.news(slots.clone()).await?, Vec::new());
+        for (slot, _) in slots.into_iter().zip(news).filter(|(_, news)| *news > 0) {
+            let mut cursor = 0;
+            while found.len() < most {
+                let page = self.shared.link.scan(slot, cursor).await?;
+                found.extend(page.cells.iter().filter_map(|(name, cell)| {
+                    let id = name.strip_prefix('j')?.into();
+                    pick(Task { shared: self.shared.clone(), slot, id }, record(cell)?)
+                }));
+                cursor = page.cursor;
+                if cursor == 0 {
+                    break;
+                }
+            }
+        }
+        found.truncate(most);
+        Ok(found)
     }
 }
 
@@ -230,13 +278,47 @@ impl Task {
     ///
     /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
     pub async fn info(&self) -> Result<TaskInfo> {
-        let info = async {
-            let _pass = self.shared.enter()?;
-            let record = self.shared.job(self.slot, &self.id).await?;
-            let record = record.ok_or_else(|| Error::not_found("the task has ended long ago"))?;
-            Ok(TaskInfo::new(&record))
+        self.record().await.map(|record| TaskInfo::new(&record)).map_err(self.at("task.info"))
+    }
+
+    /// Returns its payload, for example to export or correct a task that was given up.
+    ///
+    /// *Errors*: as [`Task::info`]; `NotFound` also if it is done: then only its result is kept. *Cost*: one round trip.
+    pub async fn payload(&self) -> Result<Bytes> {
+        let payload = self.record().await.and_then(|record| match record.state {
+            State::Done(_) => Err(Error::not_found("the task is done, and only its result is kept")),
+            _ => Ok(record.spec.payload.into()),
+        });
+        payload.map_err(self.at("task.payload"))
+    }
+
+    /// Waits until a worker has started it, at most for this time.
+    ///
+    /// *Errors*: `Timeout` if it still waits, and it may start later; `Conflict` if it has ended without a start; those
+    /// of [`Task::info`]. *Cost*: it polls, at first after 2 ms and at last four times a second.
+    pub async fn started(&self, within: Duration) -> Result<()> {
+        let started = async {
+            let mut patience = Patience::new(within);
+            loop {
+                let record = self.record().await?;
+                if record.starts > 0 {
+                    return Ok(());
+                }
+                if let Some(ended) = end(Some(record)) {
+                    return ended.map(drop);
+                }
+                if !patience.pause().await {
+                    return Err(Error::timeout("the task is stored, but no worker has started it yet"));
+                }
+            }
         };
-        info.await.map_err(self.at("task.info"))
+        started.await.map_err(self.at("task.started"))
+    }
+
+    async fn record(&self) -> Result<Record> {
+        let _pass = self.shared.enter()?;
+        let record = self.shared.job(self.slot, &self.id).await?;
+        record.ok_or_else(|| Error::not_found("the task has ended long ago"))
     }
 
     /// Waits until the task has ended, and returns the result of its handler.

@@ -49,7 +49,7 @@ async fn bad_names_and_payloads_are_refused_with_the_limit() {
             ErrorKind::Invalid,
             "the payload has 67108864 bytes and the limit is 1048576",
         );
-        told(pool.dispatch("stay", "", "").await, ErrorKind::Invalid, "a resident is known by its key");
+        told(pool.dispatch("stay", "", "").await, ErrorKind::Invalid, "must not be empty");
         told(
             pool.notify("nobody", "").await,
             ErrorKind::NotFound,
