@@ -187,18 +187,32 @@ impl Job {
         name: &str,
         step: impl Future<Output = Result<Bytes, E>>,
     ) -> Result<Bytes, E> {
-        let kept =
-            self.node.job(self.fence.slot, &self.id).and_then(|record| record.steps.get(name).cloned());
-        if let Some(result) = kept {
-            return Ok(result.into());
+        if let Some(result) = self.recall(name) {
+            return Ok(result);
         }
         let result = step.await?;
-        let (step, kept) = (name.to_owned(), result.to_vec());
+        self.remember(name, result.clone()).await?;
+        Ok(result)
+    }
+
+    /// The result that this run or an earlier one has [stored](Job::remember) under this name.
+    #[must_use]
+    pub fn recall(&self, name: &str) -> Option<Bytes> {
+        let stored =
+            self.node.job(self.fence.slot, &self.id).and_then(|mut record| record.steps.remove(name));
+        // The worker has no copy of a slot that it has lost, or reads again.
+        stored.or_else(|| self.record.steps.get(name).cloned()).map(Bytes::from)
+    }
+
+    /// Stores the result of a finished part of the task until the task is done: see [`Job::once`].
+    ///
+    /// *Errors*: `Fenced` if another worker owns the task now. *Cost*: one round trip, shared with others.
+    pub async fn remember(&self, name: &str, result: impl Into<Bytes>) -> Result<()> {
+        let (step, kept) = (name.to_owned(), result.into().to_vec());
         let written = self.write(move |store, fence, run, _| {
             Ok(((), store.step(fence, run, &step, kept.clone())?, Vec::new()))
         });
-        written.await.map_err(|error| error.at("job.once", self.kind()))?;
-        Ok(result)
+        written.await.map_err(|error| error.at("job.remember", self.kind()))
     }
 
     /// Ends the task with this result, together with a step on maps and streams: all is stored, or nothing. What
