@@ -106,6 +106,7 @@ fn written(surface: &Surface, kind: &Type) -> String {
             "Value" => "T",
             "bool" => "boolean",
             "i64" | "u64" | "Sum" => "bigint | number",
+            "Timestamp" => "Date | number",
             "Start" => "StreamStart",
             "Headers" => "EventHeaders",
             "Message" => "Message<T>",

@@ -128,6 +128,7 @@ fn annotation(surface: &Surface, kind: &Type) -> String {
             "bool" => "bool".to_owned(),
             "f64" => "float".to_owned(),
             "Duration" => "float | timedelta".to_owned(),
+            "Timestamp" => "float | datetime".to_owned(),
             "Start" => "Start".to_owned(),
             "Headers" => "Headers | None".to_owned(),
             "Message" => "Message[V]".to_owned(),

@@ -45,6 +45,7 @@ const KNOWN: &[&str] = &[
     "TaskState",
     "Ticket",
     "Tickets",
+    "Timestamp",
     "Value",
     "WhenBehind",
     "bool",

@@ -291,6 +291,7 @@ impl Given {
                 return self.encoded(name, &encode, zero);
             }
             "String" if matches!(kind, Type::Many(_)) => ("[]string".to_owned(), format!("listed({name})")),
+            "Timestamp" => ("time.Time".to_owned(), format!("{name}.UnixMilli()")),
             "EventId" | "TaskState" => (written(kind).to_owned(), format!("string({name})")),
             "Duration" if matches!(kind, Type::Optional(_)) => {
                 (written(kind).to_owned(), format!("unless({name}, Forever)"))

@@ -62,6 +62,12 @@ const SHARED: &[(&str, &str, &[&str], &str)] = &[
         "Place says where an event or a task belongs, and when.",
     ),
     (
+        "DispatchOptions",
+        "TaskOptions",
+        &["DispatchOption", "TaskOption"],
+        "JobOption is an option of tasks and residents alike.",
+    ),
+    (
         "LimitOptions",
         "ScheduleOptions",
         &["LimitOption", "ScheduleOption"],
@@ -93,6 +99,7 @@ const FUNCTIONS: &[(&str, &str)] = &[
     ("catch_up", "CatchingUp"),
     ("overlap", "Overlapping"),
     ("moves", "Moving"),
+    ("version", "AtVersion"),
     ("min", "AtLeast"),
     ("max", "AtMost"),
 ];
@@ -258,7 +265,7 @@ pub(super) fn taken(name: &str, kind: &Type) -> Option<(&'static str, &'static s
     Some(match kind {
         Type::Many(inner) if inner.is_one("String") && name == "after" => ("ids ...string", "listed(ids)"),
         Type::Many(inner) if inner.is_time() => ("pauses ...time.Duration", "listed(pauses)"),
-        Type::Many(inner) if inner.is_one("String") && name == "seen" => {
+        Type::Many(inner) if inner.is_one("String") && ["seen", "versions"].contains(&name) => {
             ("versions ...string", "listed(versions)")
         }
         Type::Many(inner) if inner.is_one("String") => ("patterns ...string", "listed(patterns)"),

@@ -18,7 +18,7 @@ const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta
 from types import EllipsisType as NotGiven
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
 
