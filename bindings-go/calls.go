@@ -476,6 +476,21 @@ func (p *Pool[T]) Dispatch(ctx context.Context, kind string, key string, payload
 	return do(ctx, p.handle, "pool.dispatch", p.readTask, kind, key, encoded, named(options))
 }
 
+// Reconcile makes the residents of a kind match these keys: starts the missing ones with this payload, and stops all
+// others of this tenant. Without keys it stops all.
+//
+// Call it from the handler of a schedule to follow a list that changes. A key is skipped while its resident is still
+// stopping, or is of another kind or tenant.
+// Consistency: not atomic; after an error, call it again.
+// Cost: it reads all tasks of the pool; then a Stop or a Dispatch for each difference.
+func (p *Pool[T]) Reconcile(ctx context.Context, kind string, keys []string, payload T, options ...TenantOption) (Reconciled, error) {
+	encoded, err := p.of("pool.reconcile").Encode(payload)
+	if err != nil {
+		return Reconciled{}, err
+	}
+	return do(ctx, p.handle, "pool.reconcile", readReconciled, kind, listed(keys), encoded, named(options))
+}
+
 // Notify sends a message to the resident of a key. It gets all messages in order, each once.
 //
 // Errors: [ErrNotFound] if there is none; [ErrConflict] if it was stopped; [ErrLimited] if too many messages wait for
@@ -517,7 +532,8 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 // Schedule creates a schedule, which adds a task of this kind at each of its times, however many workers there are. It
 // replaces a schedule of the same name; tasks that this one has added are not added again.
 //
-// Errors: [ErrInvalid] without Cron and Every, for an invalid expression, or for an unknown Zone.
+// Errors: [ErrInvalid] without Cron and Every, for an invalid expression, or for an unknown Zone; [ErrConflict] if it
+// has a higher ScheduleVersion.
 // Consistency: it adds tasks while there is a worker.
 // Cost: three round trips; each task costs one.
 func (p *Pool[T]) Schedule(ctx context.Context, name string, kind string, payload T, options ...ScheduleOption) error {
@@ -526,6 +542,18 @@ func (p *Pool[T]) Schedule(ctx context.Context, name string, kind string, payloa
 		return err
 	}
 	return tell(ctx, p.handle, "pool.schedule", name, kind, encoded, named(options))
+}
+
+// Backfill adds the tasks of a schedule for past times, from the start to before the end. The id of each ends with "@"
+// and its time in milliseconds since 1970. They run one after the other, unless the schedule allows overlap. A schedule
+// with Every has no times before it was set.
+//
+// Errors: [ErrNotFound] if there is none; [ErrInvalid] for more than 1,000 times.
+// Consistency: not atomic; a time whose task is still kept gets no second one; at most the last 100 that are done are
+// kept.
+// Cost: two round trips, and one for each task.
+func (p *Pool[T]) Backfill(ctx context.Context, name string, start time.Time, end time.Time, options ...TenantOption) (Batch, error) {
+	return do(ctx, p.handle, "pool.backfill", readBatch, name, start.UnixMilli(), end.UnixMilli(), named(options))
 }
 
 // Unschedule removes a schedule, and its task if that has not started.
@@ -548,6 +576,31 @@ func (p *Pool[T]) LimitTenant(ctx context.Context, tenant string, options ...Lim
 // LimitKind limits the tasks of a kind, as LimitTenant does.
 func (p *Pool[T]) LimitKind(ctx context.Context, kind string, options ...LimitOption) error {
 	return tell(ctx, p.handle, "pool.limit_kind", kind, named(options))
+}
+
+// LimitKey limits the tasks of a key, as LimitTenant does. It applies to tasks that are added while the key has a
+// limit. Without options it removes the limit.
+//
+// Errors: [ErrLimited] if 1,000 keys have limits.
+func (p *Pool[T]) LimitKey(ctx context.Context, key string, options ...LimitOption) error {
+	return tell(ctx, p.handle, "pool.limit_key", key, named(options))
+}
+
+// LimitQueue limits how many tasks and residents may wait in the whole pool. It counts those that are added while the
+// pool has a limit. Without options it removes the limit.
+// Consistency: when this returns, it holds for all programs; only schedules and retries may exceed it.
+// Cost: two round trips.
+func (p *Pool[T]) LimitQueue(ctx context.Context, options ...QueueOption) error {
+	return tell(ctx, p.handle, "pool.limit_queue", named(options))
+}
+
+// ResumeAll resumes the tasks in a state (Dead, Parked or Retrying), at most Max, and returns how many.
+//
+// Errors: [ErrInvalid] for another state.
+// Consistency: not atomic; a task is skipped if it has changed meanwhile, or if its unique name is taken.
+// Cost: that of Tasks, and two round trips for each.
+func (p *Pool[T]) ResumeAll(ctx context.Context, state TaskState, max int) (int, error) {
+	return do(ctx, p.handle, "pool.resume_all", (*answer).int, string(state), max)
 }
 
 // AssignTenant assigns a tenant to a group of workers: from now on, only workers of this group run its new tasks and
@@ -577,6 +630,14 @@ func (p *Pool[T]) Shutdown(ctx context.Context) error {
 // Cost: none; the first call on the task shows whether it exists.
 func (p *Pool[T]) Task(id string) (*Task[T], error) {
 	return do(context.Background(), p.handle, "pool.task", p.readTask, id)
+}
+
+// Resident returns the resident of a key, whether it runs or waits for a worker.
+//
+// Errors: [ErrNotFound] if there is none; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: two round trips.
+func (p *Pool[T]) Resident(ctx context.Context, key string, options ...TenantOption) (*Task[T], error) {
+	return do(ctx, p.handle, "pool.resident", p.readTask, key, named(options))
 }
 
 // Tasks returns the tasks in a state, at most Max; for example those that were given up (Dead).
@@ -641,6 +702,17 @@ func (t *Task[T]) Info(ctx context.Context) (TaskInfo, error) {
 	return do(ctx, t.handle, "task.info", readTaskInfo)
 }
 
+// Payload returns its payload, for example to export or correct a task that was given up.
+//
+// Errors: [ErrNotFound] if it is done: then only its result is kept.
+func (t *Task[T]) Payload(ctx context.Context) (T, error) {
+	reply, err := do(ctx, t.handle, "task.payload", readReply)
+	if err != nil {
+		return *new(T), err
+	}
+	return t.of("task.payload").Decode(reply)
+}
+
 // Result waits until it has ended, and returns what its handler returned.
 //
 // Errors: [ErrConflict] if it was given up or cancelled, with the reason.
@@ -659,11 +731,20 @@ func (t *Task[T]) Cancel(ctx context.Context) error {
 	return tell(ctx, t.handle, "task.cancel")
 }
 
-// Resume starts it again after it was given up, with all its retries.
+// Resume starts it again after it was given up or parked, with all its retries.
 //
 // Errors: [ErrConflict] if it was not given up.
 func (t *Task[T]) Resume(ctx context.Context) error {
 	return tell(ctx, t.handle, "task.resume")
+}
+
+// ResumeWith starts it again as Resume does, with another payload.
+func (t *Task[T]) ResumeWith(ctx context.Context, payload T) error {
+	encoded, err := t.of("task.resume_with").Encode(payload)
+	if err != nil {
+		return err
+	}
+	return tell(ctx, t.handle, "task.resume_with", encoded)
 }
 
 // ID returns the id of its task.
@@ -683,6 +764,27 @@ func (j *Job[T]) Payload() (T, error) {
 		return *new(T), err
 	}
 	return j.of("job.payload").Decode(reply)
+}
+
+// Version returns the version of its payload.
+func (j *Job[T]) Version() int {
+	return local(j.handle, "job.version", (*answer).int)
+}
+
+// Remembers returns whether this run or an earlier one has stored a result under this name, by Remember.
+func (j *Job[T]) Remembers(name string) bool {
+	return local(j.handle, "job.remembers", (*answer).flag, name)
+}
+
+// Recall returns the result that Remember has stored under this name.
+//
+// Errors: [ErrNotFound] if there is none.
+func (j *Job[T]) Recall(name string) (T, error) {
+	reply, err := do(context.Background(), j.handle, "job.recall", readReply, name)
+	if err != nil {
+		return *new(T), err
+	}
+	return j.of("job.recall").Decode(reply)
 }
 
 // Key returns its key; empty if it has none.
@@ -723,6 +825,20 @@ func (j *Job[T]) Fence() uint64 {
 // Cost: one round trip, which concurrent calls share.
 func (j *Job[T]) Progress(ctx context.Context, text string) error {
 	return tell(ctx, j.handle, "job.progress", text)
+}
+
+// Remember stores the result of a finished part of the task, so that a retry can skip that part: see Remembers and
+// Recall.
+//
+// Errors: as Progress.
+// Consistency: it is kept until the task is done. If the worker dies before this returns, the part may run again.
+// Cost: one round trip, which concurrent calls share.
+func (j *Job[T]) Remember(ctx context.Context, name string, result T) error {
+	encoded, err := j.of("job.remember").Encode(result)
+	if err != nil {
+		return err
+	}
+	return tell(ctx, j.handle, "job.remember", name, encoded)
 }
 
 // Receive waits for the next message to a resident, and returns whether there is one. If not, the resident ends here,

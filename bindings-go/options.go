@@ -209,8 +209,7 @@ func (option) isTaskOption() {}
 
 // DispatchOption says options of a resident.
 type DispatchOption interface {
-	TaskOption
-	ScheduleOption
+	anyOption
 	isDispatchOption()
 }
 
@@ -235,13 +234,21 @@ type ScheduleOption interface {
 
 func (option) isScheduleOption() {}
 
-// LimitOption says limits for the tasks of a tenant or of a kind, over all workers.
+// LimitOption says limits for the tasks of a tenant, a kind or a key, over all workers.
 type LimitOption interface {
 	anyOption
 	isLimitOption()
 }
 
 func (option) isLimitOption() {}
+
+// QueueOption says the limit of a whole pool.
+type QueueOption interface {
+	LimitOption
+	isQueueOption()
+}
+
+func (option) isQueueOption() {}
 
 // WorkOption says options of a worker.
 type WorkOption interface {
@@ -366,6 +373,12 @@ type Place interface {
 	TaskOption
 }
 
+// JobOption is an option of tasks and residents alike.
+type JobOption interface {
+	DispatchOption
+	TaskOption
+}
+
 // Pause says that nothing starts for now.
 type Pause interface {
 	LimitOption
@@ -454,7 +467,7 @@ func Seen(versions ...string) ReplaceOption { return option{"seen", listed(versi
 func StandIn() EditOption { return option{"stand_in", true} }
 
 // TaskID: its id. If it is added again with the same id, it is the same task. Default: a random id.
-func TaskID(name string) DispatchOption { return option{"task_id", name} }
+func TaskID(name string) JobOption { return option{"task_id", name} }
 
 // Key: tasks with the same key run one after the other, in the order in which they were added.
 func Key(name string) Place { return option{"key", name} }
@@ -479,10 +492,34 @@ func Expires(d time.Duration) TaskOption { return option{"expires", d} }
 func Retries(n int) TaskOption { return option{"retries", n} }
 
 // RetryAfter: the pause after the first failure. It doubles with each failure, up to 5 minutes. Default: 1 s.
-func RetryAfter(d time.Duration) DispatchOption { return option{"retry_after", d} }
+func RetryAfter(d time.Duration) JobOption { return option{"retry_after", d} }
 
 // Unique: a unique name: until this task has ended, another task with the same name is refused.
 func Unique(name string) TaskOption { return option{"unique", name} }
+
+// UniqueUntilStart: its Unique name is free again as soon as it starts.
+func UniqueUntilStart() TaskOption { return option{"unique_until_start", true} }
+
+// UniqueFor: how long its Unique name stays taken from now on, whether the task has ended or not.
+func UniqueFor(d time.Duration) TaskOption { return option{"unique_for", d} }
+
+// Debounce: how long it waits for another task with its Unique name. That one is not refused: it replaces the payload,
+// and the wait begins again.
+func Debounce(d time.Duration) TaskOption { return option{"debounce", d} }
+
+// DebounceMax: how long Debounce may delay it in all. Default: no limit.
+func DebounceMax(d time.Duration) TaskOption { return option{"debounce_max", d} }
+
+// Park: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+// Default: it is given up, and they continue.
+func Park() TaskOption { return option{"park", true} }
+
+// AtVersion: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+func AtVersion(n int) JobOption { return option{"version", n} }
+
+// WaitForRoom: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+// not served in order. Default: it fails at once.
+func WaitForRoom(d time.Duration) JobOption { return option{"wait_for_room", d} }
 
 // After: the ids of tasks that have to be done first. To wait for one task, leave out Key or give the same one. To wait
 // for several tasks, give all of them the same Key.
@@ -491,7 +528,11 @@ func After(ids ...string) TaskOption { return option{"after", listed(ids)} }
 // Moving: when it may move to another worker while it runs, because workers have joined: always (Always, the default:
 // its handler is cancelled after the Grace of its worker), or never (Never). When its worker closes, it moves in any
 // case.
-func Moving(when Moves) DispatchOption { return option{"moves", string(when)} }
+func Moving(when Moves) JobOption { return option{"moves", string(when)} }
+
+// WaitForStart: how long the call waits for a worker to start it. After a timeout it is still stored, and starts later.
+// Default: the call returns as soon as it is stored.
+func WaitForStart(d time.Duration) DispatchOption { return option{"wait_for_start", d} }
 
 // Cron: a cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for
 // seconds.
@@ -512,6 +553,10 @@ func CatchingUp(how CatchUp) ScheduleOption { return option{"catch_up", string(h
 // (Queue), cancel the previous one (Cancel), or run both (Allow).
 func Overlapping(how Overlap) ScheduleOption { return option{"overlap", string(how)} }
 
+// ScheduleVersion: the version of the schedule. A lower one cannot replace it, so old programs do not undo a change
+// during a rolling deploy. Default: 0.
+func ScheduleVersion(n int) ScheduleOption { return option{"schedule_version", n} }
+
 // Paused: it is paused.
 func Paused() Pause { return option{"paused", true} }
 
@@ -519,7 +564,7 @@ func Paused() Pause { return option{"paused", true} }
 func Running(n int) LimitOption { return option{"running", n} }
 
 // Waiting: how many may wait; further tasks are refused. Default: no limit.
-func Waiting(n int) LimitOption { return option{"waiting", n} }
+func Waiting(n int) QueueOption { return option{"waiting", n} }
 
 // Rate: how many may start in each Period. Default: no limit.
 func Rate(n int) LimitOption { return option{"rate", n} }
@@ -542,6 +587,10 @@ func Weight(n int) WorkOption { return option{"weight", n} }
 // Group: the group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see
 // AssignTenant. Default: "default".
 func Group(name string) WorkOption { return option{"group", name} }
+
+// Versions: the versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other versions
+// wait for another worker. Default: all.
+func Versions(versions ...string) WorkOption { return option{"versions", listed(versions)} }
 
 // Live: only those that were heard of in the last two seconds. Default: false.
 func Live() OwnersOption { return option{"live", true} }

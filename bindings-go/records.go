@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "dd9237dc9b151194"
+var schema = "7fac7eec01a61217"
 
 // CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after Late.
 type CatchUp string
@@ -481,6 +481,23 @@ func readPublished(a *answer) (r Published) {
 	return r
 }
 
+// Reconciled is which residents were started and stopped.
+type Reconciled struct {
+	// Started: the keys whose residents were started.
+	Started []string
+	// Stopped: the keys whose residents were told to stop.
+	Stopped []string
+}
+
+func readReconciled(a *answer) (r Reconciled) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Started = all((*answer).text)(a)
+	r.Stopped = all((*answer).text)(a)
+	return r
+}
+
 // RingStatus is the state of a ring, as this peer knows it.
 type RingStatus struct {
 	// Members: the peers, by their addresses.
@@ -675,6 +692,14 @@ func readTaskCount(a *answer) (r TaskCount) {
 type TaskInfo struct {
 	// ID: its id, the same in all programs.
 	ID string
+	// Kind: its kind.
+	Kind string
+	// Version: the version of its payload.
+	Version int
+	// Key: its key, if it has one.
+	Key string
+	// Tenant: its tenant; empty if it has none.
+	Tenant string
 	// State: whether it waits, runs or has ended, and how.
 	State TaskState
 	// Starts: how often it was started.
@@ -694,6 +719,10 @@ func readTaskInfo(a *answer) (r TaskInfo) {
 		return r
 	}
 	r.ID = a.text()
+	r.Kind = a.text()
+	r.Version = int(a.u64())
+	r.Key = a.text()
+	r.Tenant = a.text()
 	r.State = TaskState(a.text())
 	r.Starts = a.u64()
 	r.Failures = int(a.u64())

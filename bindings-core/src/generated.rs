@@ -145,11 +145,17 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "pool.dispatch" => {
             &Operation { name: "pool.dispatch", writes: true, local: false, begin: pool_dispatch }
         }
+        "pool.reconcile" => {
+            &Operation { name: "pool.reconcile", writes: true, local: false, begin: pool_reconcile }
+        }
         "pool.notify" => &Operation { name: "pool.notify", writes: true, local: false, begin: pool_notify },
         "pool.ask" => &Operation { name: "pool.ask", writes: true, local: false, begin: pool_ask },
         "pool.stop" => &Operation { name: "pool.stop", writes: true, local: false, begin: pool_stop },
         "pool.schedule" => {
             &Operation { name: "pool.schedule", writes: true, local: false, begin: pool_schedule }
+        }
+        "pool.backfill" => {
+            &Operation { name: "pool.backfill", writes: true, local: false, begin: pool_backfill }
         }
         "pool.unschedule" => {
             &Operation { name: "pool.unschedule", writes: true, local: false, begin: pool_unschedule }
@@ -160,6 +166,15 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "pool.limit_kind" => {
             &Operation { name: "pool.limit_kind", writes: true, local: false, begin: pool_limit_kind }
         }
+        "pool.limit_key" => {
+            &Operation { name: "pool.limit_key", writes: true, local: false, begin: pool_limit_key }
+        }
+        "pool.limit_queue" => {
+            &Operation { name: "pool.limit_queue", writes: true, local: false, begin: pool_limit_queue }
+        }
+        "pool.resume_all" => {
+            &Operation { name: "pool.resume_all", writes: true, local: false, begin: pool_resume_all }
+        }
         "pool.assign_tenant" => {
             &Operation { name: "pool.assign_tenant", writes: true, local: false, begin: pool_assign_tenant }
         }
@@ -167,6 +182,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "pool.shutdown", writes: true, local: false, begin: pool_shutdown }
         }
         "pool.task" => &Operation { name: "pool.task", writes: false, local: false, begin: pool_task },
+        "pool.resident" => {
+            &Operation { name: "pool.resident", writes: false, local: false, begin: pool_resident }
+        }
         "pool.tasks" => &Operation { name: "pool.tasks", writes: false, local: false, begin: pool_tasks },
         "pool.schedule_info" => {
             &Operation { name: "pool.schedule_info", writes: false, local: false, begin: pool_schedule_info }
@@ -179,12 +197,23 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "pool.close" => &Operation { name: "pool.close", writes: false, local: false, begin: pool_close },
         "task.id" => &Operation { name: "task.id", writes: false, local: false, begin: task_id },
         "task.info" => &Operation { name: "task.info", writes: false, local: false, begin: task_info },
+        "task.payload" => {
+            &Operation { name: "task.payload", writes: false, local: false, begin: task_payload }
+        }
         "task.result" => &Operation { name: "task.result", writes: false, local: false, begin: task_result },
         "task.cancel" => &Operation { name: "task.cancel", writes: true, local: false, begin: task_cancel },
         "task.resume" => &Operation { name: "task.resume", writes: true, local: false, begin: task_resume },
+        "task.resume_with" => {
+            &Operation { name: "task.resume_with", writes: true, local: false, begin: task_resume_with }
+        }
         "job.id" => &Operation { name: "job.id", writes: false, local: true, begin: job_id },
         "job.kind" => &Operation { name: "job.kind", writes: false, local: true, begin: job_kind },
         "job.payload" => &Operation { name: "job.payload", writes: false, local: true, begin: job_payload },
+        "job.version" => &Operation { name: "job.version", writes: false, local: true, begin: job_version },
+        "job.remembers" => {
+            &Operation { name: "job.remembers", writes: false, local: true, begin: job_remembers }
+        }
+        "job.recall" => &Operation { name: "job.recall", writes: false, local: true, begin: job_recall },
         "job.key" => &Operation { name: "job.key", writes: false, local: true, begin: job_key },
         "job.tenant" => &Operation { name: "job.tenant", writes: false, local: true, begin: job_tenant },
         "job.attempt" => &Operation { name: "job.attempt", writes: false, local: true, begin: job_attempt },
@@ -197,6 +226,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "job.fence" => &Operation { name: "job.fence", writes: false, local: true, begin: job_fence },
         "job.progress" => {
             &Operation { name: "job.progress", writes: true, local: false, begin: job_progress }
+        }
+        "job.remember" => {
+            &Operation { name: "job.remember", writes: true, local: false, begin: job_remember }
         }
         "job.receive" => &Operation { name: "job.receive", writes: true, local: false, begin: job_receive },
         "job.done_with" => {
@@ -772,6 +804,15 @@ fn pool_dispatch(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.dispatch(kind, key, payload, options)))
 }
 
+fn pool_reconcile(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let kind = args.take("the kind")?;
+    let keys = args.take("keys")?;
+    let payload = args.take("the payload")?;
+    let options = args.options()?;
+    Ok(waits(on.reconcile(kind, keys, payload, options)))
+}
+
 fn pool_notify(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     let key = args.take("the key")?;
@@ -805,6 +846,15 @@ fn pool_schedule(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.schedule(name, kind, payload, options)))
 }
 
+fn pool_backfill(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let name = args.take("the name")?;
+    let start = args.take("the start")?;
+    let end = args.take("the end")?;
+    let options = args.options()?;
+    Ok(waits(on.backfill(name, start, end, options)))
+}
+
 fn pool_unschedule(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     let name = args.take("the name")?;
@@ -826,6 +876,26 @@ fn pool_limit_kind(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.limit_kind(kind, options)))
 }
 
+fn pool_limit_key(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let key = args.take("the key")?;
+    let options = args.options()?;
+    Ok(waits(on.limit_key(key, options)))
+}
+
+fn pool_limit_queue(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let options = args.options()?;
+    Ok(waits(on.limit_queue(options)))
+}
+
+fn pool_resume_all(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let state = args.take("the state")?;
+    let max = args.take("max")?;
+    Ok(waits(on.resume_all(state, max)))
+}
+
 fn pool_assign_tenant(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     let tenant = args.take("the tenant")?;
@@ -842,6 +912,13 @@ fn pool_task(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     let id = args.take("the id")?;
     Ok(Begun::Ready(on.task(id)?.into()))
+}
+
+fn pool_resident(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let key = args.take("the key")?;
+    let options = args.options()?;
+    Ok(waits(on.resident(key, options)))
 }
 
 fn pool_tasks(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -890,6 +967,11 @@ fn task_info(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.info()))
 }
 
+fn task_payload(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    Ok(waits(on.payload()))
+}
+
 fn task_result(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     Ok(waits(on.result()))
@@ -905,6 +987,12 @@ fn task_resume(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.resume()))
 }
 
+fn task_resume_with(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let payload = args.take("the payload")?;
+    Ok(waits(on.resume_with(payload)))
+}
+
 fn job_id(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     Ok(Begun::Ready(on.id()?.into()))
@@ -918,6 +1006,23 @@ fn job_kind(on: &Object, _: &mut Args) -> Result<Begun> {
 fn job_payload(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     Ok(Begun::Ready(on.payload()?.into()))
+}
+
+fn job_version(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.version()?.into()))
+}
+
+fn job_remembers(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.remembers(name)?.into()))
+}
+
+fn job_recall(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.recall(name)?.into()))
 }
 
 fn job_key(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -954,6 +1059,13 @@ fn job_progress(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let text = args.take("the text")?;
     Ok(waits(on.progress(text)))
+}
+
+fn job_remember(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let result = args.take("the result")?;
+    Ok(waits(on.remember(name, result)))
 }
 
 fn job_receive(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -1439,8 +1551,15 @@ impl Options for api::DeleteOptions {
 }
 
 impl Options for api::DispatchOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("task_id", None), ("tenant", None), ("retry_after", None), ("moves", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
+        ("task_id", None),
+        ("tenant", None),
+        ("retry_after", None),
+        ("moves", None),
+        ("version", None),
+        ("wait_for_room", None),
+        ("wait_for_start", None),
+    ];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
@@ -1448,6 +1567,9 @@ impl Options for api::DispatchOptions {
             tenant: args.option("tenant")?,
             retry_after: args.option("retry_after")?,
             moves: args.option("moves")?,
+            version: args.option("version")?,
+            wait_for_room: args.option("wait_for_room")?,
+            wait_for_start: args.option("wait_for_start")?,
         })
     }
 }
@@ -1645,6 +1767,14 @@ impl Options for api::PutOptions {
     }
 }
 
+impl Options for api::QueueOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("waiting", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { waiting: args.option("waiting")? })
+    }
+}
+
 impl Options for api::ReadOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("answers", None)];
 
@@ -1703,6 +1833,13 @@ impl Options for api::ScheduleOptions {
         ("retries", None),
         ("retry_after", None),
         ("unique", None),
+        ("unique_until_start", None),
+        ("unique_for", None),
+        ("debounce", None),
+        ("debounce_max", None),
+        ("park", None),
+        ("version", None),
+        ("wait_for_room", None),
         ("after", None),
         ("moves", None),
         ("cron", None),
@@ -1710,6 +1847,7 @@ impl Options for api::ScheduleOptions {
         ("every", None),
         ("catch_up", None),
         ("overlap", None),
+        ("schedule_version", None),
         ("paused", None),
     ];
 
@@ -1721,6 +1859,7 @@ impl Options for api::ScheduleOptions {
             every: args.option("every")?,
             catch_up: args.option("catch_up")?,
             overlap: args.option("overlap")?,
+            schedule_version: args.option("schedule_version")?,
             paused: args.option("paused")?,
         })
     }
@@ -1841,6 +1980,13 @@ impl Options for api::TaskOptions {
         ("retries", None),
         ("retry_after", None),
         ("unique", None),
+        ("unique_until_start", None),
+        ("unique_for", None),
+        ("debounce", None),
+        ("debounce_max", None),
+        ("park", None),
+        ("version", None),
+        ("wait_for_room", None),
         ("after", None),
         ("moves", None),
     ];
@@ -1857,6 +2003,13 @@ impl Options for api::TaskOptions {
             retries: args.option("retries")?,
             retry_after: args.option("retry_after")?,
             unique: args.option("unique")?,
+            unique_until_start: args.option("unique_until_start")?,
+            unique_for: args.option("unique_for")?,
+            debounce: args.option("debounce")?,
+            debounce_max: args.option("debounce_max")?,
+            park: args.option("park")?,
+            version: args.option("version")?,
+            wait_for_room: args.option("wait_for_room")?,
             after: args.option("after")?,
             moves: args.option("moves")?,
         })
@@ -1890,7 +2043,7 @@ impl Options for api::WatchOptions {
 
 impl Options for api::WorkOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("concurrency", None), ("grace", None), ("weight", None), ("group", None)];
+        &[("concurrency", None), ("grace", None), ("weight", None), ("group", None), ("versions", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
@@ -1898,6 +2051,7 @@ impl Options for api::WorkOptions {
             grace: args.option("grace")?,
             weight: args.option("weight")?,
             group: args.option("group")?,
+            versions: args.option("versions")?,
         })
     }
 }
@@ -2055,6 +2209,15 @@ impl From<ponos::stream::Published> for Plain {
     }
 }
 
+impl From<api::Reconciled> for Plain {
+    fn from(of: api::Reconciled) -> Self {
+        Self::List(vec![
+            Self::List(of.started.into_iter().map(Into::into).collect()),
+            Self::List(of.stopped.into_iter().map(Into::into).collect()),
+        ])
+    }
+}
+
 impl From<ponos::ring::RingStatus> for Plain {
     fn from(of: ponos::ring::RingStatus) -> Self {
         Self::List(vec![
@@ -2130,6 +2293,10 @@ impl From<api::TaskInfo> for Plain {
     fn from(of: api::TaskInfo) -> Self {
         Self::List(vec![
             of.id.into(),
+            of.kind.into(),
+            of.version.into(),
+            of.key.into(),
+            of.tenant.into(),
             of.state.into(),
             of.starts.into(),
             of.failures.into(),

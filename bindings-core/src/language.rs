@@ -64,14 +64,16 @@ impl Language {
         name.chars().filter_map(letter).chain(unit.chars())
     }
 
+    /// How a call spells an option, also one that messages spell as in a URL.
+    #[must_use]
+    pub fn spelled(self, name: &str) -> String {
+        self.letters(name).collect()
+    }
+
     /// What an option is called in this language; anything else, `the key` say, is as it was.
     #[must_use]
     pub fn option(self, name: &str) -> String {
-        if TIMES.contains(&name) || NAMES.contains(&name) {
-            self.letters(name).collect()
-        } else {
-            name.into()
-        }
+        if TIMES.contains(&name) || NAMES.contains(&name) { self.spelled(name) } else { name.into() }
     }
 
     /// Whether an option is called so in this language.

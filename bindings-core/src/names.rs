@@ -1,13 +1,15 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "dd9237dc9b151194";
+pub(crate) const SCHEMA: &str = "7fac7eec01a61217";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
     "ack_wait",
     "backoff",
     "connect_timeout",
+    "debounce",
+    "debounce_max",
     "delay",
     "every",
     "expires",
@@ -19,6 +21,9 @@ pub(crate) const TIMES: &[&str] = &[
     "retry_after",
     "timeout",
     "ttl",
+    "unique_for",
+    "wait_for_room",
+    "wait_for_start",
 ];
 
 /// The options that are none.
@@ -54,6 +59,7 @@ pub(crate) const NAMES: &[&str] = &[
     "order",
     "ordered",
     "overlap",
+    "park",
     "partitions",
     "paused",
     "peers",
@@ -63,6 +69,7 @@ pub(crate) const NAMES: &[&str] = &[
     "replay",
     "retries",
     "running",
+    "schedule_version",
     "secret",
     "seen",
     "share",
@@ -73,6 +80,9 @@ pub(crate) const NAMES: &[&str] = &[
     "tenant",
     "topics",
     "unique",
+    "unique_until_start",
+    "version",
+    "versions",
     "waiting",
     "watch_queue",
     "weight",

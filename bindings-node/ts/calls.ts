@@ -648,6 +648,26 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
+   * Makes the residents of a kind match these keys: starts the missing ones with this payload, and stops all
+   * others of this tenant. Without keys it stops all.
+   *
+   * Call it from the handler of a schedule to follow a list that changes. A key is skipped while its resident
+   * is still stopping, or is of another kind or tenant.
+   * *Consistency*: not atomic; after an error, call it again.
+   * *Cost*: it reads all tasks of the pool; then a `stop` or a `dispatch` for each difference.
+   */
+  async reconcile(
+    kind: string,
+    keys: Iterable<string>,
+    payload: T,
+    options?: Options.TenantOptions,
+  ): Promise<records.Reconciled> {
+    return records.reconciled(
+      await call(this[NATIVE], "pool.reconcile", [kind, [...keys], this[VALUES].encode(payload)], options),
+    );
+  }
+
+  /**
    * Sends a message to the resident of a key. It gets all messages in order, each once.
    *
    * *Errors*: `not_found` if there is none; `conflict` if it was stopped; `limited` if too many messages wait
@@ -685,12 +705,32 @@ export class Pool<T> extends Named<T> {
    * Creates a schedule, which adds a task of this kind at each of its times, however many workers there are.
    * It replaces a schedule of the same name; tasks that this one has added are not added again.
    *
-   * *Errors*: `invalid` without `cron` and `everyMs`, for an invalid expression, or for an unknown `zone`.
+   * *Errors*: `invalid` without `cron` and `everyMs`, for an invalid expression, or for an unknown `zone`;
+   * `conflict` if it has a higher `scheduleVersion`.
    * *Consistency*: it adds tasks while there is a worker.
    * *Cost*: three round trips; each task costs one.
    */
   async schedule(name: string, kind: string, payload: T, options?: Options.ScheduleOptions): Promise<void> {
     await call(this[NATIVE], "pool.schedule", [name, kind, this[VALUES].encode(payload)], options);
+  }
+
+  /**
+   * Adds the tasks of a schedule for past times, from the start to before the end. The id of each ends with
+   * "@" and its time in milliseconds since 1970. They run one after the other, unless the schedule allows
+   * overlap. A schedule with `everyMs` has no times before it was set.
+   *
+   * *Errors*: `not_found` if there is none; `invalid` for more than 1,000 times.
+   * *Consistency*: not atomic; a time whose task is still kept gets no second one; at most the last 100 that
+   * are done are kept.
+   * *Cost*: two round trips, and one for each task.
+   */
+  async backfill(
+    name: string,
+    start: Date | number,
+    end: Date | number,
+    options?: Options.TenantOptions,
+  ): Promise<records.Batch> {
+    return records.batch(await call(this[NATIVE], "pool.backfill", [name, start, end], options));
   }
 
   /**
@@ -717,6 +757,37 @@ export class Pool<T> extends Named<T> {
   /** Limits the tasks of a kind, as `limitTenant` does. */
   async limitKind(kind: string, options?: Options.LimitOptions): Promise<void> {
     await call(this[NATIVE], "pool.limit_kind", [kind], options);
+  }
+
+  /**
+   * Limits the tasks of a key, as `limitTenant` does. It applies to tasks that are added while the key has a
+   * limit. Without options it removes the limit.
+   *
+   * *Errors*: `limited` if 1,000 keys have limits.
+   */
+  async limitKey(key: string, options?: Options.LimitOptions): Promise<void> {
+    await call(this[NATIVE], "pool.limit_key", [key], options);
+  }
+
+  /**
+   * Limits how many tasks and residents may wait in the whole pool. It counts those that are added while the
+   * pool has a limit. Without options it removes the limit.
+   * *Consistency*: when this returns, it holds for all programs; only schedules and retries may exceed it.
+   * *Cost*: two round trips.
+   */
+  async limitQueue(options?: Options.QueueOptions): Promise<void> {
+    await call(this[NATIVE], "pool.limit_queue", [], options);
+  }
+
+  /**
+   * Resumes the tasks in a state (`dead`, `parked` or `retrying`), at most `max`, and returns how many.
+   *
+   * *Errors*: `invalid` for another state.
+   * *Consistency*: not atomic; a task is skipped if it has changed meanwhile, or if its unique name is taken.
+   * *Cost*: that of `tasks`, and two round trips for each.
+   */
+  async resumeAll(state: TaskState, max: number, options?: CallOptions): Promise<number> {
+    return await call(this[NATIVE], "pool.resume_all", [state, max], options);
   }
 
   /**
@@ -752,6 +823,16 @@ export class Pool<T> extends Named<T> {
    */
   task(id: string): Task<T> {
     return new Task(read(this[NATIVE], "pool.task", [id]), this[VALUES]);
+  }
+
+  /**
+   * Returns the resident of a key, whether it runs or waits for a worker.
+   *
+   * *Errors*: `not_found` if there is none; `closed`, `timeout`, `unavailable`.
+   * *Cost*: two round trips.
+   */
+  async resident(key: string, options?: Options.TenantOptions): Promise<Task<T>> {
+    return new Task(await call(this[NATIVE], "pool.resident", [key], options), this[VALUES]);
   }
 
   /**

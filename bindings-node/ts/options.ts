@@ -205,6 +205,29 @@ export interface TaskOptions extends CallOptions {
   retryAfterMs?: number | undefined;
   /** A unique name: until this task has ended, another task with the same name is refused. */
   unique?: string | undefined;
+  /** Its `unique` name is free again as soon as it starts. */
+  uniqueUntilStart?: boolean | undefined;
+  /** How many milliseconds its `unique` name stays taken from now on, whether the task has ended or not. */
+  uniqueForMs?: number | undefined;
+  /**
+   * How many milliseconds it waits for another task with its `unique` name. That one is not refused: it
+   * replaces the payload, and the wait begins again.
+   */
+  debounceMs?: number | undefined;
+  /** How many milliseconds `debounceMs` may delay it in all. Default: no limit. */
+  debounceMaxMs?: number | undefined;
+  /**
+   * It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+   * Default: it is given up, and they continue.
+   */
+  park?: boolean | undefined;
+  /** The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0. */
+  version?: number | undefined;
+  /**
+   * How many milliseconds the call waits if a limit of `waiting` tasks is reached, before it fails. Callers
+   * that wait are not served in order. Default: it fails at once.
+   */
+  waitForRoomMs?: number | undefined;
   /**
    * The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same one.
    * To wait for several tasks, give all of them the same `key`.
@@ -235,6 +258,18 @@ export interface DispatchOptions extends CallOptions {
    * it moves in any case.
    */
   moves?: Moves | undefined;
+  /** The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0. */
+  version?: number | undefined;
+  /**
+   * How many milliseconds the call waits if a limit of `waiting` tasks is reached, before it fails. Callers
+   * that wait are not served in order. Default: it fails at once.
+   */
+  waitForRoomMs?: number | undefined;
+  /**
+   * How many milliseconds the call waits for a worker to start it. After a timeout it is still stored, and
+   * starts later. Default: the call returns as soon as it is stored.
+   */
+  waitForStartMs?: number | undefined;
 }
 
 /** Whose resident or schedule it is. */
@@ -273,11 +308,16 @@ export interface ScheduleOptions extends TaskOptions {
    * (`queue`), cancel the previous one (`cancel`), or run both (`allow`).
    */
   overlap?: Overlap | undefined;
+  /**
+   * The version of the schedule. A lower one cannot replace it, so old programs do not undo a change during a
+   * rolling deploy. Default: 0.
+   */
+  scheduleVersion?: number | undefined;
   /** It is paused. */
   paused?: boolean | undefined;
 }
 
-/** Limits for the tasks of a tenant or of a kind, over all workers. */
+/** Limits for the tasks of a tenant, a kind or a key, over all workers. */
 export interface LimitOptions extends CallOptions {
   /** How many may run at the same time. Default: no limit. */
   running?: bigint | number | undefined;
@@ -291,6 +331,12 @@ export interface LimitOptions extends CallOptions {
   share?: number | undefined;
   /** It is paused. */
   paused?: boolean | undefined;
+}
+
+/** The limit of a whole pool. */
+export interface QueueOptions extends CallOptions {
+  /** How many may wait; further tasks are refused. Default: no limit. */
+  waiting?: bigint | number | undefined;
 }
 
 /** Options of a worker. */
@@ -311,6 +357,11 @@ export interface WorkOptions<T> extends CallOptions {
    * `assignTenant`. Default: "default".
    */
   group?: string | undefined;
+  /**
+   * The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other
+   * versions wait for another worker. Default: all.
+   */
+  versions?: readonly string[] | undefined;
 }
 
 /** Options of a store. */

@@ -6,7 +6,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "dd9237dc9b151194";
+export const SCHEMA = "7fac7eec01a61217";
 
 /**
  * Why a handler should stop, mildest first.
@@ -470,6 +470,20 @@ export type PublishedFields = [id: string | undefined, duplicate: boolean];
 export const published = ([id, duplicate]: PublishedFields): Published =>
   data({ id, seq: id === undefined ? id : BigInt(id.slice(id.indexOf("-") + 1)), duplicate });
 
+/** Which residents were started and stopped. */
+export interface Reconciled {
+  /** The keys whose residents were started. */
+  readonly started: string[];
+  /** The keys whose residents were told to stop. */
+  readonly stopped: string[];
+}
+
+/** @internal As it crosses the border. */
+export type ReconciledFields = [started: string[], stopped: string[]];
+
+/** @internal */
+export const reconciled = ([started, stopped]: ReconciledFields): Reconciled => data({ started, stopped });
+
 /** The state of a ring, as this peer knows it. */
 export interface RingStatus {
   /** The peers, by their addresses. */
@@ -654,6 +668,14 @@ export const taskCount = ([tenant, kind, waiting, running]: TaskCountFields): Ta
 export interface TaskInfo {
   /** Its id, the same in all programs. */
   readonly id: string;
+  /** Its kind. */
+  readonly kind: string;
+  /** The version of its payload. */
+  readonly version: number;
+  /** Its key, if it has one. */
+  readonly key: string | undefined;
+  /** Its tenant; empty if it has none. */
+  readonly tenant: string;
   /** Whether it waits, runs or has ended, and how. */
   readonly state: TaskState;
   /** How often it was started. */
@@ -671,6 +693,10 @@ export interface TaskInfo {
 /** @internal As it crosses the border. */
 export type TaskInfoFields = [
   id: string,
+  kind: string,
+  version: number,
+  key: string | undefined,
+  tenant: string,
   state: TaskState,
   starts: bigint,
   failures: number,
@@ -680,8 +706,20 @@ export type TaskInfoFields = [
 ];
 
 /** @internal */
-export const taskInfo = ([id, state, starts, failures, crashes, error, progress]: TaskInfoFields): TaskInfo =>
-  data({ id, state, starts: Number(starts), failures, crashes, error, progress });
+export const taskInfo = ([
+  id,
+  kind,
+  version,
+  key,
+  tenant,
+  state,
+  starts,
+  failures,
+  crashes,
+  error,
+  progress,
+]: TaskInfoFields): TaskInfo =>
+  data({ id, kind, version, key, tenant, state, starts: Number(starts), failures, crashes, error, progress });
 
 /** The result of a transaction. */
 export interface TxnDone {

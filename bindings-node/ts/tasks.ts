@@ -27,6 +27,15 @@ export class Task<T> extends Held<T> {
   }
 
   /**
+   * Returns its payload, for example to export or correct a task that was given up.
+   *
+   * *Errors*: `not_found` if it is done: then only its result is kept.
+   */
+  async payload(options?: CallOptions): Promise<T> {
+    return this[VALUES].decode(await call<Content>(this[NATIVE], "task.payload", [], options));
+  }
+
+  /**
    * Waits until it has ended, and returns what its handler returned.
    *
    * *Errors*: `conflict` if it was given up or cancelled, with the reason.
@@ -44,12 +53,17 @@ export class Task<T> extends Held<T> {
   }
 
   /**
-   * Starts it again after it was given up, with all its retries.
+   * Starts it again after it was given up or parked, with all its retries.
    *
    * *Errors*: `conflict` if it was not given up.
    */
   async resume(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "task.resume", [], options);
+  }
+
+  /** Starts it again as `resume` does, with another payload. */
+  async resumeWith(payload: T, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "task.resume_with", [this[VALUES].encode(payload)], options);
   }
 }
 
@@ -72,6 +86,25 @@ export class Job<T> extends Held<T> {
   /** Returns its payload. */
   get payload(): T {
     return this[VALUES].decode(read<Content>(this[NATIVE], "job.payload"));
+  }
+
+  /** Returns the version of its payload. */
+  get version(): number {
+    return read(this[NATIVE], "job.version");
+  }
+
+  /** Returns whether this run or an earlier one has stored a result under this name, by `remember`. */
+  remembers(name: string): boolean {
+    return read(this[NATIVE], "job.remembers", [name]);
+  }
+
+  /**
+   * Returns the result that `remember` has stored under this name.
+   *
+   * *Errors*: `not_found` if there is none.
+   */
+  recall(name: string): T {
+    return this[VALUES].decode(read<Content>(this[NATIVE], "job.recall", [name]));
   }
 
   /** Returns its key; empty if it has none. */
@@ -116,6 +149,19 @@ export class Job<T> extends Held<T> {
    */
   async progress(text: string, options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "job.progress", [text], options);
+  }
+
+  /**
+   * Stores the result of a finished part of the task, so that a retry can skip that part: see `remembers` and
+   * `recall`.
+   *
+   * *Errors*: as `progress`.
+   * *Consistency*: it is kept until the task is done. If the worker dies before this returns, the part may run
+   * again.
+   * *Cost*: one round trip, which concurrent calls share.
+   */
+  async remember(name: string, result: T, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "job.remember", [name, this[VALUES].encode(result)], options);
   }
 
   /**

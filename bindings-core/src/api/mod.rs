@@ -55,8 +55,8 @@ pub use map::{
 };
 pub use multistore::{EditOptions, Multistore, ReplaceOptions, ValueOptions};
 pub use pool::{
-    Batch, DispatchOptions, Job, LimitOptions, Pool, PoolOptions, ScheduleInfo, ScheduleOptions, Task,
-    TaskCount, TaskInfo, TaskOptions, TenantOptions, WorkOptions, Worker, WorkerInfo,
+    Batch, DispatchOptions, Job, LimitOptions, Pool, PoolOptions, QueueOptions, Reconciled, ScheduleInfo,
+    ScheduleOptions, Task, TaskCount, TaskInfo, TaskOptions, TenantOptions, WorkOptions, Worker, WorkerInfo,
 };
 pub use ring::{
     ExecuteOptions, JoinOptions, Kept, OwnersOptions, PutOptions, ReadOptions, RegisterOptions, Ring,

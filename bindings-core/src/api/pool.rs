@@ -1,15 +1,16 @@
 //! Worker pools: many workers share the tasks of a pool, and each task runs on one of them.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
 use ponos::border::{FetchedJobs, HostedJob, HostedWorker};
 use ponos::model::value::Deadline;
-use ponos::pool::{CatchUp, Count, Done, Limit, Moves, Overlap, Rate, TaskState, When, Whose};
-use ponos::{Error, Result};
+use ponos::pool::{CatchUp, Count, Done, Limit, Moves, Overlap, Rate, TaskState, When, While, Whose};
+use ponos::{Error, ErrorKind, Result};
 
 use super::Step;
-use crate::args::{CallEnd, Max, Needed, Value};
+use crate::args::{CallEnd, Max, Needed, Timestamp, Value};
 
 /// A worker pool. Programs add tasks to it, and workers, in the same or in other programs, run them.
 ///
@@ -54,6 +55,22 @@ pub struct TaskOptions {
     pub retry_after: Option<Duration>,
     /// A unique name: until this task has ended, another task with the same name is refused.
     pub unique: Option<String>,
+    /// Its `unique` name is free again as soon as it starts.
+    pub unique_until_start: bool,
+    /// How long its `unique` name stays taken from now on, whether the task has ended or not.
+    pub unique_for: Option<Duration>,
+    /// How long it waits for another task with its `unique` name. That one is not refused: it replaces the payload, and the wait begins again.
+    pub debounce: Option<Duration>,
+    /// How long `debounce` may delay it in all. Default: no limit.
+    pub debounce_max: Option<Duration>,
+    /// It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and
+    /// they continue.
+    pub park: bool,
+    /// The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+    pub version: Option<u32>,
+    /// How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order.
+    /// Default: it fails at once.
+    pub wait_for_room: Option<Duration>,
     /// The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same one. To wait for several tasks, give all of them the same `key`.
     pub after: Vec<String>,
     /// When it may move to another worker while it runs, because workers have joined: always (`always`, the default: its handler is
@@ -73,6 +90,14 @@ pub struct DispatchOptions {
     /// When it may move to another worker because workers have joined: always (`always`, the default: its handler gets no more messages),
     /// while it waits for a message (`idle`), or never (`never`). When its worker closes, it moves in any case.
     pub moves: Option<Moves>,
+    /// The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+    pub version: Option<u32>,
+    /// How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order.
+    /// Default: it fails at once.
+    pub wait_for_room: Option<Duration>,
+    /// How long the call waits for a worker to start it. After a timeout it is still stored, and starts later. Default: the call returns as
+    /// soon as it is stored.
+    pub wait_for_start: Option<Duration>,
 }
 
 /// Whose resident or schedule it is.
@@ -94,6 +119,9 @@ pub struct WorkOptions {
     /// The group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see `assign_tenant`. Default:
     /// "default".
     pub group: Option<String>,
+    /// The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other versions wait for another worker.
+    /// Default: all.
+    pub versions: Vec<String>,
 }
 
 /// When a schedule adds tasks, and the options of these tasks. `task_id`, `delay` and `expires` do not apply.
@@ -114,11 +142,13 @@ pub struct ScheduleOptions {
     /// What to do if the previous task has not ended: skip the next one (`skip`, the default), let it wait (`queue`), cancel the
     /// previous one (`cancel`), or run both (`allow`).
     pub overlap: Option<Overlap>,
+    /// The version of the schedule. A lower one cannot replace it, so old programs do not undo a change during a rolling deploy. Default: 0.
+    pub schedule_version: Option<u32>,
     /// It is paused.
     pub paused: bool,
 }
 
-/// Limits for the tasks of a tenant or of a kind, over all workers.
+/// Limits for the tasks of a tenant, a kind or a key, over all workers.
 #[derive(Default)]
 pub struct LimitOptions {
     /// How many may run at the same time. Default: no limit.
@@ -133,6 +163,21 @@ pub struct LimitOptions {
     pub share: Option<u32>,
     /// It is paused.
     pub paused: bool,
+}
+
+/// The limit of a whole pool.
+#[derive(Default)]
+pub struct QueueOptions {
+    /// How many may wait; further tasks are refused. Default: no limit.
+    pub waiting: Option<u64>,
+}
+
+/// Which residents were started and stopped.
+pub struct Reconciled {
+    /// The keys whose residents were started.
+    pub started: Vec<String>,
+    /// The keys whose residents were told to stop.
+    pub stopped: Vec<String>,
 }
 
 /// Tasks that were added together.
@@ -171,6 +216,14 @@ pub struct TaskCount {
 pub struct TaskInfo {
     /// Its id, the same in all programs.
     pub id: String,
+    /// Its kind.
+    pub kind: String,
+    /// The version of its payload.
+    pub version: usize,
+    /// Its key, if it has one.
+    pub key: Option<String>,
+    /// Its tenant; empty if it has none.
+    pub tenant: String,
     /// Whether it waits, runs or has ended, and how.
     pub state: TaskState,
     /// How often it was started.
@@ -272,7 +325,31 @@ impl Pool {
         payload: Value,
         options: DispatchOptions,
     ) -> Result<Task> {
-        self.0.dispatch_with(&kind, &key, payload, options.core()?).await.map(Task)
+        let wait = options.wait_for_start;
+        let task = self.0.dispatch_with(&kind, &key, payload, options.core()?).await?;
+        if let Some(within) = wait {
+            task.started(within).await.map_err(|error| error.with_maybe_applied(true))?;
+        }
+        Ok(Task(task))
+    }
+
+    /// Makes the residents of a kind match these keys: starts the missing ones with this payload, and stops all others of this tenant.
+    /// Without keys it stops all.
+    ///
+    /// Call it from the handler of a schedule to follow a list that changes. A key is skipped while its resident is still stopping, or is of
+    /// another kind or tenant.
+    ///
+    /// *Consistency*: not atomic; after an error, call it again. *Cost*: it reads all tasks of the pool; then a `stop` or a `dispatch` for
+    /// each difference.
+    pub async fn reconcile(
+        self,
+        kind: String,
+        keys: Vec<String>,
+        payload: Value,
+        options: TenantOptions,
+    ) -> Result<Reconciled> {
+        let done = self.of(options).reconcile(&kind, &keys, payload).await?;
+        Ok(Reconciled { started: done.started, stopped: done.stopped })
     }
 
     /// Sends a message to the resident of a key. It gets all messages in order, each once.
@@ -308,7 +385,8 @@ impl Pool {
     /// Creates a schedule, which adds a task of this kind at each of its times, however many workers there are. It replaces a schedule
     /// of the same name; tasks that this one has added are not added again.
     ///
-    /// *Errors*: `Invalid` without `cron` and `every`, for an invalid expression, or for an unknown `zone`. *Consistency*: it adds tasks while there is a
+    /// *Errors*: `Invalid` without `cron` and `every`, for an invalid expression, or for an unknown `zone`; `Conflict` if it has a higher
+    /// `schedule_version`. *Consistency*: it adds tasks while there is a
     /// worker. *Cost*: three round trips; each task costs one.
     pub async fn schedule(
         self,
@@ -319,6 +397,23 @@ impl Pool {
     ) -> Result<()> {
         let (when, options) = options.core()?;
         self.0.schedule(&name, when, &kind, payload, options).await
+    }
+
+    /// Adds the tasks of a schedule for past times, from the start to before the end. The id of each ends with "@" and its time in
+    /// milliseconds since 1970. They run one after the other, unless the schedule allows overlap. A schedule with `every` has no times before
+    /// it was set.
+    ///
+    /// *Errors*: `NotFound` if there is none; `Invalid` for more than 1,000 times. *Consistency*: not atomic; a time whose task is still kept
+    /// gets no second one; at most the last 100 that are done are kept. *Cost*: two round trips, and one for each task.
+    pub async fn backfill(
+        self,
+        name: String,
+        start: Timestamp,
+        end: Timestamp,
+        options: TenantOptions,
+    ) -> Result<Batch> {
+        let tasks = self.of(options).backfill(&name, start.0, end.0).await?;
+        Ok(Batch { tasks: tasks.iter().map(ponos::pool::Task::id).collect(), last: None })
     }
 
     /// Removes a schedule, and its task if that has not started.
@@ -339,6 +434,30 @@ impl Pool {
     /// Limits the tasks of a kind, as `limit_tenant` does.
     pub async fn limit_kind(self, kind: String, options: LimitOptions) -> Result<()> {
         self.0.limit(&Whose::Kind(kind), options.core()).await
+    }
+
+    /// Limits the tasks of a key, as `limit_tenant` does. It applies to tasks that are added while the key has a limit. Without options it
+    /// removes the limit.
+    ///
+    /// *Errors*: `Limited` if 1,000 keys have limits.
+    pub async fn limit_key(self, key: String, options: LimitOptions) -> Result<()> {
+        self.0.limit(&Whose::Key(key), options.core()).await
+    }
+
+    /// Limits how many tasks and residents may wait in the whole pool. It counts those that are added while the pool has a limit. Without
+    /// options it removes the limit.
+    ///
+    /// *Consistency*: when this returns, it holds for all programs; only schedules and retries may exceed it. *Cost*: two round trips.
+    pub async fn limit_queue(self, options: QueueOptions) -> Result<()> {
+        self.0.limit(&Whose::Pool, Limit { waiting: options.waiting, ..Limit::default() }).await
+    }
+
+    /// Resumes the tasks in a state (`dead`, `parked` or `retrying`), at most `max`, and returns how many.
+    ///
+    /// *Errors*: `Invalid` for another state. *Consistency*: not atomic; a task is skipped if it has changed meanwhile, or if its unique name
+    /// is taken. *Cost*: that of `tasks`, and two round trips for each.
+    pub async fn resume_all(self, state: TaskState, max: Max) -> Result<usize> {
+        self.0.resume_all(state, max.0).await
     }
 
     /// Assigns a tenant to a group of workers: from now on, only workers of this group run its new tasks and residents. The group
@@ -367,6 +486,13 @@ impl Pool {
     /// *Errors*: `Invalid` if this is not the id of a task. *Cost*: none; the first call on the task shows whether it exists.
     pub fn task(&self, id: String) -> Result<Task> {
         self.0.task(&id).map(Task)
+    }
+
+    /// Returns the resident of a key, whether it runs or waits for a worker.
+    ///
+    /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    pub async fn resident(self, key: String, options: TenantOptions) -> Result<Task> {
+        self.of(options).resident(&key).await.map(Task)
     }
 
     /// Returns the tasks in a state, at most `max`; for example those that were given up (`dead`).
@@ -421,6 +547,7 @@ impl Pool {
     /// run elsewhere after the lease. *Cost*: some round trips to join; an idle worker sends about one command a second. It keeps the waiting tasks of its
     /// share in memory, about 2 KB each.
     pub async fn work(self, kinds: Vec<String>, options: WorkOptions) -> Result<Worker> {
+        let kinds = options.versions_of(kinds)?;
         self.0.work_hosted(kinds, options.core()).await.map(|worker| Worker(Arc::new(worker)))
     }
 
@@ -449,6 +576,13 @@ impl Task {
         self.0.info().await.map(|info| TaskInfo::new(&self.0, info))
     }
 
+    /// Returns its payload, for example to export or correct a task that was given up.
+    ///
+    /// *Errors*: `NotFound` if it is done: then only its result is kept.
+    pub async fn payload(self) -> Result<Value> {
+        self.0.payload().await
+    }
+
     /// Waits until it has ended, and returns what its handler returned.
     ///
     /// *Errors*: `Conflict` if it was given up or cancelled, with the reason. *Cost*: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in the first hour.
@@ -466,11 +600,16 @@ impl Task {
         self.0.cancel().await
     }
 
-    /// Starts it again after it was given up, with all its retries.
+    /// Starts it again after it was given up or parked, with all its retries.
     ///
     /// *Errors*: `Conflict` if it was not given up.
     pub async fn resume(self) -> Result<()> {
         self.0.resume(None).await
+    }
+
+    /// Starts it again as `resume` does, with another payload.
+    pub async fn resume_with(self, payload: Value) -> Result<()> {
+        self.0.resume(Some(payload)).await
     }
 }
 
@@ -493,6 +632,24 @@ impl Job {
     /// Returns its payload.
     pub fn payload(&self) -> Result<Value> {
         Ok(Value::copy_from_slice(self.0.payload()))
+    }
+
+    /// Returns the version of its payload.
+    pub fn version(&self) -> Result<usize> {
+        Ok(self.0.job().map_or(0, |job| job.version() as usize))
+    }
+
+    /// Returns whether this run or an earlier one has stored a result under this name, by `remember`.
+    pub fn remembers(&self, name: String) -> Result<bool> {
+        Ok(self.0.job().is_ok_and(|job| job.recall(&name).is_some()))
+    }
+
+    /// Returns the result that `remember` has stored under this name.
+    ///
+    /// *Errors*: `NotFound` if there is none.
+    pub fn recall(&self, name: String) -> Result<Value> {
+        let missing = || Error::new(ErrorKind::NotFound, format!("the task remembers nothing as {name:?}"));
+        self.0.job()?.recall(&name).ok_or_else(missing)
     }
 
     /// Returns its key; empty if it has none.
@@ -535,6 +692,14 @@ impl Job {
     /// concurrent calls share.
     pub async fn progress(self, text: String) -> Result<()> {
         self.0.job()?.progress(text).await
+    }
+
+    /// Stores the result of a finished part of the task, so that a retry can skip that part: see `remembers` and `recall`.
+    ///
+    /// *Errors*: as `progress`. *Consistency*: it is kept until the task is done. If the worker dies before this returns, the part may run
+    /// again. *Cost*: one round trip, which concurrent calls share.
+    pub async fn remember(self, name: String, result: Value) -> Result<()> {
+        self.0.job()?.remember(&name, result).await
     }
 }
 
@@ -675,10 +840,22 @@ impl Pool {
 
 impl TaskInfo {
     fn new(task: &ponos::pool::Task, info: ponos::pool::TaskInfo) -> Self {
-        let ponos::pool::TaskInfo { state, starts, failures, crashes, error, progress, .. } = info;
+        let ponos::pool::TaskInfo {
+            kind,
+            version,
+            key,
+            tenant,
+            state,
+            starts,
+            failures,
+            crashes,
+            error,
+            progress,
+            ..
+        } = info;
         let progress = String::from_utf8_lossy(&progress).into_owned();
-        let [failures, crashes] = [failures, crashes].map(|times| times as usize);
-        Self { id: task.id(), state, starts, failures, crashes, error, progress }
+        let [version, failures, crashes] = [version, failures, crashes].map(|number| number as usize);
+        Self { id: task.id(), kind, version, key, tenant, state, starts, failures, crashes, error, progress }
     }
 }
 
@@ -706,6 +883,8 @@ impl TaskOptions {
         options.moves = self.moves.unwrap_or_default();
         options.tenant = self.tenant.unwrap_or_default();
         options.priority = self.priority.unwrap_or_default();
+        options.version = self.version.unwrap_or_default();
+        options.wait_for_room = self.wait_for_room.unwrap_or_default();
         options.delay = self.delay.unwrap_or_default();
         if let Some(failures) = self.retries {
             options = options.retries(failures);
@@ -714,17 +893,40 @@ impl TaskOptions {
             let longest = Duration::from_millis(options.retry.longest);
             options = options.backoff(first, longest.max(first));
         }
-        Ok(match self.unique {
-            Some(name) => options.unique(name, ponos::pool::While::Open),
-            None => options,
+        if self.park {
+            options = options.park();
+        }
+        if self.debounce_max.is_some() && self.debounce.is_none() {
+            return Err(Error::invalid("a longest wait for debouncing needs the option debounce"));
+        }
+        Ok(match (self.unique, self.unique_until_start, self.unique_for, self.debounce) {
+            (None, false, None, None) => options,
+            (None, ..) => {
+                return Err(Error::invalid("these options need a name: give it as the option unique"));
+            }
+            (Some(name), false, None, None) => options.unique(name, While::Open),
+            (Some(name), true, None, None) => options.unique(name, While::Queued),
+            (Some(name), false, Some(time), None) => {
+                options.unique(name, While::Time(time.as_millis() as u64))
+            }
+            (Some(name), false, None, Some(delay)) => {
+                let longest = self.debounce_max.unwrap_or(Duration::MAX);
+                options.debounce(name, delay.min(longest), longest)
+            }
+            _ => {
+                return Err(Error::invalid(
+                    "a task is unique until it starts, or for a time, or debounced: choose one",
+                ));
+            }
         })
     }
 }
 
 impl DispatchOptions {
     fn core(self) -> Result<ponos::pool::TaskOptions> {
-        let Self { task_id, tenant, retry_after, moves } = self;
-        TaskOptions { task_id, tenant, retry_after, moves, ..TaskOptions::default() }.core()
+        let Self { task_id, tenant, retry_after, moves, version, wait_for_room, .. } = self;
+        TaskOptions { task_id, tenant, retry_after, moves, version, wait_for_room, ..TaskOptions::default() }
+            .core()
     }
 }
 
@@ -737,6 +939,7 @@ impl ScheduleOptions {
         };
         let options = ponos::pool::ScheduleOptions::default().task(self.task.core()?).paused(self.paused);
         let options = options.catch_up(self.catch_up.unwrap_or_default()).zone(self.zone.unwrap_or_default());
+        let options = options.version(self.schedule_version.unwrap_or_default());
         Ok((when, options.overlap(self.overlap.unwrap_or_default())))
     }
 }
@@ -751,6 +954,24 @@ impl LimitOptions {
 }
 
 impl WorkOptions {
+    /// These kinds, each with the versions that the worker runs.
+    fn versions_of(&self, kinds: Vec<String>) -> Result<Vec<(String, RangeInclusive<u32>)>> {
+        let mut kinds: Vec<_> = kinds.into_iter().map(|kind| (kind, 0..=u32::MAX)).collect();
+        for given in &self.versions {
+            let wrong =
+                || Error::invalid(format!("versions are like \"send=2\" or \"send=0-3\", not {given:?}"));
+            let (kind, range) = given.rsplit_once('=').ok_or_else(wrong)?;
+            let (lowest, highest) = range.split_once('-').unwrap_or((range, range));
+            let range = lowest.parse().map_err(|_| wrong())?..=highest.parse().map_err(|_| wrong())?;
+            if range.is_empty() {
+                return Err(wrong());
+            }
+            let unknown = || Error::invalid(format!("there is no handler for the versions {given:?}"));
+            kinds.iter_mut().find(|(known, _)| known == kind).ok_or_else(unknown)?.1 = range;
+        }
+        Ok(kinds)
+    }
+
     fn core(self) -> ponos::pool::WorkOptions {
         let mut options = ponos::pool::WorkOptions::default();
         options.concurrency = self.concurrency.unwrap_or(options.concurrency);

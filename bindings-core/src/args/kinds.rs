@@ -25,6 +25,18 @@ impl Argument for Max {
     }
 }
 
+/// A point in time, in milliseconds since 1970.
+#[derive(Clone, Copy, Debug)]
+pub struct Timestamp(pub u64);
+
+impl Argument for Timestamp {
+    const WANTED: &'static str = "a point in time";
+
+    fn read(name: &str, given: Plain) -> Result<Self> {
+        moment(name, given).map(Self)
+    }
+}
+
 /// What is added to a counter. A language whose plain number is a float gets one back, and no sum that it could not hold.
 #[derive(Clone, Copy, Debug)]
 pub enum Sum {

@@ -11,7 +11,7 @@ use ponos::{Bytes, Error, Result};
 use crate::language::{Language, spoken};
 use crate::plain::{Misuse, Plain};
 
-pub use kinds::{Asker, CallEnd, Headers, Max, Sum, Tickets};
+pub use kinds::{Asker, CallEnd, Headers, Max, Sum, Tickets, Timestamp};
 pub(crate) use txn::condition;
 pub use txn::{Compare, Part};
 pub use word::Word;
@@ -122,7 +122,7 @@ impl Args {
         for (name, value) in fields {
             let Some(at) = names.iter().position(|(known, _)| spoken().calls(known, &name)) else {
                 let name = if spoken() == Language::Go { spoken().option(&name) } else { name };
-                let known: Vec<String> = names.iter().map(|(name, _)| spoken().option(name)).collect();
+                let known: Vec<String> = names.iter().map(|(name, _)| spoken().spelled(name)).collect();
                 let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
                 let message = format!("unknown option {name:?}; known are {known}");
                 return Err(Error::invalid(message).with_source(Misuse::Type));

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta
 from types import EllipsisType as NotGiven
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
 
@@ -25,6 +25,7 @@ from .records import (
     Message,
     Owners,
     Published,
+    Reconciled,
     RingStatus,
     ScheduleInfo,
     ServeCounts,
@@ -1186,6 +1187,13 @@ class Pool(Held[V]):
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
         unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
         after: Topics = (),
         moves: Literal["always", "idle", "never"] | None = None,
     ) -> Task[V]:
@@ -1203,6 +1211,18 @@ class Pool(Held[V]):
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
           Default: 1 s.
         - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
+        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
+          not.
+        - `debounce`, in seconds: How long it waits for another task with its `unique` name. That one is not refused:
+          it replaces the payload, and the wait begins again.
+        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
+        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
+          cancelled. Default: it is given up, and they continue.
+        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
+          Default: 0.
+        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
+          fails. Callers that wait are not served in order. Default: it fails at once.
         - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
           one. To wait for several tasks, give all of them the same `key`.
         - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
@@ -1237,6 +1257,13 @@ class Pool(Held[V]):
                     retries,
                     retry_after,
                     unique,
+                    unique_until_start,
+                    unique_for,
+                    debounce,
+                    debounce_max,
+                    park,
+                    version,
+                    wait_for_room,
                     after,
                     moves,
                 ],
@@ -1258,6 +1285,13 @@ class Pool(Held[V]):
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
         unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
         after: Topics = (),
         moves: Literal["always", "idle", "never"] | None = None,
     ) -> Batch:
@@ -1276,6 +1310,18 @@ class Pool(Held[V]):
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
           Default: 1 s.
         - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
+        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
+          not.
+        - `debounce`, in seconds: How long it waits for another task with its `unique` name. That one is not refused:
+          it replaces the payload, and the wait begins again.
+        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
+        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
+          cancelled. Default: it is given up, and they continue.
+        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
+          Default: 0.
+        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
+          fails. Callers that wait are not served in order. Default: it fails at once.
         - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
           one. To wait for several tasks, give all of them the same `key`.
         - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
@@ -1304,6 +1350,13 @@ class Pool(Held[V]):
                     retries,
                     retry_after,
                     unique,
+                    unique_until_start,
+                    unique_for,
+                    debounce,
+                    debounce_max,
+                    park,
+                    version,
+                    wait_for_room,
                     after,
                     moves,
                 ],
@@ -1327,6 +1380,13 @@ class Pool(Held[V]):
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
         unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
         after: Topics = (),
         moves: Literal["always", "idle", "never"] | None = None,
     ) -> Batch:
@@ -1345,6 +1405,18 @@ class Pool(Held[V]):
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
           Default: 1 s.
         - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
+        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
+          not.
+        - `debounce`, in seconds: How long it waits for another task with its `unique` name. That one is not refused:
+          it replaces the payload, and the wait begins again.
+        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
+        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
+          cancelled. Default: it is given up, and they continue.
+        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
+          Default: 0.
+        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
+          fails. Callers that wait are not served in order. Default: it fails at once.
         - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
           one. To wait for several tasks, give all of them the same `key`.
         - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
@@ -1373,6 +1445,13 @@ class Pool(Held[V]):
                     retries,
                     retry_after,
                     unique,
+                    unique_until_start,
+                    unique_for,
+                    debounce,
+                    debounce_max,
+                    park,
+                    version,
+                    wait_for_room,
                     after,
                     moves,
                 ],
@@ -1406,6 +1485,9 @@ class Pool(Held[V]):
         tenant: str | None = None,
         retry_after: float | timedelta | None = None,
         moves: Literal["always", "idle", "never"] | None = None,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        wait_for_start: float | timedelta | None = None,
     ) -> Task[V]:
         """Starts a resident: a task that stays, with one handler in the whole pool for its key. It runs until it is
         stopped, or its handler returns. If its worker dies, it continues on another one, with the state that it has
@@ -1418,6 +1500,12 @@ class Pool(Held[V]):
         - `moves`: When it may move to another worker because workers have joined: always (`always`, the default: its
           handler gets no more messages), while it waits for a message (`idle`), or never (`never`). When its worker
           closes, it moves in any case.
+        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
+          Default: 0.
+        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
+          fails. Callers that wait are not served in order. Default: it fails at once.
+        - `wait_for_start`, in seconds: How long the call waits for a worker to start it. After a timeout it is still
+          stored, and starts later. Default: the call returns as soon as it is stored.
 
         Errors: `ConflictError` if the key has a resident.
         Consistency: as `enqueue`.
@@ -1448,9 +1536,26 @@ class Pool(Held[V]):
                 kind,
                 key,
                 self._encode(payload),
-                [task_id, tenant, retry_after, moves],
+                [task_id, tenant, retry_after, moves, version, wait_for_room, wait_for_start],
             )
         )
+
+    async def reconcile(
+        self, kind: str, keys: Topics, payload: V, *, tenant: str | None = None
+    ) -> Reconciled:
+        """Makes the residents of a kind match these keys: starts the missing ones with this payload, and stops all
+        others of this tenant. Without keys it stops all.
+
+        Call it from the handler of a schedule to follow a list that changes. A key is skipped while its resident is
+        still stopping, or is of another kind or tenant.
+
+        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
+          they have their own keys.
+
+        Consistency: not atomic; after an error, call it again.
+        Cost: it reads all tasks of the pool; then a `stop` or a `dispatch` for each difference.
+        """
+        return Reconciled(*await do(self._ask, "pool.reconcile", kind, keys, self._encode(payload), [tenant]))
 
     async def notify(self, key: str, payload: V, *, tenant: str | None = None) -> None:
         """Sends a message to the resident of a key. It gets all messages in order, each once.
@@ -1504,6 +1609,13 @@ class Pool(Held[V]):
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
         unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
         after: Topics = (),
         moves: Literal["always", "idle", "never"] | None = None,
         cron: str | None = None,
@@ -1511,6 +1623,7 @@ class Pool(Held[V]):
         every: float | timedelta | None = None,
         catch_up: Literal["skip", "once", "all"] | None = None,
         overlap: Literal["skip", "queue", "cancel", "allow"] | None = None,
+        schedule_version: int | None = None,
         paused: bool = False,
     ) -> None:
         """Creates a schedule, which adds a task of this kind at each of its times, however many workers there are. It
@@ -1528,6 +1641,18 @@ class Pool(Held[V]):
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
           Default: 1 s.
         - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
+        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
+          not.
+        - `debounce`, in seconds: How long it waits for another task with its `unique` name. That one is not refused:
+          it replaces the payload, and the wait begins again.
+        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
+        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
+          cancelled. Default: it is given up, and they continue.
+        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
+          Default: 0.
+        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
+          fails. Callers that wait are not served in order. Default: it fails at once.
         - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
           one. To wait for several tasks, give all of them the same `key`.
         - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
@@ -1542,9 +1667,12 @@ class Pool(Held[V]):
           default), one (`once`), or all (`all`).
         - `overlap`: What to do if the previous task has not ended: skip the next one (`skip`, the default), let it
           wait (`queue`), cancel the previous one (`cancel`), or run both (`allow`).
+        - `schedule_version`: The version of the schedule. A lower one cannot replace it, so old programs do not undo
+          a change during a rolling deploy. Default: 0.
         - `paused`: It is paused.
 
-        Errors: `InvalidError` without `cron` and `every`, for an invalid expression, or for an unknown `zone`.
+        Errors: `InvalidError` without `cron` and `every`, for an invalid expression, or for an unknown `zone`;
+        `ConflictError` if it has a higher `schedule_version`.
         Consistency: it adds tasks while there is a worker.
         Cost: three round trips; each task costs one.
         """
@@ -1565,6 +1693,13 @@ class Pool(Held[V]):
                 retries,
                 retry_after,
                 unique,
+                unique_until_start,
+                unique_for,
+                debounce,
+                debounce_max,
+                park,
+                version,
+                wait_for_room,
                 after,
                 moves,
                 cron,
@@ -1572,9 +1707,27 @@ class Pool(Held[V]):
                 every,
                 catch_up,
                 overlap,
+                schedule_version,
                 paused,
             ],
         )
+
+    async def backfill(
+        self, name: str, start: float | datetime, end: float | datetime, *, tenant: str | None = None
+    ) -> Batch:
+        """Adds the tasks of a schedule for past times, from the start to before the end. The id of each ends with "@"
+        and its time in milliseconds since 1970. They run one after the other, unless the schedule allows overlap. A
+        schedule with `every` has no times before it was set.
+
+        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
+          they have their own keys.
+
+        Errors: `NotFoundError` if there is none; `InvalidError` for more than 1,000 times.
+        Consistency: not atomic; a time whose task is still kept gets no second one; at most the last 100 that are
+        done are kept.
+        Cost: two round trips, and one for each task.
+        """
+        return Batch(*await do(self._ask, "pool.backfill", name, start, end, [tenant]))
 
     async def unschedule(self, name: str, *, tenant: str | None = None) -> None:
         """Removes a schedule, and its task if that has not started.
@@ -1636,6 +1789,55 @@ class Pool(Held[V]):
         """
         await do(self._ask, "pool.limit_kind", kind, [running, waiting, rate, period, share, paused])
 
+    async def limit_key(
+        self,
+        key: str,
+        *,
+        running: int | None = None,
+        waiting: int | None = None,
+        rate: int | None = None,
+        period: float | timedelta | None = None,
+        share: int | None = None,
+        paused: bool = False,
+    ) -> None:
+        """Limits the tasks of a key, as `limit_tenant` does. It applies to tasks that are added while the key has a
+        limit. Without options it removes the limit.
+
+        - `running`: How many may run at the same time. Default: no limit.
+        - `waiting`: How many may wait; further tasks are refused. Default: no limit.
+        - `rate`: How many may start in each `period`. Default: no limit.
+        - `period`, in seconds: The period of `rate`. Default: 1 s.
+        - `share`: The share of a tenant, relative to the other tenants. Default: 1.
+        - `paused`: It is paused.
+
+        Errors: `LimitedError` if 1,000 keys have limits.
+        """
+        await do(self._ask, "pool.limit_key", key, [running, waiting, rate, period, share, paused])
+
+    async def limit_queue(self, *, waiting: int | None = None) -> None:
+        """Limits how many tasks and residents may wait in the whole pool. It counts those that are added while the pool
+        has a limit. Without options it removes the limit.
+
+        - `waiting`: How many may wait; further tasks are refused. Default: no limit.
+
+        Consistency: when this returns, it holds for all programs; only schedules and retries may exceed it.
+        Cost: two round trips.
+        """
+        await do(self._ask, "pool.limit_queue", [waiting])
+
+    async def resume_all(
+        self,
+        state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"],
+        max: int,
+    ) -> int:
+        """Resumes the tasks in a state (`dead`, `parked` or `retrying`), at most `max`, and returns how many.
+
+        Errors: `InvalidError` for another state.
+        Consistency: not atomic; a task is skipped if it has changed meanwhile, or if its unique name is taken.
+        Cost: that of `tasks`, and two round trips for each.
+        """
+        return await do(self._ask, "pool.resume_all", state, max)
+
     async def assign_tenant(self, tenant: str, group: str) -> None:
         """Assigns a tenant to a group of workers: from now on, only workers of this group run its new tasks and
         residents. The group "default" serves all tenants that were never assigned.
@@ -1664,6 +1866,17 @@ class Pool(Held[V]):
         Cost: none; the first call on the task shows whether it exists.
         """
         return Task(self._ask("pool.task", id))
+
+    async def resident(self, key: str, *, tenant: str | None = None) -> Task[V]:
+        """Returns the resident of a key, whether it runs or waits for a worker.
+
+        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
+          they have their own keys.
+
+        Errors: `NotFoundError` if there is none; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: two round trips.
+        """
+        return Task(await do(self._ask, "pool.resident", key, [tenant]))
 
     async def tasks(
         self,
@@ -1713,6 +1926,7 @@ class Pool(Held[V]):
         grace: float | timedelta | None = None,
         weight: int | None = None,
         group: str | None = None,
+        versions: Topics = (),
     ) -> Opening[Worker[V]]:
         """Starts a worker: it runs tasks with these handlers, one for each kind, until it is closed. What a handler
         returns is the result of the task; if it fails, the task is retried. Any number of programs can do this, also
@@ -1727,6 +1941,8 @@ class Pool(Held[V]):
         - `weight`: Its share of the tasks, relative to the other workers. Default: 1.
         - `group`: The group of workers that it belongs to. It runs only tasks of the tenants that this group serves:
           see `assign_tenant`. Default: "default".
+        - `versions`: The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3".
+          Other versions wait for another worker. Default: all.
 
         Errors: `InvalidError` without handlers; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: at least once: the tasks of a killed program run elsewhere after the lease.
@@ -1748,7 +1964,7 @@ class Pool(Held[V]):
                 lambda handle: Worker(handle, handlers, self._codec),
                 "pool.work",
                 list(handlers),
-                [concurrency, grace, weight, group],
+                [concurrency, grace, weight, group, versions],
             )
         )
 
@@ -1800,6 +2016,13 @@ class Task(Held[V]):
         """Returns its state."""
         return TaskInfo(*await do(self._ask, "task.info"))
 
+    async def payload(self) -> V:
+        """Returns its payload, for example to export or correct a task that was given up.
+
+        Errors: `NotFoundError` if it is done: then only its result is kept.
+        """
+        return (await do(self._ask, "task.payload")).decoded()
+
     async def result(self) -> V | None:
         """Waits until it has ended, and returns what its handler returned.
 
@@ -1815,11 +2038,15 @@ class Task(Held[V]):
         await do(self._ask, "task.cancel")
 
     async def resume(self) -> None:
-        """Starts it again after it was given up, with all its retries.
+        """Starts it again after it was given up or parked, with all its retries.
 
         Errors: `ConflictError` if it was not given up.
         """
         await do(self._ask, "task.resume")
+
+    async def resume_with(self, payload: V) -> None:
+        """Starts it again as `resume` does, with another payload."""
+        await do(self._ask, "task.resume_with", self._encode(payload))
 
     def __repr__(self) -> str:
         return f"<ponos.Task {self.id}>"
@@ -1848,6 +2075,22 @@ class Job(Held[V]):
     def payload(self) -> V:
         """Returns its payload."""
         return (self._ask("job.payload")).decoded()
+
+    @property
+    def version(self) -> int:
+        """Returns the version of its payload."""
+        return self._ask("job.version")
+
+    def remembers(self, name: str) -> bool:
+        """Returns whether this run or an earlier one has stored a result under this name, by `remember`."""
+        return self._ask("job.remembers", name)
+
+    def recall(self, name: str) -> V:
+        """Returns the result that `remember` has stored under this name.
+
+        Errors: `NotFoundError` if there is none.
+        """
+        return (self._ask("job.recall", name)).decoded()
 
     @property
     def key(self) -> str:
@@ -1890,6 +2133,17 @@ class Job(Held[V]):
         Cost: one round trip, which concurrent calls share.
         """
         await do(self._ask, "job.progress", text)
+
+    async def remember(self, name: str, result: V) -> None:
+        """Stores the result of a finished part of the task, so that a retry can skip that part: see `remembers` and
+        `recall`.
+
+        Errors: as `progress`.
+        Consistency: it is kept until the task is done. If the worker dies before this returns, the part may run
+        again.
+        Cost: one round trip, which concurrent calls share.
+        """
+        await do(self._ask, "job.remember", name, self._encode(result))
 
     async def receive(self) -> bool:
         """Waits for the next message to a resident, and returns whether there is one. If not, the resident ends here,

@@ -17,7 +17,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "dd9237dc9b151194"
+SCHEMA = "7fac7eec01a61217"
 
 
 @dataclass(frozen=True)
@@ -166,6 +166,16 @@ class Published(Data):
 
 
 @dataclass(frozen=True)
+class Reconciled(Data):
+    """Which residents were started and stopped."""
+
+    started: list[str]
+    """The keys whose residents were started."""
+    stopped: list[str]
+    """The keys whose residents were told to stop."""
+
+
+@dataclass(frozen=True)
 class RingStatus(Data):
     """The state of a ring, as this peer knows it."""
 
@@ -305,6 +315,14 @@ class TaskInfo(Data):
 
     id: str
     """Its id, the same in all programs."""
+    kind: str
+    """Its kind."""
+    version: int
+    """The version of its payload."""
+    key: str | None
+    """Its key, if it has one."""
+    tenant: str
+    """Its tenant; empty if it has none."""
     state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"]
     """Whether it waits, runs or has ended, and how."""
     starts: int
@@ -407,6 +425,7 @@ __all__ = [
     "MemberInfo",
     "Owners",
     "Published",
+    "Reconciled",
     "RingStatus",
     "ScheduleInfo",
     "ServeCounts",

@@ -175,7 +175,7 @@ async fn a_message_comes_once_though_its_reader_stops_waiting() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let pool = open(&client).await?;
-    let worker = pool.work_hosted(vec!["hosted".to_owned()], WorkOptions::default()).await?;
+    let worker = pool.work_hosted(vec![("hosted".to_owned(), 0..=0)], WorkOptions::default()).await?;
     pool.dispatch("hosted", "k", "").await?;
     let job = loop {
         soon("a job", worker.ready()).await;

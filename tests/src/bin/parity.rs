@@ -48,6 +48,7 @@ fn names(language: Language, root: &Path) -> Result<BTreeSet<String>, String> {
                 "pool/limits",
                 "pool/mod",
                 "pool/place",
+                "pool/reconcile",
                 "pool/resident",
                 "pool/schedule",
                 "pool/task",

@@ -5,19 +5,26 @@
 
 use std::collections::{HashMap, VecDeque};
 use std::fmt::Debug;
+use std::ops::RangeInclusive;
 use std::pin::Pin;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 
 use super::mailbox::Mailbox;
+use super::node::Node;
 use super::{Done, Handlers, Job, Letter, Worker};
 use crate::error::{Error, Result};
-use crate::model::call::CancelLevel;
+use crate::model::call::{CancelLevel, Wait};
 use crate::pool::{Pool, WorkOptions};
 use crate::stream::StepBuilder;
+use crate::time;
+
+/// How often a language with running handlers is asked for a sign of life.
+const WATCH: Duration = Duration::from_millis(500);
 
 /// How a handler has ended: with what it gives back, or with what it says of its failure.
 type End = Result<Done, String>;
@@ -115,22 +122,30 @@ struct State {
     waiting: VecDeque<Call>,
     running: HashMap<u64, Call>,
     begun: u64,
+    /// Whether the language has fetched since the watchdog looked.
+    has_fetched: bool,
     ends: Vec<(u64, CancelLevel)>,
 }
 
 impl Pool {
-    /// As [`Pool::work_with`], for handlers that the caller runs, of these kinds of tasks.
+    /// As [`Pool::work_with`], for handlers that the caller runs, of these kinds of tasks and versions.
     ///
     /// # Errors
     /// The same.
     #[doc(hidden)]
-    pub async fn work_hosted(&self, kinds: Vec<String>, options: WorkOptions) -> Result<HostedWorker> {
+    pub async fn work_hosted(
+        &self,
+        kinds: Vec<(String, RangeInclusive<u32>)>,
+        options: WorkOptions,
+    ) -> Result<HostedWorker> {
         let calls = Arc::new(Calls::default());
-        let handlers = kinds.iter().fold(Handlers::new(), |handlers, kind| {
+        let handlers = kinds.into_iter().fold(Handlers::new(), |handlers, (kind, versions)| {
             let calls = calls.clone();
-            handlers.on(kind, move |job| calls.clone().run(Given::Task(job)))
+            handlers.on_versions(&kind, versions, move |job| calls.clone().run(Given::Task(job)))
         });
-        Ok(HostedWorker::new(self.work_with(handlers, options).await?, calls))
+        let worker = self.work_with(handlers, options).await?;
+        worker.node.tasks.spawn(calls.clone().watch(worker.node.clone()));
+        Ok(HostedWorker::new(worker, calls))
     }
 }
 
@@ -167,6 +182,7 @@ impl HostedWorker {
     #[must_use]
     pub fn fetch(&self, most: usize) -> Option<FetchedJobs> {
         let state = &mut *self.calls.state.lock();
+        state.has_fetched = true;
         let is_over = self.source.has_ended();
         if is_over && state.ends.is_empty() {
             return None;
@@ -323,6 +339,34 @@ impl HostedJob {
 }
 
 impl Calls {
+    /// The watchdog: wakes the language while handlers run, and warns once if it does not fetch then. The lease is safe
+    /// meanwhile, because a thread of the core renews it.
+    async fn watch(self: Arc<Self>, node: Arc<Node>) {
+        // By the clock of the machine: a test that moves time forward blocks nothing.
+        let (began, mut asked) = (time::machine(), Wait::None);
+        while !node.has_ended() {
+            time::sleep(WATCH).await;
+            let (now, mut state) = (time::whole_ms(time::machine() - began), self.state.lock());
+            if std::mem::take(&mut state.has_fetched) {
+                asked.end();
+            }
+            if asked.is_due(now) {
+                let named = |(job, _): &Call| format!("{} {}", job.kind(), job.id());
+                let tasks: Vec<_> = state.running.values().take(5).map(named).collect();
+                drop(state);
+                let pool = &node.name;
+                tracing::warn!(
+                    pool,
+                    ?tasks,
+                    "a handler blocks its event loop: for a second, nothing else ran there"
+                );
+            } else if !state.running.is_empty() {
+                asked.begin(now);
+                self.changed.notify_one();
+            }
+        }
+    }
+
     /// Has a handler run a task, and waits for its end.
     pub(crate) async fn run(self: Arc<Self>, given: Given) -> End {
         let (waits, mut end) = oneshot::channel();

@@ -151,7 +151,11 @@ impl Forms {
         }
         match kind {
             "Value" => self.value(given, with.codec),
-            "Duration" => self.time(given),
+            "Timestamp" if self.language == Language::Go => {
+                let moment = given.as_i64().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
+                moment.map(|moment| moment.to_string()).into()
+            }
+            "Duration" | "Timestamp" => self.time(given),
             "Sum" | "i64" if self.language == Language::Node => json!({"bigint": given.to_string()}),
             "Start" if self.language == Language::Python && given.get("time").is_some() => {
                 json!({"time": self.time(&given["time"])})
@@ -244,7 +248,7 @@ impl Forms {
         match self.language {
             Language::Rust => name.to_owned(),
             Language::Python => Named::Python.option(name),
-            Language::Node => Named::Node.option(name),
+            Language::Node => Named::Node.spelled(name),
             Language::Go => name.replace('_', ""),
         }
     }
