@@ -1,6 +1,6 @@
 """Airports as residents of a worker pool. Each airport has one handler in the whole pool, wherever that runs: it is told its departures
 day by day, and knows how many were late. Reports of each day are tasks, which fail at random and are tried again. Workers are killed
-(kill -9) and replaced on the way; all totals are exact all the same.
+(kill -9) and replaced on the way; all totals are exact all the same. At the end it shows which worker owned each airport, and when.
 
     airports.py --url redis://localhost:6379 [--workers N] [--kills N] [--data DIR]
 """
@@ -12,6 +12,7 @@ import logging
 import os
 import random
 import sys
+import time
 from collections import Counter, defaultdict
 from itertools import chain
 from pathlib import Path
@@ -26,15 +27,16 @@ Delays = dict[str, dict[str, list[int]]]  # by airport and day
 
 async def airport(job: "ponos.Job[Any]") -> None:
     """Counts what it is told, and answers who asks. What it keeps is stored together with the messages that it comes from."""
-    totals = job.kept or {"flights": 0, "late": 0}
-    print(f"worker {os.getpid()} has {job.key}, with {totals['flights']} flights so far", flush=True)
+    totals, before = job.kept or ({"flights": 0, "late": 0}, [])
+    since = time.time()
     while await job.receive():
+        owners = [*before, (os.getpid(), since, time.time())]
         if job.asks:
-            job.answer(totals)
+            job.answer([totals, owners])
             continue
         delays = job.message
         totals = {"flights": totals["flights"] + len(delays), "late": totals["late"] + late(delays)}
-        job.keep(totals)
+        job.keep([totals, owners])
 
 
 async def report(job: "ponos.Job[Any]") -> str:
@@ -90,19 +92,28 @@ async def count(
 ) -> bool:
     async with ponos.open(url) as client:
         pool = await client.pool(name, codec=ponos.json, lease=1.0)
+        began = time.time()
         for code in delays:
             await pool.dispatch("airport", code, None)
         reports = []
         days = sorted({day for of_one in delays.values() for day in of_one})
+        kill_days = {len(days) * (kill + 1) // (kills + 1) for kill in range(kills)}
         for number, day in enumerate(days):
+            if (
+                number in kill_days
+            ):  # let the airports catch up, so that a worker dies in the middle of its work
+                await asyncio.gather(*(pool.ask(code, None, within=30.0) for code in delays))
             today = {code: of_one[day] for code, of_one in delays.items() if day in of_one}
             await asyncio.gather(*(pool.notify(code, told) for code, told in today.items()))
             payload = {"day": day, "delays": list(chain.from_iterable(today.values()))}
             reports.append((payload, await pool.enqueue("report", payload, retries=20, retry_after=0.05)))
-            if number % (len(days) // (kills + 1)) == 1 and kills > 0:
+            if number in kill_days:
                 killed = running.pop(0)
                 killed.kill()
-                print(f"worker {killed.pid} is killed; another one comes", flush=True)
+                print(
+                    f"worker {killed.pid} is killed at {time.time() - began:.2f} s; another one comes",
+                    flush=True,
+                )
                 running.append(await start(url, name))
         wrong = []
         for payload, task in reports:
@@ -110,9 +121,13 @@ async def count(
             wrong += [told] if await task.result() != told else []
         for code, of_one in delays.items():
             known = list(chain.from_iterable(of_one.values()))
-            totals = await pool.ask(code, None, within=30.0)
+            totals, owners = await pool.ask(code, None, within=30.0)
             wrong += [code] if totals != {"flights": len(known), "late": late(known)} else []
             print(f"{code}: {totals['late']} of {totals['flights']} late")
+            for pid, since, until in owners:
+                print(
+                    f"  worker {pid} from {since - began:.2f} s to its last message at {until - began:.2f} s"
+                )
         await pool.shutdown()
     await asyncio.gather(*(worker.wait() for worker in running))
     print(
