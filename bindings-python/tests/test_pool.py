@@ -1,10 +1,22 @@
 """Handlers of worker pools, as Python has them."""
 
+import asyncio
+import ctypes
+import logging
+import os
+import re
+import signal
+import subprocess
+import sys
 import threading
+from pathlib import Path
 
 import ponos
 import ponos.sync
 import pytest
+
+GUIDE = Path(os.environ["PONOS_ROOT"], "docs/pool.md").read_text()
+PROGRAMS = re.findall(r"```python\n(.*?)```", GUIDE, re.DOTALL)
 
 
 def test_def_handlers_run_in_threads_and_know_their_task(run):
@@ -67,3 +79,100 @@ def test_without_an_event_loop():
         with pool.work({"greet": greet}):
             task = pool.enqueue("greet", "ann")
             assert (task.result(), task.info().progress) == ("hello ann", "half")
+
+
+def test_an_exception_is_a_failure_with_its_message(run, url):
+    async def story():
+        async with ponos.open(url) as client:
+            pool = await client.pool("p", slots=1)
+            async with pool.work({"divide": lambda _: 1 / 0}):
+                task = await pool.enqueue("divide", b"", retries=1, retry_after=0.001)
+                with pytest.raises(ponos.ConflictError, match=r"2 times.*ZeroDivisionError"):
+                    await task.result()
+
+    run(story())
+
+
+@pytest.mark.parametrize("in_thread", [False, True])
+def test_a_handler_that_never_stops_does_not_keep_its_task(run, url, in_thread):
+    begun, released = threading.Event(), threading.Event()
+
+    def hangs(_):
+        begun.set()
+        released.wait()
+
+    async def ignores(job):
+        try:
+            await asyncio.to_thread(hangs, job)
+        except asyncio.CancelledError:
+            await asyncio.to_thread(hangs, job)
+
+    async def story():
+        async with ponos.open(url) as client:
+            pool = await client.pool("p", slots=1)
+            task = await pool.enqueue("a", b"", retries=0)
+            try:
+                async with pool.work({"a": hangs if in_thread else ignores}, grace=0.01):
+                    await asyncio.to_thread(begun.wait, 30)
+                async with pool.work({"a": lambda _: b"second"}):
+                    assert await task.result() == b"second"
+            finally:
+                released.set()
+
+    run(story())
+
+
+def test_a_handler_that_blocks_the_loop_and_the_gil_keeps_its_lease_and_is_reported(server, caplog):
+    async def block(job):
+        await job.progress("begun")
+        ctypes.PyDLL(None).sleep(3)  # unlike time.sleep, this holds the GIL
+
+    async def story():
+        async with ponos.open(server) as client:
+            pool = await client.pool("p", slots=1, lease=2.0)
+            async with pool.work({"block": block}):
+                task = await pool.enqueue("block", b"")
+                await task.result()
+                assert (await task.info()).starts == 1
+            while "a handler blocks its event loop" not in caplog.text:
+                await asyncio.sleep(0.01)
+            assert f"block {task.id}" in caplog.text
+
+    ponos.enable_logging("warn")
+    try:
+        with caplog.at_level(logging.WARNING, "ponos"):
+            asyncio.run(asyncio.wait_for(story(), 30))
+    finally:
+        ponos.disable_logging()
+
+
+def test_the_program_of_the_guide_prints_what_it_says(python):
+    done = python(PROGRAMS[0])
+    assert done.stdout == re.search(r"```text\n(.*?)```", GUIDE, re.DOTALL)[1], done.stderr
+
+
+#: A handler that returns only when its worker is closing.
+DRAINED = """
+async def main():
+    async with ponos.open("memory://") as client:
+        pool = await client.pool("p", slots=1, codec=ponos.json)
+        async def slow(_):
+            print("begun", flush=True)
+            while not (await pool.workers())[0].leaving:
+                await asyncio.sleep(0.01)
+        task = await pool.enqueue("slow", 0)
+        await work_until_sigterm(pool, {"slow": slow})
+        print((await task.info()).state)
+asyncio.run(main())
+"""
+
+
+def test_sigterm_drains_as_the_guide_shows():
+    command = [sys.executable, "-c", f"import asyncio, signal, ponos\n{PROGRAMS[1]}{DRAINED}"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout.readline() == "begun\n"
+            process.send_signal(signal.SIGTERM)
+            assert (process.communicate(timeout=30)[0], process.returncode) == ("done\n", 0)
+        finally:
+            process.kill()

@@ -1,0 +1,78 @@
+package ponos
+
+import (
+	"context"
+	"errors"
+	"os"
+	signals "os/signal"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// only is one handler, for tasks of the kind "a".
+func only(handler TaskHandler[[]byte]) map[string]TaskHandler[[]byte] {
+	return map[string]TaskHandler[[]byte]{"a": handler}
+}
+
+func TestErrorsPanicsAndGoexitAreFailuresOfATask(t *testing.T) {
+	ctx := background(t, time.Minute)
+	pool := ok(open(t).Pool(ctx, "p", Slots(1)))
+	worker := ok(pool.Work(ctx, only(func(_ context.Context, job *Job[[]byte]) ([]byte, error) {
+		switch job.Key() {
+		case "panic":
+			panic("no ink")
+		case "exit":
+			runtime.Goexit()
+		}
+		return nil, errors.New("no paper")
+	})))
+	defer worker.Close()
+	for key, said := range map[string]string{"panic": "panic: no ink", "exit": "ended its goroutine", "error": "no paper"} {
+		task := ok(pool.Enqueue(ctx, "a", []byte("x"), Key(key), Retries(1), RetryAfter(time.Millisecond)))
+		_, err := task.Result(ctx)
+		if !strings.Contains(fails(t, err, ErrConflict, false).Error(), said) {
+			t.Errorf("%s: got %v, want %q in it", key, err, said)
+		}
+		equal(t, ok(task.Info(ctx)).Failures, 2)
+	}
+}
+
+func TestAHandlerThatNeverStopsDoesNotKeepItsTask(t *testing.T) {
+	ctx := background(t, time.Minute)
+	pool := ok(open(t).Pool(ctx, "p", Slots(1)))
+	begun, canceled := make(chan *Job[[]byte]), make(chan struct{})
+	first := ok(pool.Work(ctx, only(func(own context.Context, job *Job[[]byte]) ([]byte, error) {
+		begun <- job
+		<-own.Done()
+		close(canceled)
+		<-ctx.Done()
+		return nil, nil
+	}), Grace(10*time.Millisecond)))
+	task := ok(pool.Enqueue(ctx, "a", []byte("x"), Retries(0)))
+	job := <-begun
+	check(t, first.Close())
+	<-canceled
+	second := ok(pool.Work(ctx, only(func(context.Context, *Job[[]byte]) ([]byte, error) { return []byte("second"), nil })))
+	defer second.Close()
+	same(t, ok(task.Result(ctx)), "second")
+	fails(t, job.Progress(ctx, "late"), ErrFenced, false)
+}
+
+func TestSIGTERMDrainsAWorker(t *testing.T) {
+	pool := ok(open(t).Pool(t.Context(), "p", Slots(1)))
+	task := ok(pool.Enqueue(t.Context(), "a", []byte("x"), Retries(0)))
+	ctx, stop := signals.NotifyContext(t.Context(), syscall.SIGTERM)
+	defer stop()
+	worker := ok(pool.Work(ctx, only(func(own context.Context, _ *Job[[]byte]) ([]byte, error) {
+		err := syscall.Kill(os.Getpid(), syscall.SIGTERM)
+		for err == nil && !ok(pool.Workers(own))[0].Leaving {
+			err = own.Err()
+		}
+		return nil, err
+	})))
+	check(t, worker.Wait())
+	equal(t, ok(task.Info(t.Context())).State, TaskDone)
+}

@@ -1,0 +1,90 @@
+// Handlers of worker pools, as Node has them.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { EventEmitter, once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { json, open, setLogger } from "@ponos/ponos";
+import { redis } from "./server.mjs";
+
+const LIMIT = { timeout: 60_000 };
+
+async function opened(context, url) {
+  const client = await open(url);
+  context.after(() => client.close());
+  return client.pool("p", { codec: json(), slots: 1 });
+}
+
+test("what a handler throws or rejects with is a failure", LIMIT, async (context) => {
+  const pool = await opened(context, "memory://throws");
+  const told = [];
+  const fail = (job) => {
+    if (job.attempt === 1) throw new RangeError("thrown");
+    return Promise.reject("rejected");
+  };
+  await pool.work({ fail }, { onError: (error) => told.push(String(error)) });
+  const task = await pool.enqueue("fail", 0, { retries: 1, retryAfterMs: 1 });
+  await assert.rejects(task.result(), { code: "PONOS_CONFLICT", message: /2 times.*rejected/ });
+  assert.deepEqual(told, ["RangeError: thrown", "rejected"]);
+});
+
+test("a handler that never stops is aborted, and does not keep its task", LIMIT, async (context) => {
+  const pool = await opened(context, "memory://hangs");
+  const calls = new EventEmitter();
+  const begun = once(calls, "begun");
+  const hang = (job, { signal }) => new Promise(() => calls.emit("begun", job, signal));
+  const worker = await pool.work({ hang }, { graceMs: 10 });
+  const task = await pool.enqueue("hang", 0, { retries: 0 });
+  const [job, signal] = await begun;
+  await Promise.all([once(signal, "abort"), worker.close()]);
+  await pool.work({ hang: () => "second" });
+  assert.equal(await task.result(), "second");
+  await assert.rejects(job.progress("late"), { code: "PONOS_FENCED" });
+});
+
+test("a handler that blocks the event loop keeps its lease, and is reported", LIMIT, async (context) => {
+  const client = await open((await redis(context)).url);
+  context.after(() => client.close());
+  const pool = await client.pool("p", { codec: json(), slots: 1, leaseMs: 2_000 });
+  const warned = new Promise((resolve) => {
+    setLogger(({ message }) => message.includes("blocks its event loop") && resolve(), "warn");
+  });
+  const block = async (job) => {
+    await job.progress("begun");
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_000);
+  };
+  await pool.work({ block });
+  const task = await pool.enqueue("block", 0);
+  await Promise.all([task.result(), warned]);
+  assert.equal((await task.info()).starts, 1);
+  await client.close();
+});
+
+test("a backfill takes dates", LIMIT, async (context) => {
+  const pool = await opened(context, "memory://dates");
+  await pool.schedule("daily", "report", 0, { cron: "0 0 * * *" });
+  const { tasks } = await pool.backfill("daily", new Date("2024-01-01"), new Date("2024-01-04"));
+  assert.equal(tasks.length, 3);
+});
+
+test("SIGTERM drains as the guide shows", () => {
+  const guide = readFileSync(join(process.env.PONOS_ROOT, "docs/pool.md"), "utf8");
+  const program = `
+    import { json, open } from "${import.meta.resolve("@ponos/ponos")}";
+    const client = await open("memory://");
+    const pool = await client.pool("p", { codec: json(), slots: 1 });
+    const task = await pool.enqueue("slow", 0);
+    const handlers = {
+      async slow() {
+        process.kill(process.pid, "SIGTERM");
+        while (!(await pool.workers())[0].leaving) await new Promise((resume) => setTimeout(resume, 10));
+      },
+    };
+    ${/```js\n(.*?)```/s.exec(guide)[1]}
+    console.log((await task.info()).state);
+    await client.close();`;
+  const printed = execFileSync(process.execPath, ["--input-type=module", "--eval", program], LIMIT);
+  assert.equal(String(printed), "done\n");
+});
