@@ -426,4 +426,4 @@ pub(crate) fn size(message: &Message) -> usize {
 
 #[cfg(test)]
 #[path = "convert_tests.rs"]
-mod tests;
+pub(super) mod tests;

@@ -24,7 +24,7 @@ fn view() -> Arc<View> {
 }
 
 /// One message of each kind.
-fn messages() -> Vec<Message> {
+pub(crate) fn messages() -> Vec<Message> {
     let (round, ballot) = (Round { request: 7, round: 2 }, Ballot { round: 3, by: 2 });
     let version = Version { stamp: Stamp::at(5), by: 2, change: 0 };
     let record = Record::plain(version, Some(Bytes::from_static(b"value")), Some(90_000));
@@ -82,7 +82,7 @@ fn messages() -> Vec<Message> {
 }
 
 /// A peer that is a member, and has something.
-fn peer() -> Peer {
+pub(crate) fn peer() -> Peer {
     let mut peer = Peer::new(member(1), Rules { min_members: 2, ..Rules::default() });
     let at = |here| Moment { here, wall: here };
     for (number, message) in (0..).zip(messages()) {

@@ -2,28 +2,37 @@
 //!
 //! Each gets a number that nobody could know before, for the proof that its caller knows the secret: what was said on another connection
 //! proves nothing here. A connection that does not begin like gRPC or TLS is closed.
+//!
+//! Guarantees: until that proof, a connection lasts for [`HANDSHAKE`] and delivers about [`BYTES`] at most, and there are no more than
+//! [`HANDSHAKES`] of them. So the memory that strangers can take is bounded.
 
+use std::collections::VecDeque;
 use std::io;
+use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::task::{Context, Poll};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
-use pin_project_lite::pin_project;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, oneshot};
 use tonic::transport::server::Connected;
 
-use crate::error::{Error, Result};
+use super::refusal::{Refusal, Refusals};
 use crate::rt::Tasks;
 use crate::time;
 
-/// How long a caller may take to begin.
-const BEGINNING: Duration = Duration::from_secs(5);
+/// How long a caller may take for its handshake, and how many bytes it may send for it, those of TLS included.
+const HANDSHAKE: Duration = Duration::from_secs(5);
+const BYTES: usize = 64 << 10;
+
+/// How many handshakes may be under way. One more ends the oldest: if it were refused itself, idle strangers could lock members out.
+pub(super) const HANDSHAKES: usize = 256;
 
 /// What a connection without TLS begins with.
-const HTTP2: &[u8; 24] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+pub(super) const HTTP2: &[u8; 24] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
 /// The first byte of a TLS connection: a handshake follows.
 const TLS: u8 = 22;
@@ -34,24 +43,91 @@ const REST: Duration = Duration::from_millis(10);
 /// How long to wait after an error of the listener: it may be out of files.
 const AGAIN: Duration = Duration::from_millis(50);
 
-/// What a caller makes its proof of.
-#[derive(Clone, Copy)]
-pub(super) struct Nonce(pub(super) [u64; 2]);
+/// The other end of a connection.
+pub(super) struct Caller {
+    /// What it makes its proof of.
+    pub(super) nonce: [u64; 2],
+    address: SocketAddr,
+    is_admitted: AtomicBool,
+    is_refused: AtomicBool,
+    refusals: Arc<Refusals>,
+}
 
-pin_project! {
-    /// A connection with its number.
-    pub(super) struct Incoming {
-        #[pin]
-        stream: TcpStream,
-        nonce: Nonce,
+impl Caller {
+    fn new(address: SocketAddr, refusals: Arc<Refusals>) -> Self {
+        let nonce = [time::random_u64(), time::random_u64()];
+        Self { nonce, address, is_admitted: false.into(), is_refused: false.into(), refusals }
+    }
+
+    /// Its proof is right: the limits of the handshake end.
+    pub(super) fn admit(&self) {
+        self.is_admitted.store(true, Ordering::Relaxed);
+    }
+
+    fn is_admitted(&self) -> bool {
+        self.is_admitted.load(Ordering::Relaxed)
+    }
+
+    /// Logs the first refusal of a connection, and returns the reason.
+    pub(super) fn refuse(&self, refusal: Refusal) -> &'static str {
+        if !self.is_refused.swap(true, Ordering::Relaxed) {
+            self.refusals.log(self.address, refusal);
+        }
+        refusal.reason()
+    }
+}
+
+/// Completes when a handshake has to end.
+type Expiry = Pin<Box<dyn Future<Output = Refusal> + Send>>;
+
+/// How far a connection is.
+enum Stage {
+    Handshake(Expiry),
+    Admitted,
+    Refused(Refusal),
+}
+
+/// A connection, which fails if its handshake exceeds a limit.
+pub(super) struct Incoming {
+    stream: TcpStream,
+    caller: Arc<Caller>,
+    stage: Stage,
+    received: usize,
+}
+
+impl Incoming {
+    /// The socket, unless the connection is refused. Writes check this too: a caller that never reads blocks them.
+    fn socket(&mut self, context: &mut Context<'_>) -> io::Result<Pin<&mut TcpStream>> {
+        if let Stage::Handshake(expiry) = &mut self.stage {
+            if self.caller.is_admitted() {
+                self.stage = Stage::Admitted;
+            } else if self.received > BYTES {
+                self.stage = Stage::Refused(Refusal::Large);
+            } else if let Poll::Ready(refusal) = expiry.as_mut().poll(context) {
+                self.stage = Stage::Refused(refusal);
+            }
+        }
+        match self.stage {
+            Stage::Refused(refusal) => Err(io::Error::other(self.caller.refuse(refusal))),
+            _ => Ok(Pin::new(&mut self.stream)),
+        }
+    }
+}
+
+impl Drop for Incoming {
+    fn drop(&mut self) {
+        // This is the only sign of a wrong certificate: the server of gRPC does not report errors of TLS.
+        if !self.caller.is_admitted() {
+            self.caller.refuse(Refusal::Unfinished);
+        }
     }
 }
 
 impl Connected for Incoming {
-    type ConnectInfo = Nonce;
+    type ConnectInfo = Arc<Caller>;
 
-    fn connect_info(&self) -> Nonce {
-        self.nonce
+    fn connect_info(&self) -> Arc<Caller> {
+        self.caller.clone()
     }
 }
 
@@ -62,8 +138,9 @@ pub(super) async fn accept(
     accepted: mpsc::Sender<io::Result<Incoming>>,
     tasks: Arc<Tasks>,
 ) {
+    let (refusals, mut handshakes) = (Arc::<Refusals>::default(), VecDeque::new());
     loop {
-        let (stream, caller) = match listener.accept().await {
+        let (stream, address) = match listener.accept().await {
             Ok(accepted) => accepted,
             Err(error) => {
                 tracing::warn!(target: "ponos::ring", %error, "a peer could not connect");
@@ -71,36 +148,57 @@ pub(super) async fn accept(
                 continue;
             }
         };
-        let accepted = accepted.clone();
+        let (accepted, mut expiry) = (accepted.clone(), enter(&mut handshakes));
+        let caller = Arc::new(Caller::new(address, refusals.clone()));
         tasks.spawn(async move {
-            let begun = time::within(time::now() + BEGINNING, "its beginning", begin(&stream, has_tls)).await;
-            if let Err(error) = begun {
-                tracing::debug!(target: "ponos::ring", %caller, %error, "a caller is no peer");
-                return;
+            let begun = tokio::select! {
+                begun = begin(&stream, has_tls) => begun,
+                refusal = &mut expiry => Some(Err(refusal)),
+            };
+            match begun {
+                Some(Ok(())) => {
+                    let stage = Stage::Handshake(expiry);
+                    // If nobody takes it, this peer has ended.
+                    let _ = accepted.send(Ok(Incoming { stream, caller, stage, received: 0 })).await;
+                }
+                Some(Err(refusal)) => _ = caller.refuse(refusal),
+                None => {}
             }
-            let nonce = Nonce([time::random_u64(), time::random_u64()]);
-            // If nobody takes it, this peer has ended.
-            let _ = accepted.send(Ok(Incoming { stream, nonce })).await;
         });
     }
 }
 
-/// Waits until a connection has begun as that of a peer does.
-async fn begin(stream: &TcpStream, has_tls: bool) -> Result<()> {
+/// Adds a handshake to those that are under way, and ends the oldest one if they are too many.
+fn enter(handshakes: &mut VecDeque<oneshot::Sender<()>>) -> Expiry {
+    handshakes.retain(|handshake| !handshake.is_closed());
+    if handshakes.len() >= HANDSHAKES
+        && let Some(oldest) = handshakes.pop_front()
+    {
+        let _ = oldest.send(());
+    }
+    let (evict, evicted) = oneshot::channel();
+    handshakes.push_back(evict);
+    let late = time::now() + HANDSHAKE;
+    Box::pin(async move {
+        tokio::select! {
+            Ok(()) = evicted => Refusal::Crowded,
+            () = time::sleep_until(late) => Refusal::Slow,
+        }
+    })
+}
+
+/// Waits until a connection has begun as that of a peer does. None if it ends without a byte, as that of a health check does.
+async fn begin(stream: &TcpStream, has_tls: bool) -> Option<Result<(), Refusal>> {
     let mut seen = [0; HTTP2.len()];
-    let foreign = |error: io::Error| Error::unavailable(error.to_string());
-    stream.set_nodelay(true).map_err(foreign)?;
+    stream.set_nodelay(true).ok()?;
     loop {
-        let length = stream.peek(&mut seen).await.map_err(foreign)?;
+        let length = stream.peek(&mut seen).await.ok().filter(|length| *length > 0)?;
         let is_right = if has_tls { seen[0] == TLS } else { HTTP2.starts_with(&seen[..length]) };
-        if length == 0 || !is_right {
-            return Err(Error::invalid(format!(
-                "it has begun with {:?}",
-                seen[..length].escape_ascii().to_string()
-            )));
+        if !is_right {
+            return Some(Err(Refusal::Protocol));
         }
         if length == seen.len() {
-            return Ok(());
+            return Some(Ok(()));
         }
         time::sleep(REST).await;
     }
@@ -112,13 +210,16 @@ impl AsyncRead for Incoming {
         context: &mut Context<'_>,
         read: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        self.project().stream.poll_read(context, read)
+        let (this, before) = (self.get_mut(), read.filled().len());
+        ready!(this.socket(context)?.poll_read(context, read))?;
+        this.received = this.received.saturating_add(read.filled().len() - before);
+        Poll::Ready(Ok(()))
     }
 }
 
 impl AsyncWrite for Incoming {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        self.project().stream.poll_write(context, bytes)
+        self.get_mut().socket(context)?.poll_write(context, bytes)
     }
 
     fn poll_write_vectored(
@@ -126,7 +227,7 @@ impl AsyncWrite for Incoming {
         context: &mut Context<'_>,
         parts: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        self.project().stream.poll_write_vectored(context, parts)
+        self.get_mut().socket(context)?.poll_write_vectored(context, parts)
     }
 
     fn is_write_vectored(&self) -> bool {
@@ -134,10 +235,10 @@ impl AsyncWrite for Incoming {
     }
 
     fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.project().stream.poll_flush(context)
+        self.get_mut().socket(context)?.poll_flush(context)
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.project().stream.poll_shutdown(context)
+        self.get_mut().socket(context)?.poll_shutdown(context)
     }
 }

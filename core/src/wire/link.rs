@@ -10,13 +10,12 @@ use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::metadata::MetadataValue;
 use tonic::transport::Endpoint;
-use tonic::{Request, Status};
+use tonic::{Code, Request, Status};
 use tonic_prost::ProstCodec;
 
-use super::convert::size;
 use super::frame::{Frame, Greeting};
 use super::service::{EXCHANGE, GREET, PROOF, RING, proof};
-use super::{ASK, FRAME, QUEUE, SILENT, Shared};
+use super::{ASK, FRAME, SILENT, Shared, queue};
 use crate::error::Result;
 use crate::model::ring::message::Message;
 use crate::rt::Tasks;
@@ -27,21 +26,18 @@ use crate::time;
 const OPEN: Duration = Duration::from_secs(2);
 const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_millis(500));
 
-/// About how many bytes of messages a frame has.
-const FULL: usize = 1 << 20;
-
 /// How often others are told again where everybody is.
 const TELL: Duration = Duration::from_secs(1);
 
 /// A connection to an address. It ends with its last handle.
 pub(super) struct Link {
-    queue: mpsc::Sender<Message>,
+    queue: queue::Sender,
     is_open: Arc<AtomicBool>,
 }
 
 impl Link {
     pub(super) fn new(address: &str, shared: Arc<Shared>, tasks: &Tasks) -> Self {
-        let (queue, waiting) = mpsc::channel(QUEUE);
+        let (queue, waiting) = queue::new();
         let is_open = Arc::new(AtomicBool::new(false));
         tasks.spawn(keep_open(address.to_owned(), shared, waiting, is_open.clone()));
         Self { queue, is_open }
@@ -49,7 +45,7 @@ impl Link {
 
     /// Has a message sent, unless too many wait.
     pub(super) fn send(&self, message: Message) {
-        let _ = self.queue.try_send(message);
+        self.queue.send(message);
     }
 
     pub(super) fn is_open(&self) -> bool {
@@ -60,15 +56,15 @@ impl Link {
 async fn keep_open(
     address: String,
     shared: Arc<Shared>,
-    mut waiting: mpsc::Receiver<Message>,
+    mut waiting: queue::Receiver,
     is_open: Arc<AtomicBool>,
 ) {
-    let mut pause = PAUSES.0;
+    let (mut pause, mut has_warned) = (PAUSES.0, false);
     while !waiting.is_closed() {
         match connect(&address, &shared).await {
             Ok(frames) => {
                 is_open.store(true, Ordering::Relaxed);
-                pause = PAUSES.0;
+                (pause, has_warned) = (PAUSES.0, false);
                 if send_all(&shared, &mut waiting, &frames).await.is_none() {
                     return;
                 }
@@ -76,7 +72,8 @@ async fn keep_open(
             }
             Err(error) => {
                 tracing::debug!(target: "ponos::ring", address, %error, "a peer cannot be reached");
-                if error.code() == tonic::Code::Unauthenticated {
+                if !has_warned && matches!(error.code(), Code::Unauthenticated | Code::Unimplemented) {
+                    has_warned = true;
                     tracing::warn!(target: "ponos::ring", address, "a peer refuses this one: {}", error.message());
                 }
             }
@@ -84,7 +81,7 @@ async fn keep_open(
         time::sleep(time::jitter(pause)).await;
         pause = (pause * 2).min(PAUSES.1);
         // What waits is old by now, and is sent again by those who still want it.
-        while waiting.try_recv().is_ok() {}
+        waiting.clear();
     }
 }
 
@@ -133,25 +130,15 @@ fn introduction(shared: &Shared) -> Frame {
 /// Sends what waits until the connection is lost; none if nothing will come any more.
 async fn send_all(
     shared: &Shared,
-    waiting: &mut mpsc::Receiver<Message>,
+    waiting: &mut queue::Receiver,
     frames: &mpsc::Sender<Frame>,
 ) -> Option<()> {
     let mut told = time::now();
     loop {
-        let first = tokio::select! {
-            first = waiting.recv() => first?,
+        let messages = tokio::select! {
+            messages = waiting.batch() => messages?,
             () = frames.closed() => return Some(()),
         };
-        // Those who are about to send something more get their turn first: then it shares the frame.
-        tokio::task::yield_now().await;
-        let mut bytes = size(&first);
-        let mut messages = vec![first.into()];
-        while bytes < FULL
-            && let Ok(next) = waiting.try_recv()
-        {
-            bytes += size(&next);
-            messages.push(next.into());
-        }
         let mut frame = Frame { from: *shared.me.lock(), ..Frame::default() };
         if time::since(told) >= TELL {
             (frame, told) = (introduction(shared), time::now());

@@ -9,8 +9,12 @@
 
 mod convert;
 mod frame;
+#[cfg(test)]
+mod fuzz_tests;
 mod incoming;
 mod link;
+mod queue;
+mod refusal;
 mod service;
 mod tls;
 
@@ -30,7 +34,7 @@ use crate::model::ring::PeerId;
 use crate::model::ring::message::Message;
 use crate::rt::Tasks;
 
-/// How many messages may wait for a connection.
+/// How many requests may wait for a connection, and how many messages of repair.
 pub(crate) const QUEUE: usize = 16_384;
 
 /// The largest frame, in bytes: several times the largest value.

@@ -1,11 +1,11 @@
 //! Connections that others have opened.
 
 use std::convert::Infallible;
+use std::error::Error as _;
 use std::future::{Future, Ready, ready};
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use std::time::Duration;
 
 use bytes::Bytes;
 use ring::hmac;
@@ -16,12 +16,13 @@ use tonic::body::Body;
 use tonic::codegen::{Service, http};
 use tonic::server::{Grpc, StreamingService, UnaryService};
 use tonic::transport::Server;
-use tonic::{Extensions, Request, Response, Status, Streaming};
+use tonic::{Code, Extensions, Request, Response, Status, Streaming};
 use tonic_prost::ProstCodec;
 
 use super::frame::{Frame, Greeting, Known};
-use super::incoming::{self, Nonce};
-use super::{ASK, Arrival, Arrive, FRAME, SILENT, Settings, Shared};
+use super::incoming::{self, Caller};
+use super::refusal::Refusal;
+use super::{ASK, Arrival, Arrive, FRAME, SILENT, Settings, Shared, Tls};
 use crate::rt::Tasks;
 
 /// The names of the two calls that there are. A version of the protocol that this one does not understand has others.
@@ -35,9 +36,6 @@ pub(super) const PROOF: &str = "ponos-proof-bin";
 /// The largest greeting, in bytes: anybody may send one.
 const SMALL: usize = 1 << 10;
 
-/// How long a TLS handshake may take.
-const HANDSHAKE: Duration = Duration::from_secs(5);
-
 /// Shows that a peer knows the secret, without telling it.
 pub(super) fn proof(settings: &Settings, nonce: &[u8]) -> Bytes {
     Bytes::copy_from_slice(hmac::sign(&key(settings), nonce).as_ref())
@@ -50,7 +48,7 @@ fn key(settings: &Settings) -> hmac::Key {
 /// Serves all who connect, until its task ends.
 pub(super) async fn serve(listener: TcpListener, shared: Arc<Shared>, arrive: Arrive, tasks: Arc<Tasks>) {
     let (accepted, incoming) = mpsc::channel(16);
-    let tls = shared.settings.tls.as_ref().map(|tls| tls.server().timeout(HANDSHAKE));
+    let tls = shared.settings.tls.as_ref().map(Tls::server);
     tasks.spawn(incoming::accept(listener, tls.is_some(), accepted, tasks.clone()));
     let exchange = Exchange { shared, arrive, tasks };
     let server = Server::builder().max_concurrent_streams(8);
@@ -95,7 +93,10 @@ impl Service<http::Request<Body>> for Exchange {
                     let codec = ProstCodec::<Greeting, Frame>::default();
                     Grpc::new(codec).max_decoding_message_size(FRAME).streaming(exchange, request).await
                 }
-                _ => Status::unimplemented("this peer speaks another version").into_http(),
+                _ => match caller(request.extensions()) {
+                    Ok(caller) => Status::unimplemented(caller.refuse(Refusal::Version)).into_http(),
+                    Err(status) => status.into_http(),
+                },
             })
         })
     }
@@ -109,13 +110,16 @@ impl UnaryService<Greeting> for Greet {
     type Future = Ready<Result<Response<Greeting>, Status>>;
 
     fn call(&mut self, request: Request<Greeting>) -> Self::Future {
-        ready(nonce(request.extensions()).map(|nonce| Response::new(Greeting { nonce })))
+        ready(caller(request.extensions()).map(|caller| Response::new(Greeting { nonce: nonce(&caller) })))
     }
 }
 
-fn nonce(extensions: &Extensions) -> Result<Bytes, Status> {
-    let Nonce(numbers) = extensions.get().ok_or_else(|| Status::internal("a connection has no number"))?;
-    Ok(numbers.map(u64::to_be_bytes).concat().into())
+fn caller(extensions: &Extensions) -> Result<Arc<Caller>, Status> {
+    extensions.get().cloned().ok_or_else(|| Status::internal("a connection has no caller"))
+}
+
+fn nonce(caller: &Caller) -> Bytes {
+    caller.nonce.map(u64::to_be_bytes).concat().into()
 }
 
 impl StreamingService<Frame> for Exchange {
@@ -135,18 +139,24 @@ impl Exchange {
         request: Request<Streaming<Frame>>,
     ) -> Result<Response<ReceiverStream<Result<Greeting, Status>>>, Status> {
         let (own, metadata) = (&self.shared.settings, request.metadata());
+        let caller = caller(request.extensions())?;
         if metadata.get(RING).is_none_or(|ring| ring.as_bytes() != own.ring.as_bytes()) {
-            return Err(Status::unauthenticated(format!("this peer belongs to the ring {:?}", own.ring)));
+            return Err(Status::unauthenticated(caller.refuse(Refusal::Name)));
         }
         let proof = metadata.get_bin(PROOF).and_then(|proof| proof.to_bytes().ok()).unwrap_or_default();
-        if hmac::verify(&key(own), &nonce(request.extensions())?, &proof).is_err() {
-            return Err(Status::unauthenticated("it has another secret"));
+        if hmac::verify(&key(own), &nonce(&caller), &proof).is_err() {
+            return Err(Status::unauthenticated(caller.refuse(Refusal::Secret)));
         }
+        caller.admit();
         let (answers, answered) = mpsc::channel(1);
         let exchange = self.clone();
         self.tasks.spawn(async move {
             if let Err(refused) = exchange.receive(request.into_inner()).await {
                 tracing::debug!(target: "ponos::ring", %refused, "a peer is not understood, or gone");
+                // Errors of the connection have a source, and those of the decoder have none.
+                if refused.source().is_none() && refused.code() != Code::Unavailable {
+                    caller.refuse(Refusal::Frame);
+                }
                 let _ = answers.send(Err(refused)).await;
             }
         });
@@ -172,3 +182,7 @@ impl Exchange {
         Ok(())
     }
 }
+
+#[cfg(test)]
+#[path = "service_tests.rs"]
+mod tests;

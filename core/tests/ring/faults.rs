@@ -49,7 +49,7 @@ fn micros() -> u64 {
     u64::try_from(now.as_micros()).expect("it is before the year 500,000")
 }
 
-async fn until(peer: &Ring, within: Duration, is: impl Fn(&RingStatus) -> bool) -> Duration {
+pub(crate) async fn until(peer: &Ring, within: Duration, is: impl Fn(&RingStatus) -> bool) -> Duration {
     let begun = Instant::now();
     loop {
         let status = peer.status().await.expect("a status");
@@ -61,7 +61,7 @@ async fn until(peer: &Ring, within: Duration, is: impl Fn(&RingStatus) -> bool) 
     }
 }
 
-fn is_whole(members: usize) -> impl Fn(&RingStatus) -> bool {
+pub(crate) fn is_whole(members: usize) -> impl Fn(&RingStatus) -> bool {
     move |status| status.ready && status.members.len() == members
 }
 

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use ponos::ring::Ring;
 use ponos::{ErrorKind, Result};
-use ponos_test_support::{Authority, free_address, soon};
+use ponos_test_support::{Authority, Victim, free_address, soon};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tonic::client::Grpc;
@@ -19,10 +19,12 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Status};
 use tonic_prost::ProstCodec;
 
+use crate::faults::{is_whole, until};
+
 /// What a connection without TLS begins with, and the settings of HTTP/2 that have to follow.
 const HELLO: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0";
 
-/// Whether a ring of one takes calls.
+/// Whether a ring takes calls.
 async fn works(ring: &Ring) -> Result<()> {
     let store = ring.store("s")?;
     store.set("k", "v").await?;
@@ -38,21 +40,27 @@ async fn hung_up_on(mut stream: TcpStream) -> Instant {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_says_nothing_is_hung_up_on() -> Result<()> {
-    let ring = Ring::join("ring://127.0.0.1:0").await?;
+async fn a_thousand_connections_that_never_read_are_closed_and_take_little_memory() -> Result<()> {
+    let (ring, address) = (Ring::join("ring://127.0.0.1:0?partitions=16&timeout=30s").await?, free_address());
+    let victim = Victim::start("faults::a_peer", &format!("ring://{address}?peers={}", ring.address()));
+    until(&ring, Duration::from_secs(60), is_whole(2)).await;
+    let before = victim.peak_memory();
+    // Some say nothing at all, some only begin, and some stop in the middle of a frame of 16 KiB.
+    let half_open = [HELLO, b"\0\x40\0\x01\0\0\0\0\x01", &[0; 16_000]].concat();
     let mut silent = Vec::new();
-    for number in 0..1_000 {
-        let mut stream = TcpStream::connect(ring.address()).await.unwrap();
-        // Some say nothing at all, some begin rightly and never say more.
-        if number % 2 == 0 {
-            stream.write_all(HELLO).await.unwrap();
-        }
+    for said in [&[], HELLO, &half_open, &half_open].into_iter().cycle().take(1_000) {
+        let mut stream = TcpStream::connect(&address).await.unwrap();
+        stream.write_all(said).await.unwrap();
         silent.push(stream);
     }
+    // Each call needs both peers.
     works(&ring).await?;
     for stream in silent {
         soon("it is hung up on", hung_up_on(stream)).await;
     }
+    let grown = victim.peak_memory() - before;
+    println!("memory has grown by {} KiB", grown >> 10);
+    assert!(grown < 24 << 20, "{grown} bytes");
     works(&ring).await
 }
 
@@ -120,7 +128,7 @@ async fn a_proof_is_for_one_connection_and_nothing_large_is_read_before_it() -> 
     assert_eq!(other.speak(b"").await.unwrap_err().code(), Code::Unauthenticated);
     let nonsense = one.speak(proof.as_ref()).await.unwrap_err();
     assert_ne!(nonsense.code(), Code::Unauthenticated, "it may speak, but not so: {nonsense}");
-    assert_eq!(other.greet(vec![0; 1 << 20]).await.unwrap_err().code(), Code::OutOfRange);
+    assert_eq!(other.greet(vec![0; 2 << 10]).await.unwrap_err().code(), Code::OutOfRange);
     works(&ring).await
 }
 

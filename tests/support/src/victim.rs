@@ -62,6 +62,17 @@ impl Victim {
         pause(self.0.id(), false);
     }
 
+    /// The most memory that it has had resident so far, in bytes.
+    ///
+    /// # Panics
+    /// If it has ended.
+    #[must_use]
+    pub fn peak_memory(&self) -> usize {
+        let status = std::fs::read_to_string(format!("/proc/{}/status", self.0.id())).expect("it runs");
+        let peak = status.split_whitespace().skip_while(|word| *word != "VmHWM:").nth(1);
+        peak.and_then(|kib| kib.parse::<usize>().ok()).expect("it runs") << 10
+    }
+
     /// Kills it, at once, and waits until it is gone.
     pub fn kill(self) {}
 }
