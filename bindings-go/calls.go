@@ -841,15 +841,36 @@ func (r *Ring) Status(ctx context.Context) (RingStatus, error) {
 	return do(ctx, r.handle, "ring.status", readRingStatus)
 }
 
-// DeclareLost says that peers are gone for good, by their addresses, so that a ring that has lost most of its members
+// Events returns the events whose numbers are above After, and waits if there is none yet. Give 0 first, and then the
+// number of the last event that you have got.
+//
+// Errors: [ErrClosed].
+// Consistency: as this peer sees the ring, ten times a second. It remembers 1,000 events: if the numbers have a gap,
+// read the status.
+// Cost: none.
+func (r *Ring) Events(ctx context.Context, after uint64) ([]RingEvent, error) {
+	return do(ctx, r.handle, "ring.events", all(readRingEvent), after)
+}
+
+// Layout returns the owners of each partition, in the order of the partitions. During a hand-over these are the new
+// owners.
+//
+// Errors: [ErrClosed].
+// Consistency: as this peer knows the ring.
+// Cost: none.
+func (r *Ring) Layout(ctx context.Context) ([]Owners, error) {
+	return do(ctx, r.handle, "ring.layout", all(readOwners))
+}
+
+// DeclareLost declares peers permanently lost, by their addresses, so that a ring that has lost most of its members
 // goes on without them. Otherwise it waits for them: they could still be there, in another part of a split network. If
 // you can, start a lost peer again at its address instead: then the ring goes on by itself.
 //
 // Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two for one key only
 // the later one will count.
 //
-// Errors: [ErrInvalid] if one of them is no member, or was heard of in the last two seconds; [ErrUnavailable] if the
-// other members do not agree within 30 seconds: all that are left have to answer; [ErrClosed].
+// Errors: [ErrInvalid] if one of them is no member, or has sent a heartbeat in the last two seconds; [ErrUnavailable]
+// if the other members do not agree within 30 seconds: all that are left have to answer; [ErrClosed].
 // Consistency: when this returns, the ring takes calls again. Keys that only the lost peers had are lost.
 // Cost: as long as the others need to copy what they lack.
 func (r *Ring) DeclareLost(ctx context.Context, peers []string) error {
@@ -905,14 +926,32 @@ func (s *Store[T]) Owners(ctx context.Context, key string, options ...OwnersOpti
 // GetMany returns those of up to 1,000 keys that are there, with their values and versions.
 //
 // Errors: as Get. If one key cannot be read, there is an error for all.
-// Consistency: as Get for each key; others may write some of them between the looks.
+// Consistency: as Get for each key; others may write some of them between the reads.
 // Cost: that of one Get: the keys are asked for together.
 func (s *Store[T]) GetMany(ctx context.Context, keys []string, options ...ReadOption) ([]StoreEntry, error) {
 	return do(ctx, s.handle, "store.get_many", all(readStoreEntry), listed(keys), named(options))
 }
 
-// Page returns up to 1,000 keys with their values and versions: those behind the key After in the ring's order, or the
-// first ones if it is "". Give the last key of a page to get the next one. An empty page is the end.
+// Count returns how many keys the store has in the whole ring.
+//
+// Errors: [ErrQuorum] if not enough peers answer in time; [ErrClosed].
+// Consistency: keys that are written meanwhile may be counted or not.
+// Cost: it lists all keys, with one round trip to all peers for each 1,000.
+func (s *Store[T]) Count(ctx context.Context) (int, error) {
+	return do(ctx, s.handle, "store.count", (*answer).int)
+}
+
+// TotalBytes returns how many bytes the keys and values of the store have in the whole ring. Copies are not counted.
+//
+// Errors: as Count.
+// Consistency: as Count.
+// Cost: it reads all values, with one round trip to all peers for each 1,000 keys or megabyte.
+func (s *Store[T]) TotalBytes(ctx context.Context) (int, error) {
+	return do(ctx, s.handle, "store.total_bytes", (*answer).int)
+}
+
+// Page returns up to 1,000 keys with their values and versions: those that follow the key After in the ring's order, or
+// the first ones if it is "". Give the last key of a page to get the next one. An empty page is the end.
 //
 // Errors: [ErrQuorum] if not enough peers answer in time; [ErrClosed].
 // Consistency: each key is listed once. One that is there all the time is among them. If a key is written meanwhile, it
@@ -928,7 +967,7 @@ func (s *Store[T]) Page(ctx context.Context, after string) ([]StoreEntry, error)
 // has changed then; [ErrLimited] if a peer that keeps the key has reached its "max_memory"; [ErrQuorum] if not enough
 // peers answer in time: the write may still be applied then; [ErrClosed].
 // Consistency: of two writes at the same time, one wins, the same one on all peers. Conditions are exact: nobody else
-// writes the key between the look and the write.
+// writes the key between the check and the write.
 // Cost: two round trips to the peers that keep the key, one with fewer Answers than most of them. A condition takes
 // three, and needs most of these peers.
 func (s *Store[T]) Set(ctx context.Context, key string, value T, options ...PutOption) (Kept, error) {
@@ -939,8 +978,8 @@ func (s *Store[T]) Set(ctx context.Context, key string, value T, options ...PutO
 	return do(ctx, s.handle, "store.set", readKept, key, encoded, named(options))
 }
 
-// SetMany sets up to 1,000 keys, each to the value at the same place of the other list, and says for each how that has
-// ended. The options hold for each key by itself.
+// SetMany sets up to 1,000 keys, each to the value at the same place of the other list, and returns the result of each.
+// The options hold for each key by itself.
 //
 // Errors: [ErrInvalid] if one of the keys or values is bad, or if there are not as many values as keys: nothing is
 // written then. What fails for a single key is in its result.
@@ -975,7 +1014,7 @@ func (s *Store[T]) Incr(ctx context.Context, key string, by int64, options ...Bo
 
 // Register registers handlers for commands on keys of this store, one for each name, until what this returns is closed.
 // Any peer can Execute them, in any language, and they run on the peers that keep the key. Register them on all peers:
-// those without are passed over.
+// those without are skipped.
 //
 // A handler gets the name as Kind, the key and the payload of the command, as those of a pool do. What it returns is
 // the result. Nothing else of a task exists for a command.
@@ -989,7 +1028,7 @@ func (s *Store[T]) Register(ctx context.Context, handlers map[string]TaskHandler
 	return s.work(ctx, "store.register", handlers, named(options))
 }
 
-// Execute has a command run where a key of this store is kept, and returns the results: one, or those of all peers that
+// Execute runs a command where a key of this store is kept, and returns the results: one, or those of all peers that
 // have answered if several have to. The key need not exist.
 //
 // Errors: [ErrInvalid] for a bad key, or a payload over "max_value"; [ErrNotFound] if no peer that keeps the key has a
@@ -1050,8 +1089,8 @@ func (m *Multistore[T]) Count(ctx context.Context, key string, options ...ReadOp
 	return do(ctx, m.handle, "multistore.count", number[int64], key, named(options))
 }
 
-// Page returns the values of up to 1,000 keys, with their versions: those of the keys behind After in the ring's order,
-// or of the first ones if it is "". Give the last key of a page to get the next one. An empty page is the end.
+// Page returns the values of up to 1,000 keys, with their versions: those of the keys that follow After in the ring's
+// order, or of the first ones if it is "". Give the last key of a page to get the next one. An empty page is the end.
 //
 // Errors: [ErrQuorum] if not enough peers answer in time; [ErrClosed].
 // Consistency: all values of a key are in one page. A key that is there all the time is listed. If it is written
@@ -1443,14 +1482,14 @@ func OpenWith(ctx context.Context, url string, o OpenOptions) (*Client, error) {
 //
 // The list can also have "dns:peers.example:7400" for all addresses of a host name, "srv:_ring._tcp.peers.example" for
 // the hosts and ports of a service by its SRV records ("…@10.0.0.1:8600" names a name server that knows them, such as
-// Consul's), and "file:/etc/peers" for a file with an address in each line; they are looked up again and again. Then
+// Consul's), and "file:/etc/peers" for a file with an address in each line; they are looked up every two seconds. Then
 // "min_members" in the URL says how many peers begin the ring: more than half of all.
 //
 // The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret", "advertise",
-// "copies" (on how many peers each key is kept, default 3), "partitions", "zone", "weight", "timeout", "join_timeout",
-// "max_value" and "max_memory" (about how many bytes the keys of this peer may take before writes are refused). With
-// "ca", "cert" and "key" (PEM files) connections are encrypted, and each peer shows a certificate that the authority
-// "ca" has signed.
+// "copies" (on how many peers each key is kept, default 3), "partitions", "id" (the name of this peer, if its address
+// can change), "zone", "weight", "timeout", "join_timeout", "max_value" and "max_memory" (about how many bytes the keys
+// of this peer may take before writes are refused). With "ca", "cert" and "key" (PEM files) connections are encrypted,
+// and each peer shows a certificate that the authority "ca" has signed.
 //
 // Errors: [ErrInvalid] for a bad URL, or if the address is in use; [ErrUnavailable] if the peer is not in a ring after
 // 30 seconds: the message says who was not there.

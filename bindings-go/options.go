@@ -163,10 +163,8 @@ type ReadOption interface {
 	ValueOption
 	ReplaceOption
 	EditOption
-	StoreOption
 	PutOption
 	WriteOption
-	ExecuteOption
 	isReadOption()
 }
 
@@ -253,6 +251,7 @@ func (option) isWorkOption() {}
 
 // StoreOption says options of a store.
 type StoreOption interface {
+	ReadOption
 	ValueOption
 	ReplaceOption
 	EditOption
@@ -299,7 +298,12 @@ func (option) isRegisterOption() {}
 
 // ExecuteOption says options of a command.
 type ExecuteOption interface {
-	anyOption
+	ReadOption
+	ValueOption
+	ReplaceOption
+	EditOption
+	PutOption
+	WriteOption
 	isExecuteOption()
 }
 
@@ -443,7 +447,10 @@ func AtMost[N int | int64 | float64](sum N) Bound { return option{"max", sum} }
 
 // Answers: how many peers have to answer. With fewer than most, a read may show an older value for a moment. Default:
 // as the store says.
-func Answers(n int) ReadOption { return option{"answers", n} }
+func Answers(n int) StoreOption { return option{"answers", n} }
+
+// Timeout: how long it may take. Default: the "timeout" of the ring, 5 s.
+func Timeout(d time.Duration) ExecuteOption { return option{"timeout", d} }
 
 // Seen: the versions of the values that you have seen: exactly these are replaced. Default: all that the key has now,
 // which costs a read.
@@ -543,14 +550,11 @@ func Weight(n int) WorkOption { return option{"weight", n} }
 // AssignTenant. Default: "default".
 func Group(name string) WorkOption { return option{"group", name} }
 
-// Live: only those that were heard of in the last two seconds. Default: false.
+// Live: only those that have sent a heartbeat in the last two seconds. Default: false.
 func Live() OwnersOption { return option{"live", true} }
 
 // IfVersion: only if nobody has written the key since it had this version.
 func IfVersion(name string) WriteOption { return option{"if_version", name} }
-
-// Timeout: how long it may take. Default: the "timeout" of the ring, 5 s.
-func Timeout(d time.Duration) ExecuteOption { return option{"timeout", d} }
 
 // DedupID: an id against duplicates. If the stream already has an event with this id, nothing is published. Ids are
 // remembered for at least two minutes, unless a million newer ones come.

@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "dd9237dc9b151194"
+var schema = "53c9c1691862b1bf"
 
 // CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after Late.
 type CatchUp string
@@ -138,6 +138,23 @@ const (
 )
 
 var reasons = [...]Reason{ReasonTrimmed, ReasonForked, ReasonNewGeneration}
+
+// RingEventKind says: what has happened in a ring.
+type RingEventKind string
+
+const (
+	// RingJoined: a peer has become a member. The first events of a peer name the members that it has found, itself
+	// included.
+	RingJoined RingEventKind = "joined"
+	// RingSuspected: the heartbeats of a member have stopped.
+	RingSuspected RingEventKind = "suspected"
+	// RingHealed: a suspected member sends heartbeats again.
+	RingHealed RingEventKind = "healed"
+	// RingLeft: a member is leaving, or was removed or replaced.
+	RingLeft RingEventKind = "left"
+	// RingMoved: a hand-over has ended: all partitions are with their new owners.
+	RingMoved RingEventKind = "moved"
+)
 
 // Shape says: the kind of a value.
 type Shape string
@@ -393,10 +410,13 @@ func readGroupInfo(a *answer) (r GroupInfo) {
 type Kept struct {
 	// Version: the version that the write has given to the key.
 	Version string
-	// Acks: how many of the peers that keep the key have the write for sure. The others get it soon.
+	// Acks: how many of the peers that keep the key have acknowledged the write. The others get it soon.
 	Acks int
 	// Hinted: how many other peers keep it for peers that did not answer.
 	Hinted int
+	// Strong: whether the write has asked for a majority of the peers that keep the key, and has reached it without hints.
+	// Then every later read from a majority sees it.
+	Strong bool
 }
 
 func readKept(a *answer) (r Kept) {
@@ -406,6 +426,7 @@ func readKept(a *answer) (r Kept) {
 	r.Version = a.text()
 	r.Acks = int(a.u64())
 	r.Hinted = int(a.u64())
+	r.Strong = a.flag()
 	return r
 }
 
@@ -413,9 +434,9 @@ func readKept(a *answer) (r Kept) {
 type MemberInfo struct {
 	// Address: where it can be reached.
 	Address string
-	// Live: whether it was heard of in the last two seconds.
+	// Live: whether it has sent a heartbeat in the last two seconds.
 	Live bool
-	// Partitions: for how many parts of the keys it keeps a copy.
+	// Partitions: for how many partitions it keeps a copy.
 	Partitions int
 }
 
@@ -481,6 +502,26 @@ func readPublished(a *answer) (r Published) {
 	return r
 }
 
+// RingEvent is a change in a ring, as one peer has seen it.
+type RingEvent struct {
+	// Number: its number on this peer, from 1 on.
+	Number uint64
+	// Kind: what has happened.
+	Kind RingEventKind
+	// Address: the address of the member; nothing if partitions have moved.
+	Address string
+}
+
+func readRingEvent(a *answer) (r RingEvent) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Number = a.u64()
+	r.Kind = RingEventKind(a.text())
+	r.Address = a.text()
+	return r
+}
+
 // RingStatus is the state of a ring, as this peer knows it.
 type RingStatus struct {
 	// Members: the peers, by their addresses.
@@ -491,6 +532,16 @@ type RingStatus struct {
 	Keys int
 	// Bytes: about how many bytes of memory they take.
 	Bytes int
+	// Hints: how many of them it keeps for other peers, until those confirm that they have them.
+	Hints int
+	// Incoming: how many partitions it still has to get from other peers.
+	Incoming int
+	// Outgoing: how many partitions it still has to hand over. This shows the progress while it leaves.
+	Outgoing int
+	// Transferred: how many keys it has got by hand-over since it joined.
+	Transferred uint64
+	// Repaired: how many missed writes it has got from hints and by anti-entropy since it joined.
+	Repaired uint64
 }
 
 func readRingStatus(a *answer) (r RingStatus) {
@@ -501,6 +552,11 @@ func readRingStatus(a *answer) (r RingStatus) {
 	r.Ready = a.flag()
 	r.Keys = int(a.u64())
 	r.Bytes = int(a.u64())
+	r.Hints = int(a.u64())
+	r.Incoming = int(a.u64())
+	r.Outgoing = int(a.u64())
+	r.Transferred = a.u64()
+	r.Repaired = a.u64()
 	return r
 }
 

@@ -236,6 +236,8 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "ring.address", writes: false, local: false, begin: ring_address }
         }
         "ring.status" => &Operation { name: "ring.status", writes: false, local: false, begin: ring_status },
+        "ring.events" => &Operation { name: "ring.events", writes: false, local: false, begin: ring_events },
+        "ring.layout" => &Operation { name: "ring.layout", writes: false, local: false, begin: ring_layout },
         "ring.declare_lost" => {
             &Operation { name: "ring.declare_lost", writes: false, local: false, begin: ring_declare_lost }
         }
@@ -248,6 +250,10 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         }
         "store.get_many" => {
             &Operation { name: "store.get_many", writes: false, local: false, begin: store_get_many }
+        }
+        "store.count" => &Operation { name: "store.count", writes: false, local: false, begin: store_count },
+        "store.total_bytes" => {
+            &Operation { name: "store.total_bytes", writes: false, local: false, begin: store_total_bytes }
         }
         "store.page" => &Operation { name: "store.page", writes: false, local: false, begin: store_page },
         "store.set" => &Operation { name: "store.set", writes: true, local: false, begin: store_set },
@@ -1072,6 +1078,17 @@ fn ring_status(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.status()))
 }
 
+fn ring_events(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Ring = target(on)?;
+    let after = args.take("the after")?;
+    Ok(waits(on.events(after)))
+}
+
+fn ring_layout(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Ring = target(on)?;
+    Ok(waits(on.layout()))
+}
+
 fn ring_declare_lost(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Ring = target(on)?;
     let peers = args.take("peers")?;
@@ -1114,6 +1131,16 @@ fn store_get_many(on: &Object, args: &mut Args) -> Result<Begun> {
     let keys = args.take("keys")?;
     let options = args.options()?;
     Ok(waits(on.get_many(keys, options)))
+}
+
+fn store_count(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Store = target(on)?;
+    Ok(waits(on.count()))
+}
+
+fn store_total_bytes(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Store = target(on)?;
+    Ok(waits(on.total_bytes()))
 }
 
 fn store_page(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -1453,10 +1480,15 @@ impl Options for api::DispatchOptions {
 }
 
 impl Options for api::EditOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("answers", None), ("stand_in", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("answers", None), ("stand_in", None), ("timeout", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
-        Ok(Self { answers: args.option("answers")?, stand_in: args.option("stand_in")? })
+        Ok(Self {
+            answers: args.option("answers")?,
+            stand_in: args.option("stand_in")?,
+            timeout: args.option("timeout")?,
+        })
     }
 }
 
@@ -1634,6 +1666,7 @@ impl Options for api::PutOptions {
         ("if_value", None),
         ("answers", None),
         ("stand_in", None),
+        ("timeout", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -1646,10 +1679,10 @@ impl Options for api::PutOptions {
 }
 
 impl Options for api::ReadOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("answers", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("answers", None), ("timeout", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
-        Ok(Self { answers: args.option("answers")? })
+        Ok(Self { answers: args.option("answers")?, timeout: args.option("timeout")? })
     }
 }
 
@@ -1675,8 +1708,12 @@ impl Options for api::RegisterOptions {
 }
 
 impl Options for api::ReplaceOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("seen", Some(<String as Argument>::WANTED)), ("answers", None), ("stand_in", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
+        ("seen", Some(<String as Argument>::WANTED)),
+        ("answers", None),
+        ("stand_in", None),
+        ("timeout", None),
+    ];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self { seen: args.option("seen")?, edit: Options::read(args)? })
@@ -1872,8 +1909,13 @@ impl Options for api::TenantOptions {
 }
 
 impl Options for api::ValueOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("ttl", None), ("seen", Some(<String as Argument>::WANTED)), ("answers", None), ("stand_in", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
+        ("ttl", None),
+        ("seen", Some(<String as Argument>::WANTED)),
+        ("answers", None),
+        ("stand_in", None),
+        ("timeout", None),
+    ];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self { ttl: args.option("ttl")?, replace: Options::read(args)? })
@@ -1909,6 +1951,7 @@ impl Options for api::WriteOptions {
         ("if_value", None),
         ("answers", None),
         ("stand_in", None),
+        ("timeout", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -1918,6 +1961,7 @@ impl Options for api::WriteOptions {
             if_value: args.option("if_value")?,
             answers: args.option("answers")?,
             stand_in: args.option("stand_in")?,
+            timeout: args.option("timeout")?,
         })
     }
 }
@@ -2027,7 +2071,7 @@ impl From<ponos::stream::GroupInfo> for Plain {
 
 impl From<api::Kept> for Plain {
     fn from(of: api::Kept) -> Self {
-        Self::List(vec![of.version.into(), of.acks.into(), of.hinted.into()])
+        Self::List(vec![of.version.into(), of.acks.into(), of.hinted.into(), of.strong.into()])
     }
 }
 
@@ -2055,6 +2099,12 @@ impl From<ponos::stream::Published> for Plain {
     }
 }
 
+impl From<ponos::ring::RingEvent> for Plain {
+    fn from(of: ponos::ring::RingEvent) -> Self {
+        Self::List(vec![of.number.into(), of.kind.into(), of.address.into()])
+    }
+}
+
 impl From<ponos::ring::RingStatus> for Plain {
     fn from(of: ponos::ring::RingStatus) -> Self {
         Self::List(vec![
@@ -2062,6 +2112,11 @@ impl From<ponos::ring::RingStatus> for Plain {
             of.ready.into(),
             of.keys.into(),
             of.bytes.into(),
+            of.hints.into(),
+            of.incoming.into(),
+            of.outgoing.into(),
+            of.transferred.into(),
+            of.repaired.into(),
         ])
     }
 }
@@ -2233,6 +2288,16 @@ impl Word for ponos::pool::Overlap {
 impl Word for ponos::Reason {
     const ALL: &'static [(&'static str, Self)] =
         &[("trimmed", Self::Trimmed), ("forked", Self::Forked), ("new_generation", Self::NewGeneration)];
+}
+
+impl Word for ponos::ring::RingEventKind {
+    const ALL: &'static [(&'static str, Self)] = &[
+        ("joined", Self::Joined),
+        ("suspected", Self::Suspected),
+        ("healed", Self::Healed),
+        ("left", Self::Left),
+        ("moved", Self::Moved),
+    ];
 }
 
 impl Word for ponos::Shape {

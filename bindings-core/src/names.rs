@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "dd9237dc9b151194";
+pub(crate) const SCHEMA: &str = "53c9c1691862b1bf";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[

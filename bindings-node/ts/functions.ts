@@ -43,14 +43,15 @@ export async function open(url: string | URL, options?: Options.OpenOptions): Pr
  * The list can also have "dns:peers.example:7400" for all addresses of a host name,
  * "srv:_ring._tcp.peers.example" for the hosts and ports of a service by its SRV records ("…@10.0.0.1:8600"
  * names a name server that knows them, such as Consul's), and "file:/etc/peers" for a file with an address
- * in each line; they are looked up again and again. Then "min_members" in the URL says how many peers begin
- * the ring: more than half of all.
+ * in each line; they are looked up every two seconds. Then "min_members" in the URL says how many peers
+ * begin the ring: more than half of all.
  *
  * The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret",
- * "advertise", "copies" (on how many peers each key is kept, default 3), "partitions", "zone", "weight",
- * "timeout", "join_timeout", "max_value" and "max_memory" (about how many bytes the keys of this peer may
- * take before writes are refused). With "ca", "cert" and "key" (PEM files) connections are encrypted, and
- * each peer shows a certificate that the authority "ca" has signed.
+ * "advertise", "copies" (on how many peers each key is kept, default 3), "partitions", "id" (the name of
+ * this peer, if its address can change), "zone", "weight", "timeout", "join_timeout", "max_value" and
+ * "max_memory" (about how many bytes the keys of this peer may take before writes are refused). With "ca",
+ * "cert" and "key" (PEM files) connections are encrypted, and each peer shows a certificate that the
+ * authority "ca" has signed.
  *
  * *Errors*: `invalid` for a bad URL, or if the address is in use; `unavailable` if the peer is not in a ring
  * after 30 seconds: the message says who was not there.

@@ -152,6 +152,8 @@ export interface ReadOptions extends CallOptions {
    * as the store says.
    */
   answers?: number | undefined;
+  /** How many milliseconds it may take. Default: the "timeout" of the ring, 5 s. */
+  timeoutMs?: number | undefined;
 }
 
 /** Options for setting a key that can have several values. */
@@ -178,6 +180,8 @@ export interface EditOptions extends CallOptions {
    * a while.
    */
   standIn?: boolean | undefined;
+  /** How many milliseconds it may take. Default: the "timeout" of the ring, 5 s. */
+  timeoutMs?: number | undefined;
 }
 
 /** Options of a task. */
@@ -323,7 +327,7 @@ export interface StoreOptions<T = Uint8Array> extends CallOptions {
 
 /** Which of the peers that keep a key are wanted. */
 export interface OwnersOptions extends CallOptions {
-  /** Only those that were heard of in the last two seconds. Default: false. */
+  /** Only those that have sent a heartbeat in the last two seconds. Default: false. */
   live?: boolean | undefined;
 }
 
@@ -350,6 +354,8 @@ export interface WriteOptions<T> extends CallOptions {
    * a while.
    */
   standIn?: boolean | undefined;
+  /** How many milliseconds it may take. Default: the "timeout" of the ring, 5 s. */
+  timeoutMs?: number | undefined;
 }
 
 /** Options of handlers for commands. */

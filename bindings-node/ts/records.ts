@@ -6,7 +6,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "dd9237dc9b151194";
+export const SCHEMA = "53c9c1691862b1bf";
 
 /**
  * Why a handler should stop, mildest first.
@@ -128,6 +128,18 @@ export type Reason = "trimmed" | "forked" | "new_generation";
 
 /** @internal Each by its number. */
 export const REASONS: readonly Reason[] = ["trimmed", "forked", "new_generation"];
+
+/**
+ * What has happened in a ring.
+ *
+ * - `"joined"`: A peer has become a member. The first events of a peer name the members that it has found,
+ * itself included.
+ * - `"suspected"`: The heartbeats of a member have stopped.
+ * - `"healed"`: A suspected member sends heartbeats again.
+ * - `"left"`: A member is leaving, or was removed or replaced.
+ * - `"moved"`: A hand-over has ended: all partitions are with their new owners.
+ */
+export type RingEventKind = "joined" | "suspected" | "healed" | "left" | "moved";
 
 /**
  * The kind of a value.
@@ -392,25 +404,31 @@ export const groupInfo = ([name, lag, pending, oldestPendingMs, consumers]: Grou
 export interface Kept {
   /** The version that the write has given to the key. */
   readonly version: string;
-  /** How many of the peers that keep the key have the write for sure. The others get it soon. */
+  /** How many of the peers that keep the key have acknowledged the write. The others get it soon. */
   readonly acks: number;
   /** How many other peers keep it for peers that did not answer. */
   readonly hinted: number;
+  /**
+   * Whether the write has asked for a majority of the peers that keep the key, and has reached it without
+   * hints. Then every later read from a majority sees it.
+   */
+  readonly strong: boolean;
 }
 
 /** @internal As it crosses the border. */
-export type KeptFields = [version: string, acks: number, hinted: number];
+export type KeptFields = [version: string, acks: number, hinted: number, strong: boolean];
 
 /** @internal */
-export const kept = ([version, acks, hinted]: KeptFields): Kept => data({ version, acks, hinted });
+export const kept = ([version, acks, hinted, strong]: KeptFields): Kept =>
+  data({ version, acks, hinted, strong });
 
 /** A peer of a ring. */
 export interface MemberInfo {
   /** Where it can be reached. */
   readonly address: string;
-  /** Whether it was heard of in the last two seconds. */
+  /** Whether it has sent a heartbeat in the last two seconds. */
   readonly live: boolean;
-  /** For how many parts of the keys it keeps a copy. */
+  /** For how many partitions it keeps a copy. */
   readonly partitions: number;
 }
 
@@ -470,6 +488,23 @@ export type PublishedFields = [id: string | undefined, duplicate: boolean];
 export const published = ([id, duplicate]: PublishedFields): Published =>
   data({ id, seq: id === undefined ? id : BigInt(id.slice(id.indexOf("-") + 1)), duplicate });
 
+/** A change in a ring, as one peer has seen it. */
+export interface RingEvent {
+  /** Its number on this peer, from 1 on. */
+  readonly number: number;
+  /** What has happened. */
+  readonly kind: RingEventKind;
+  /** The address of the member; nothing if partitions have moved. */
+  readonly address: string | undefined;
+}
+
+/** @internal As it crosses the border. */
+export type RingEventFields = [number: bigint, kind: RingEventKind, address: string | undefined];
+
+/** @internal */
+export const ringEvent = ([number, kind, address]: RingEventFields): RingEvent =>
+  data({ number: Number(number), kind, address });
+
 /** The state of a ring, as this peer knows it. */
 export interface RingStatus {
   /** The peers, by their addresses. */
@@ -480,14 +515,54 @@ export interface RingStatus {
   readonly keys: number;
   /** About how many bytes of memory they take. */
   readonly bytes: number;
+  /** How many of them it keeps for other peers, until those confirm that they have them. */
+  readonly hints: number;
+  /** How many partitions it still has to get from other peers. */
+  readonly incoming: number;
+  /** How many partitions it still has to hand over. This shows the progress while it leaves. */
+  readonly outgoing: number;
+  /** How many keys it has got by hand-over since it joined. */
+  readonly transferred: number;
+  /** How many missed writes it has got from hints and by anti-entropy since it joined. */
+  readonly repaired: number;
 }
 
 /** @internal As it crosses the border. */
-export type RingStatusFields = [members: MemberInfoFields[], ready: boolean, keys: number, bytes: number];
+export type RingStatusFields = [
+  members: MemberInfoFields[],
+  ready: boolean,
+  keys: number,
+  bytes: number,
+  hints: number,
+  incoming: number,
+  outgoing: number,
+  transferred: bigint,
+  repaired: bigint,
+];
 
 /** @internal */
-export const ringStatus = ([members, ready, keys, bytes]: RingStatusFields): RingStatus =>
-  data({ members: members.map(memberInfo), ready, keys, bytes });
+export const ringStatus = ([
+  members,
+  ready,
+  keys,
+  bytes,
+  hints,
+  incoming,
+  outgoing,
+  transferred,
+  repaired,
+]: RingStatusFields): RingStatus =>
+  data({
+    members: members.map(memberInfo),
+    ready,
+    keys,
+    bytes,
+    hints,
+    incoming,
+    outgoing,
+    transferred: Number(transferred),
+    repaired: Number(repaired),
+  });
 
 /** The state of a schedule. */
 export interface ScheduleInfo {

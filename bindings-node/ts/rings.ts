@@ -67,15 +67,43 @@ export class Ring extends Opener {
   }
 
   /**
-   * Says that peers are gone for good, by their addresses, so that a ring that has lost most of its members
-   * goes on without them. Otherwise it waits for them: they could still be there, in another part of a split
+   * Returns the events whose numbers are above `after`, and waits if there is none yet. Give 0 first, and then
+   * the number of the last event that you have got.
+   *
+   * *Errors*: `closed`.
+   * *Consistency*: as this peer sees the ring, ten times a second. It remembers 1,000 events: if the numbers
+   * have a gap, read the status.
+   * *Cost*: none.
+   */
+  async events(after: bigint | number, options?: CallOptions): Promise<records.RingEvent[]> {
+    return (await call<records.RingEventFields[]>(this[NATIVE], "ring.events", [after], options)).map(
+      records.ringEvent,
+    );
+  }
+
+  /**
+   * Returns the owners of each partition, in the order of the partitions. During a hand-over these are the new
+   * owners.
+   *
+   * *Errors*: `closed`.
+   * *Consistency*: as this peer knows the ring.
+   * *Cost*: none.
+   */
+  async layout(options?: CallOptions): Promise<records.Owners[]> {
+    return (await call<records.OwnersFields[]>(this[NATIVE], "ring.layout", [], options)).map(records.owners);
+  }
+
+  /**
+   * Declares peers permanently lost, by their addresses, so that a ring that has lost most of its members goes
+   * on without them. Otherwise it waits for them: they could still be there, in another part of a split
    * network. If you can, start a lost peer again at its address instead: then the ring goes on by itself.
    *
    * Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two for
    * one key only the later one will count.
    *
-   * *Errors*: `invalid` if one of them is no member, or was heard of in the last two seconds; `unavailable` if
-   * the other members do not agree within 30 seconds: all that are left have to answer; `closed`.
+   * *Errors*: `invalid` if one of them is no member, or has sent a heartbeat in the last two seconds;
+   * `unavailable` if the other members do not agree within 30 seconds: all that are left have to answer;
+   * `closed`.
    * *Consistency*: when this returns, the ring takes calls again. Keys that only the lost peers had are lost.
    * *Cost*: as long as the others need to copy what they lack.
    */
@@ -162,7 +190,7 @@ export class Store<T> extends Named<T> {
    * Returns those of up to 1,000 keys that are there, with their values and versions.
    *
    * *Errors*: as `get`. If one key cannot be read, there is an error for all.
-   * *Consistency*: as `get` for each key; others may write some of them between the looks.
+   * *Consistency*: as `get` for each key; others may write some of them between the reads.
    * *Cost*: that of one `get`: the keys are asked for together.
    */
   async getMany(keys: Iterable<string>, options?: Options.ReadOptions): Promise<records.StoreEntry<T>[]> {
@@ -172,8 +200,31 @@ export class Store<T> extends Named<T> {
   }
 
   /**
-   * Returns up to 1,000 keys with their values and versions: those behind the key `after` in the ring's order,
-   * or the first ones if it is "". Give the last key of a page to get the next one. An empty page is the end.
+   * Returns how many keys the store has in the whole ring.
+   *
+   * *Errors*: `quorum` if not enough peers answer in time; `closed`.
+   * *Consistency*: keys that are written meanwhile may be counted or not.
+   * *Cost*: it lists all keys, with one round trip to all peers for each 1,000.
+   */
+  async count(options?: CallOptions): Promise<number> {
+    return await call(this[NATIVE], "store.count", [], options);
+  }
+
+  /**
+   * Returns how many bytes the keys and values of the store have in the whole ring. Copies are not counted.
+   *
+   * *Errors*: as `count`.
+   * *Consistency*: as `count`.
+   * *Cost*: it reads all values, with one round trip to all peers for each 1,000 keys or megabyte.
+   */
+  async totalBytes(options?: CallOptions): Promise<number> {
+    return await call(this[NATIVE], "store.total_bytes", [], options);
+  }
+
+  /**
+   * Returns up to 1,000 keys with their values and versions: those that follow the key `after` in the ring's
+   * order, or the first ones if it is "". Give the last key of a page to get the next one. An empty page is
+   * the end.
    *
    * *Errors*: `quorum` if not enough peers answer in time; `closed`.
    * *Consistency*: each key is listed once. One that is there all the time is among them. If a key is written
@@ -200,7 +251,7 @@ export class Store<T> extends Named<T> {
    * nothing has changed then; `limited` if a peer that keeps the key has reached its "max_memory"; `quorum` if
    * not enough peers answer in time: the write may still be applied then; `closed`.
    * *Consistency*: of two writes at the same time, one wins, the same one on all peers. Conditions are exact:
-   * nobody else writes the key between the look and the write.
+   * nobody else writes the key between the check and the write.
    * *Cost*: two round trips to the peers that keep the key, one with fewer `answers` than most of them. A
    * condition takes three, and needs most of these peers.
    */
@@ -216,8 +267,8 @@ export class Store<T> extends Named<T> {
   }
 
   /**
-   * Sets up to 1,000 keys, each to the value at the same place of the other list, and says for each how that
-   * has ended. The options hold for each key by itself.
+   * Sets up to 1,000 keys, each to the value at the same place of the other list, and returns the result of
+   * each. The options hold for each key by itself.
    *
    * *Errors*: `invalid` if one of the keys or values is bad, or if there are not as many values as keys:
    * nothing is written then. What fails for a single key is in its result.
@@ -278,7 +329,7 @@ export class Store<T> extends Named<T> {
   /**
    * Registers handlers for commands on keys of this store, one for each name, until what this returns is
    * closed. Any peer can `execute` them, in any language, and they run on the peers that keep the key.
-   * Register them on all peers: those without are passed over.
+   * Register them on all peers: those without are skipped.
    *
    * A handler gets the name as `kind`, the key and the payload of the command, as those of a pool do. What it
    * returns is the result. Nothing else of a task exists for a command.
@@ -297,8 +348,8 @@ export class Store<T> extends Named<T> {
   }
 
   /**
-   * Has a command run where a key of this store is kept, and returns the results: one, or those of all peers
-   * that have answered if several have to. The key need not exist.
+   * Runs a command where a key of this store is kept, and returns the results: one, or those of all peers that
+   * have answered if several have to. The key need not exist.
    *
    * *Errors*: `invalid` for a bad key, or a payload over "max_value"; `not_found` if no peer that keeps the
    * key has a handler of this name; `conflict` if the handler fails, with what it says; `limited` if too many
@@ -373,7 +424,7 @@ export class Multistore<T> extends Named<T> {
   }
 
   /**
-   * Returns the values of up to 1,000 keys, with their versions: those of the keys behind `after` in the
+   * Returns the values of up to 1,000 keys, with their versions: those of the keys that follow `after` in the
    * ring's order, or of the first ones if it is "". Give the last key of a page to get the next one. An empty
    * page is the end.
    *

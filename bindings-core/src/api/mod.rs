@@ -27,7 +27,7 @@
 //! spelling, so put a literal text, such as a URL, in double quotes.
 
 pub use ponos::pool::{CatchUp, Moves, Overlap, TaskState};
-pub use ponos::ring::{MemberInfo, Owners, RingStatus};
+pub use ponos::ring::{MemberInfo, Owners, RingEvent, RingEventKind, RingStatus};
 pub use ponos::stream::{
     CancelLevel, Gap, GroupInfo, Item, Merged, Published, ServeCounts, Start, StreamInfo, WhenBehind,
 };

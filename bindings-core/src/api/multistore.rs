@@ -15,6 +15,8 @@ pub struct EditOptions {
     pub answers: Option<usize>,
     /// Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
     pub stand_in: bool,
+    /// How long it may take. Default: the "timeout" of the ring, 5 s.
+    pub timeout: Option<Duration>,
 }
 
 /// Which values of a key a write replaces.
@@ -39,6 +41,7 @@ impl EditOptions {
     fn core(self) -> ponos::ring::EditOptions {
         let mut options = ponos::ring::EditOptions::default();
         (options.answers, options.stand_in) = (self.answers.map(Level::Count), self.stand_in);
+        options.timeout = self.timeout;
         options
     }
 }
@@ -47,7 +50,7 @@ impl ReplaceOptions {
     fn core(self) -> Result<ponos::ring::EditOptions> {
         let version = |text: String| {
             text.parse::<Version>().map_err(|_| {
-                Error::invalid(format!("seen must have versions that a store has told, not {text:?}"))
+                Error::invalid(format!("seen must have versions that a store has returned, not {text:?}"))
             })
         };
         let mut options = self.edit.core();
@@ -92,7 +95,7 @@ impl Multistore {
         self.0.count_with(&key, options.core()).await
     }
 
-    /// Returns the values of up to 1,000 keys, with their versions: those of the keys behind `after` in the ring's order, or of the first ones if
+    /// Returns the values of up to 1,000 keys, with their versions: those of the keys that follow `after` in the ring's order, or of the first ones if
     /// it is "". Give the last key of a page to get the next one. An empty page is the end.
     ///
     /// *Errors*: `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: all values of a key are in one page. A key that is there

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ponos::model::value::Deadline;
-use ponos::ring::{Condition, Level, Owners, RingStatus, Version};
+use ponos::ring::{Condition, Level, Owners, RingEvent, RingStatus, Version};
 use ponos::{Bytes, Error, Result, Shape};
 
 use super::{IncrOptions, Multistore, Worker};
@@ -20,11 +20,12 @@ use crate::args::{Needed, Sum, Value};
 ///
 /// The list can also have "dns:peers.example:7400" for all addresses of a host name, "srv:_ring._tcp.peers.example" for the hosts and
 /// ports of a service by its SRV records ("…@10.0.0.1:8600" names a name server that knows them, such as Consul's), and "file:/etc/peers"
-/// for a file with an address in each line; they are looked up again and again. Then "min_members" in the URL says how many peers begin
+/// for a file with an address in each line; they are looked up every two seconds. Then "min_members" in the URL says how many peers begin
 /// the ring: more than half of all.
 ///
 /// The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret", "advertise", "copies" (on how many
-/// peers each key is kept, default 3), "partitions", "zone", "weight", "timeout", "join_timeout", "max_value" and "max_memory" (about how
+/// peers each key is kept, default 3), "partitions", "id" (the name of this peer, if its address can change),
+/// "zone", "weight", "timeout", "join_timeout", "max_value" and "max_memory" (about how
 /// many bytes the keys of this peer may take before writes are refused). With "ca", "cert" and "key" (PEM files) connections are encrypted,
 /// and each peer shows a certificate that the authority "ca" has signed.
 ///
@@ -79,12 +80,14 @@ impl StoreOptions {
 pub struct ReadOptions {
     /// How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
     pub answers: Option<usize>,
+    /// How long it may take. Default: the "timeout" of the ring, 5 s.
+    pub timeout: Option<Duration>,
 }
 
 /// Which of the peers that keep a key are wanted.
 #[derive(Default)]
 pub struct OwnersOptions {
-    /// Only those that were heard of in the last two seconds. Default: false.
+    /// Only those that have sent a heartbeat in the last two seconds. Default: false.
     pub live: Option<bool>,
 }
 
@@ -121,15 +124,18 @@ impl StoreEntry {
 pub struct Kept {
     /// The version that the write has given to the key.
     pub version: String,
-    /// How many of the peers that keep the key have the write for sure. The others get it soon.
+    /// How many of the peers that keep the key have acknowledged the write. The others get it soon.
     pub acks: usize,
     /// How many other peers keep it for peers that did not answer.
     pub hinted: usize,
+    /// Whether the write has asked for a majority of the peers that keep the key, and has reached it without hints. Then every later read
+    /// from a majority sees it.
+    pub strong: bool,
 }
 
 impl From<ponos::ring::Kept> for Kept {
     fn from(kept: ponos::ring::Kept) -> Self {
-        Self { version: kept.version.to_string(), acks: kept.acks, hinted: kept.hinted }
+        Self { version: kept.version.to_string(), acks: kept.acks, hinted: kept.hinted, strong: kept.strong }
     }
 }
 
@@ -172,6 +178,8 @@ pub struct WriteOptions {
     pub answers: Option<usize>,
     /// Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
     pub stand_in: bool,
+    /// How long it may take. Default: the "timeout" of the ring, 5 s.
+    pub timeout: Option<Duration>,
 }
 
 /// Options for setting a key of a store.
@@ -188,7 +196,7 @@ pub struct PutOptions {
 impl ReadOptions {
     pub(super) fn core(self) -> ponos::ring::ReadOptions {
         let mut options = ponos::ring::ReadOptions::default();
-        options.answers = self.answers.map(Level::Count);
+        (options.answers, options.timeout) = (self.answers.map(Level::Count), self.timeout);
         options
     }
 }
@@ -197,7 +205,9 @@ impl WriteOptions {
     fn core(self, if_absent: bool) -> Result<ponos::ring::WriteOptions> {
         let version = |text: String| {
             text.parse::<Version>().map(Condition::Version).map_err(|_| {
-                Error::invalid(format!("if_version must be a version that a store has told, not {text:?}"))
+                Error::invalid(format!(
+                    "if_version must be a version that a store has returned, not {text:?}"
+                ))
             })
         };
         let version = self.if_version.map(version).transpose()?;
@@ -210,6 +220,7 @@ impl WriteOptions {
             return Err(Error::invalid("a write has one condition at most"));
         }
         (options.answers, options.stand_in) = (self.answers.map(Level::Count), self.stand_in);
+        options.timeout = self.timeout;
         Ok(options)
     }
 }
@@ -241,14 +252,30 @@ impl Ring {
         self.0.status().await
     }
 
-    /// Says that peers are gone for good, by their addresses, so that a ring that has lost most of its members goes on without them. Otherwise
+    /// Returns the events whose numbers are above `after`, and waits if there is none yet. Give 0 first, and then the number of the last
+    /// event that you have got.
+    ///
+    /// *Errors*: `Closed`. *Consistency*: as this peer sees the ring, ten times a second. It remembers 1,000 events: if the numbers have a
+    /// gap, read the status. *Cost*: none.
+    pub async fn events(self, after: u64) -> Result<Vec<RingEvent>> {
+        self.0.events(after).await
+    }
+
+    /// Returns the owners of each partition, in the order of the partitions. During a hand-over these are the new owners.
+    ///
+    /// *Errors*: `Closed`. *Consistency*: as this peer knows the ring. *Cost*: none.
+    pub async fn layout(self) -> Result<Vec<Owners>> {
+        self.0.layout()
+    }
+
+    /// Declares peers permanently lost, by their addresses, so that a ring that has lost most of its members goes on without them. Otherwise
     /// it waits for them: they could still be there, in another part of a split network. If you can, start a lost peer again at its address
     /// instead: then the ring goes on by itself.
     ///
     /// Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two for one key only the later one
     /// will count.
     ///
-    /// *Errors*: `Invalid` if one of them is no member, or was heard of in the last two seconds; `Unavailable` if the other members do not agree
+    /// *Errors*: `Invalid` if one of them is no member, or has sent a heartbeat in the last two seconds; `Unavailable` if the other members do not agree
     /// within 30 seconds: all that are left have to answer; `Closed`. *Consistency*: when this returns, the ring takes calls again. Keys that
     /// only the lost peers had are lost. *Cost*: as long as the others need to copy what they lack.
     pub async fn declare_lost(self, peers: Vec<String>) -> Result<()> {
@@ -304,13 +331,29 @@ impl Store {
     /// Returns those of up to 1,000 keys that are there, with their values and versions.
     ///
     /// *Errors*: as `get`. If one key cannot be read, there is an error for all. *Consistency*: as `get` for each key; others may write some of
-    /// them between the looks. *Cost*: that of one `get`: the keys are asked for together.
+    /// them between the reads. *Cost*: that of one `get`: the keys are asked for together.
     pub async fn get_many(self, keys: Vec<String>, options: ReadOptions) -> Result<Vec<StoreEntry>> {
         let found = self.0.get_many(&keys, options.core()).await?;
         Ok(keys.into_iter().zip(found).filter_map(|(key, found)| StoreEntry::new(key, found)).collect())
     }
 
-    /// Returns up to 1,000 keys with their values and versions: those behind the key `after` in the ring's order, or the first ones if it is
+    /// Returns how many keys the store has in the whole ring.
+    ///
+    /// *Errors*: `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: keys that are written meanwhile may be counted or not.
+    /// *Cost*: it lists all keys, with one round trip to all peers for each 1,000.
+    pub async fn count(self) -> Result<usize> {
+        self.0.count().await
+    }
+
+    /// Returns how many bytes the keys and values of the store have in the whole ring. Copies are not counted.
+    ///
+    /// *Errors*: as `count`. *Consistency*: as `count`. *Cost*: it reads all values, with one round trip to all peers for each 1,000 keys or
+    /// megabyte.
+    pub async fn total_bytes(self) -> Result<usize> {
+        self.0.total_bytes().await
+    }
+
+    /// Returns up to 1,000 keys with their values and versions: those that follow the key `after` in the ring's order, or the first ones if it is
     /// "". Give the last key of a page to get the next one. An empty page is the end.
     ///
     /// *Errors*: `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: each key is listed once. One that is there all the time is
@@ -328,7 +371,7 @@ impl Store {
     /// *Errors*: `Invalid` for a bad key or a value over "max_value"; `Conflict` if the condition does not hold: nothing has changed then;
     /// `Limited` if a peer that keeps the key has reached its "max_memory"; `Quorum` if not enough peers answer in time: the write may still
     /// be applied then; `Closed`. *Consistency*: of two writes at the same time, one wins, the same one on all peers. Conditions are exact:
-    /// nobody else writes the key between the look and the write. *Cost*: two round trips to the peers that keep the key, one with fewer
+    /// nobody else writes the key between the check and the write. *Cost*: two round trips to the peers that keep the key, one with fewer
     /// `answers` than most of them. A condition takes three, and needs most of these peers.
     pub async fn set(self, key: String, value: Value, options: PutOptions) -> Result<Kept> {
         let mut given = options.write.core(options.if_absent)?;
@@ -336,7 +379,7 @@ impl Store {
         self.0.set_with(&key, value, given).await.map(Into::into)
     }
 
-    /// Sets up to 1,000 keys, each to the value at the same place of the other list, and says for each how that has ended. The options hold
+    /// Sets up to 1,000 keys, each to the value at the same place of the other list, and returns the result of each. The options hold
     /// for each key by itself.
     ///
     /// *Errors*: `Invalid` if one of the keys or values is bad, or if there are not as many values as keys: nothing is written then. What fails
@@ -398,7 +441,7 @@ pub struct ExecuteOptions {
 /// # Writes
 impl Store {
     /// Registers handlers for commands on keys of this store, one for each name, until what this returns is closed. Any peer can `execute`
-    /// them, in any language, and they run on the peers that keep the key. Register them on all peers: those without are passed over.
+    /// them, in any language, and they run on the peers that keep the key. Register them on all peers: those without are skipped.
     ///
     /// A handler gets the name as `kind`, the key and the payload of the command, as those of a pool do. What it returns is the result. Nothing else
     /// of a task exists for a command.
@@ -408,7 +451,7 @@ impl Store {
         self.0.register_hosted(kinds, options.concurrency).await.map(|worker| Worker(Arc::new(worker)))
     }
 
-    /// Has a command run where a key of this store is kept, and returns the results: one, or those of all peers that have answered if
+    /// Runs a command where a key of this store is kept, and returns the results: one, or those of all peers that have answered if
     /// several have to. The key need not exist.
     ///
     /// *Errors*: `Invalid` for a bad key, or a payload over "max_value"; `NotFound` if no peer that keeps the key has a handler of this name;

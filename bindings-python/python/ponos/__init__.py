@@ -50,6 +50,6 @@ __all__ += ["Kept", "MemberInfo", "Multistore", "Ring", "RingStatus", "Store", "
 __all__ += ["Counted", "Edited", "Entry", "Event", "Map", "Snapshot", "Status", "Txn", "TxnDone", "Watcher"]
 __all__ += ["Deleted", "Delivery", "Gap", "GroupInfo", "Merged", "MergedReader", "Message", "Published"]
 __all__ += ["Reader", "ServeCounts", "Serving", "Sink", "Step", "Stream", "StreamEvent", "StreamInfo"]
-__all__ += ["Job", "MapEvent", "Pool", "Task", "TaskInfo", "Worker", "WorkerInfo"]
+__all__ += ["Job", "MapEvent", "Owners", "Pool", "RingEvent", "Task", "TaskInfo", "Worker", "WorkerInfo"]
 __all__ += ["ClosedError", "ConflictError", "FencedError", "InternalError", "InvalidError", "LimitedError"]
 __all__ += ["NotFoundError", "PonosError", "QuorumError", "UnavailableError", "Written"]

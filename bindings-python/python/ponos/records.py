@@ -17,7 +17,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "dd9237dc9b151194"
+SCHEMA = "53c9c1691862b1bf"
 
 
 @dataclass(frozen=True)
@@ -123,9 +123,13 @@ class Kept(Data):
     version: str
     """The version that the write has given to the key."""
     acks: int
-    """How many of the peers that keep the key have the write for sure. The others get it soon."""
+    """How many of the peers that keep the key have acknowledged the write. The others get it soon."""
     hinted: int
     """How many other peers keep it for peers that did not answer."""
+    strong: bool
+    """Whether the write has asked for a majority of the peers that keep the key, and has reached it without hints.
+    Then every later read from a majority sees it.
+    """
 
 
 @dataclass(frozen=True)
@@ -135,9 +139,9 @@ class MemberInfo(Data):
     address: str
     """Where it can be reached."""
     live: bool
-    """Whether it was heard of in the last two seconds."""
+    """Whether it has sent a heartbeat in the last two seconds."""
     partitions: int
-    """For how many parts of the keys it keeps a copy."""
+    """For how many partitions it keeps a copy."""
 
 
 @dataclass(frozen=True)
@@ -166,6 +170,18 @@ class Published(Data):
 
 
 @dataclass(frozen=True)
+class RingEvent(Data):
+    """A change in a ring, as one peer has seen it."""
+
+    number: int
+    """Its number on this peer, from 1 on."""
+    kind: Literal["joined", "suspected", "healed", "left", "moved"]
+    """What has happened."""
+    address: str | None = None
+    """The address of the member; nothing if partitions have moved."""
+
+
+@dataclass(frozen=True)
 class RingStatus(Data):
     """The state of a ring, as this peer knows it."""
 
@@ -177,10 +193,30 @@ class RingStatus(Data):
     """How many keys this peer keeps."""
     bytes: int
     """About how many bytes of memory they take."""
+    hints: int
+    """How many of them it keeps for other peers, until those confirm that they have them."""
+    incoming: int
+    """How many partitions it still has to get from other peers."""
+    outgoing: int
+    """How many partitions it still has to hand over. This shows the progress while it leaves."""
+    transferred: int
+    """How many keys it has got by hand-over since it joined."""
+    repaired: int
+    """How many missed writes it has got from hints and by anti-entropy since it joined."""
 
     @classmethod
     def _of(cls, found: Any) -> RingStatus:
-        return cls([MemberInfo(*each) for each in found[0]], found[1], found[2], found[3])
+        return cls(
+            [MemberInfo(*each) for each in found[0]],
+            found[1],
+            found[2],
+            found[3],
+            found[4],
+            found[5],
+            found[6],
+            found[7],
+            found[8],
+        )
 
 
 @dataclass(frozen=True)
@@ -407,6 +443,7 @@ __all__ = [
     "MemberInfo",
     "Owners",
     "Published",
+    "RingEvent",
     "RingStatus",
     "ScheduleInfo",
     "ServeCounts",

@@ -40,7 +40,7 @@
 //! - A number of copies of its own for each namespace.
 //! - A change takes three round trips. Two are enough if readers finish what they find agreed on and not written. Of several increments
 //!   that wait on one peer, the next one could add all.
-//! - Limits: calls under way, and bytes that are kept for others.
+//! - A limit for calls under way.
 //! - Reads ask for the whole record; digests would cost less. Writes that begin together could share the round in which they hear the
 //!   clocks.
 //! - Views carry tables that each peer could compute. The sums of partitions need a hash with a secret key.

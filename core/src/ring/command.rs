@@ -135,7 +135,7 @@ impl Handlers {
 impl Store {
     /// Registers a handler for commands of this name on keys of this store: any peer can [execute](Store::execute) them, and they run on
     /// the peers that keep the key. A handler that was registered before under this name is replaced. Register it on all peers: those
-    /// without are passed over.
+    /// without are skipped.
     ///
     /// On each peer, up to 64 commands of a handler run at once, each in a task of its own; others wait. A handler that takes longer
     /// than its caller waits is dropped at its next `await`.
@@ -161,7 +161,7 @@ impl Store {
         self.ring().peer(|peer| peer.handlers.add(self.name(), name, handler))
     }
 
-    /// Has a command run by the first live peer that keeps the key, and returns its result. The key need not exist.
+    /// Runs a command on the first live peer that keeps the key, and returns its result. The key need not exist.
     ///
     /// *Errors*: `Invalid` for a bad key, or a payload over `max_value`; `NotFound` if no peer that keeps the key has a handler of this name;
     /// `Conflict` if the handler fails, with what it says; `Limited` if too many commands wait there; `Quorum` if there is no answer in time;

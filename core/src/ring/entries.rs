@@ -35,7 +35,7 @@ impl Store {
         Entries::new(self.clone(), true)
     }
 
-    /// Returns up to 1,000 keys with their values: those behind the key `after` in the ring's order, or the first ones if it is empty. Give
+    /// Returns up to 1,000 keys with their values: those that follow the key `after` in the ring's order, or the first ones if it is empty. Give
     /// the last key of a page to get the next one. An empty page is the end.
     ///
     /// *Errors*: those of [`Entries::next`]. *Consistency*: that of [`Store::entries`]. *Cost*: one round trip to all peers.
@@ -44,6 +44,22 @@ impl Store {
         entries.next = Some(self.behind(after)?);
         entries.fill().await?;
         Ok(entries.found.into())
+    }
+
+    /// Returns how many keys the store has in the whole ring.
+    ///
+    /// *Errors*: `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: keys that are written meanwhile may be counted or not.
+    /// *Cost*: it lists all keys, with one round trip to all peers for each 1,000.
+    pub async fn count(&self) -> Result<usize> {
+        self.keys().sum(|_, _| 1).await
+    }
+
+    /// Returns how many bytes the keys and values of the store have in the whole ring. Copies are not counted.
+    ///
+    /// *Errors*: as `count`. *Consistency*: as `count`. *Cost*: it reads all values, with one round trip to all peers for each 1,000 keys or
+    /// megabyte.
+    pub async fn total_bytes(&self) -> Result<usize> {
+        self.entries().sum(|key, value| key.len() + value.len()).await
     }
 
     /// Where the page behind a key begins, or the first one.
@@ -89,6 +105,14 @@ impl Entries {
     pub async fn next(&mut self) -> Result<Option<(String, Found)>> {
         self.fill().await?;
         Ok(self.found.pop_front())
+    }
+
+    async fn sum(mut self, of: fn(&str, &[u8]) -> usize) -> Result<usize> {
+        let mut sum = 0;
+        while let Some((key, found)) = self.next().await? {
+            sum += found.value.map_or(0, |value| of(&key, &value));
+        }
+        Ok(sum)
     }
 
     /// Fetches the next page that has something, if all that was fetched has been returned.

@@ -19,6 +19,7 @@
 mod command;
 mod discovery;
 mod entries;
+mod events;
 mod hosted;
 mod multistore;
 mod options;
@@ -33,6 +34,7 @@ use parking_lot::Mutex;
 pub use self::command::{Command, ExecuteOptions};
 pub use self::discovery::Discovery;
 pub use self::entries::Entries;
+pub use self::events::{RingEvent, RingEventKind};
 pub use self::multistore::{EditOptions, Multistore};
 pub use self::options::JoinOptions;
 pub use self::store::{
@@ -78,7 +80,7 @@ impl Drop for Shared {
 }
 
 /// The state of a ring, as this peer knows it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RingStatus {
     /// The peers, by their addresses.
@@ -89,6 +91,16 @@ pub struct RingStatus {
     pub keys: usize,
     /// About how many bytes of memory they take.
     pub bytes: usize,
+    /// How many of them it keeps for other peers, until those confirm that they have them.
+    pub hints: usize,
+    /// How many partitions it still has to get from other peers.
+    pub incoming: usize,
+    /// How many partitions it still has to hand over. This shows the progress while it leaves.
+    pub outgoing: usize,
+    /// How many keys it has got by hand-over since it joined.
+    pub transferred: u64,
+    /// How many missed writes it has got from hints and by anti-entropy since it joined.
+    pub repaired: u64,
 }
 
 /// A peer of a ring.
@@ -97,9 +109,9 @@ pub struct RingStatus {
 pub struct MemberInfo {
     /// Where it can be reached.
     pub address: String,
-    /// Whether it was heard of in the last two seconds.
+    /// Whether it has sent a heartbeat in the last two seconds.
     pub live: bool,
-    /// For how many parts of the keys it keeps a copy.
+    /// For how many partitions it keeps a copy.
     pub partitions: usize,
 }
 
@@ -125,7 +137,7 @@ impl Ring {
     /// takes in the peers of the other, with all that they have. Of a key that both have, the later `set` counts; what an `incr` or a
     /// condition has created in the later ring does not replace what the other one has.
     ///
-    /// The list can also have names for several peers, which are looked up again and again: `dns:peers.example:7400` for all addresses of a
+    /// The list can also have names for several peers, which are looked up every two seconds: `dns:peers.example:7400` for all addresses of a
     /// host name, `srv:_ring._tcp.peers.example` for the hosts and ports of a service by its SRV records (with the feature `srv`;
     /// `…@10.0.0.1:8600` names a name server that knows them, such as Consul's), and `file:/etc/peers` for a file with an address in each
     /// line. Then say how many peers begin the ring: `min_members=2`,
@@ -135,7 +147,7 @@ impl Ring {
     /// `ca`, `cert` and `key` (PEM files) connections are encrypted, and each peer shows a certificate that the authority `ca` has signed.
     ///
     /// Other parameters are `advertise` (where others reach this peer, if it listens at `0.0.0.0`), `copies` (on how many peers each key is
-    /// kept, default 3), `partitions`, `zone`, `weight`, `timeout`, `join_timeout` and `max_value`; see [`RingUrl`].
+    /// kept, default 3), `partitions`, `id`, `zone`, `weight`, `timeout`, `join_timeout` and `max_value`; see [`RingUrl`].
     ///
     /// *Errors*: `Invalid` for a bad URL, or if the address is in use; `Unavailable` if the peer is not in a ring after `join_timeout`: the
     /// message says who was not there. *Consistency*: when this returns, the peer is a member and takes calls; the keys that it is to keep come later, see
@@ -218,14 +230,34 @@ impl Ring {
         self.peer(|peer| peer.status()).map_err(|error| error.at("ring.status", ""))
     }
 
-    /// Says that peers are gone for good, by their addresses, so that a ring that has lost most of its members goes on without them. Otherwise
+    /// Returns the events whose numbers are above `after`, and waits if there is none yet. Give 0 first, and then the number of the last
+    /// event that you have got.
+    ///
+    /// *Errors*: `Closed`. *Consistency*: as this peer sees the ring, ten times a second. It remembers 1,000 events: if the numbers have a
+    /// gap, read the status. *Cost*: none.
+    pub async fn events(&self, after: u64) -> Result<Vec<RingEvent>> {
+        let placed = |error: Error| error.at("ring.events", "");
+        let is_new = |event: &RingEvent| event.number > after;
+        let mut latest = self.peer(|peer| peer.events.subscribe()).map_err(placed)?;
+        let latest = latest.wait_for(|latest| latest.back().is_some_and(is_new)).await;
+        Ok(latest.map_err(|_| placed(closed()))?.iter().filter(|event| is_new(event)).cloned().collect())
+    }
+
+    /// Returns the owners of each partition, in the order of the partitions. During a hand-over these are the new owners.
+    ///
+    /// *Errors*: `Closed`. *Consistency*: as this peer knows the ring. *Cost*: none.
+    pub fn layout(&self) -> Result<Vec<Owners>> {
+        self.peer(|peer| peer.layout()).map_err(|error| error.at("ring.layout", ""))
+    }
+
+    /// Declares peers permanently lost, by their addresses, so that a ring that has lost most of its members goes on without them. Otherwise
     /// it waits for them: they could still be there, in another part of a split network. Start a lost peer again at its address instead if you
     /// can: then the ring goes on by itself.
     ///
     /// Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two for one key only the later one
     /// will count.
     ///
-    /// *Errors*: `Invalid` if one of them is no member, or was heard of in the last two seconds; `Unavailable` if the other members do not agree
+    /// *Errors*: `Invalid` if one of them is no member, or has sent a heartbeat in the last two seconds; `Unavailable` if the other members do not agree
     /// in the time for joining (`join_timeout`): all that are left have to answer; `Closed`. *Consistency*: when this returns, the ring takes
     /// calls again. Keys that only the lost peers had are lost. *Cost*: as long as the others need to copy what they lack.
     pub async fn declare_lost(&self, peers: &[String]) -> Result<()> {

@@ -84,7 +84,7 @@ impl Multistore {
         self.read("multistore.entries", key, options).await
     }
 
-    /// Returns up to 1,000 keys with their values: those behind the key `after` in the ring's order, or the first ones if it is empty. Give
+    /// Returns up to 1,000 keys with their values: those that follow the key `after` in the ring's order, or the first ones if it is empty. Give
     /// the last key of a page to get the next one. An empty page is the end.
     ///
     /// *Errors*, *consistency*, *cost*: as [`Store::page`].
@@ -265,9 +265,9 @@ impl Multistore {
         let expires = ttl.map(|ttl| time::wall_ms() + time::whole_ms(ttl)).filter(|_| value.is_some());
         let op = Op::Edit(Edit { value, expires, replaces, ..Edit::default() });
         let options = self.store.options(answers, timeout, stand_in);
-        let Done { record, acks, hinted, .. } = self.store.call(operation, key, op, options).await?;
+        let Done { record, acks, hinted, strong, .. } = self.store.call(operation, key, op, options).await?;
         let version = record.as_ref().and_then(Record::siblings).map(|made| made.seen().newest());
-        Ok(Kept { version: version.unwrap_or_default(), acks, hinted })
+        Ok(Kept { version: version.unwrap_or_default(), acks, hinted, strong })
     }
 }
 

@@ -13,18 +13,19 @@ use tokio::sync::{mpsc, oneshot, watch};
 
 use super::command::{Handlers, Ran};
 use super::discovery::{self, Discovery, Found, Named};
+use super::events::Events;
 use super::{MemberInfo, Owners, RingStatus};
 use crate::error::{Error, Result};
 use crate::model::hash::stable;
-use crate::model::ring::PeerId;
 use crate::model::ring::command::{Order, Outcome, Results};
 use crate::model::ring::layout::{Member, Sizes};
 use crate::model::ring::message::Message;
 use crate::model::ring::page::Place;
-use crate::model::ring::peer::{Input, Moment, Output, Peer, Rules, TICK};
+use crate::model::ring::peer::{Input, Moment, Output, Peer, Pulled, Rules, TICK};
 use crate::model::ring::placement::Seat;
 use crate::model::ring::record::Key;
 use crate::model::ring::request::{Done, Op, Options, Unmet};
+use crate::model::ring::{PartitionId, PeerId};
 use crate::rt::{Tasks, free};
 use crate::time::{self, Instant};
 use crate::url::RingUrl;
@@ -93,6 +94,10 @@ pub(super) struct Process {
     /// Where others may be.
     found: watch::Receiver<Found>,
     pub(super) handlers: Handlers,
+    pub(super) events: Events,
+    tasks: Arc<Tasks>,
+    /// Whether the user has named this peer: then a process at another address can replace it.
+    has_id: bool,
     calls: HashMap<u64, oneshot::Sender<Answer>>,
     commands: HashMap<u64, oneshot::Sender<Results>>,
     /// The number of the last call.
@@ -124,8 +129,9 @@ impl Process {
         let discovery = discovery.unwrap_or_else(|| Arc::new(Named(url.peers.clone())));
         let (sender, found) = watch::channel(Found::default());
         tasks.spawn(discovery::look(discovery, sender));
-        let zone = if url.zone.is_empty() { wire.address() } else { &url.zone };
-        let (name, zone) = (stable(wire.address().as_bytes()), stable(zone.as_bytes()));
+        let name = if url.id.is_empty() { wire.address() } else { &url.id };
+        let zone = if url.zone.is_empty() { name } else { &url.zone };
+        let (name, zone) = (stable(name.as_bytes()), stable(zone.as_bytes()));
         let seat = Seat { name, weight: url.weight, zone };
         let rules = rules(url, wire.address());
         let (ended, ran) = mpsc::channel(ENDED);
@@ -136,6 +142,9 @@ impl Process {
             wire,
             found,
             handlers: Handlers::new(tasks.clone(), ended, url.max_value),
+            events: Events::default(),
+            tasks: tasks.clone(),
+            has_id: !url.id.is_empty(),
             calls: HashMap::new(),
             commands: HashMap::new(),
             last: 0,
@@ -184,7 +193,7 @@ impl Process {
         left
     }
 
-    /// Has the ring go on without members that are gone for good, and returns who these are.
+    /// Has the ring go on without members that are permanently lost, and returns who these are.
     ///
     /// # Errors
     /// `Invalid` if one of them is there, or is none.
@@ -213,6 +222,7 @@ impl Process {
 
     fn tick(&mut self) {
         self.step(Input::Tick);
+        self.events.observe(&self.peer, |id| self.wire.address_of(id));
         self.forget();
     }
 
@@ -261,6 +271,11 @@ impl Process {
                     );
                 }
                 Output::Left => self.left(),
+                // If it began anew, the two would replace each other for ever.
+                Output::Over if self.has_id => {
+                    tracing::error!(target: "ponos::ring", "this peer ends: a newer one has the same id");
+                    self.tasks.stop();
+                }
                 Output::Over => self.begin_anew(),
             }
         }
@@ -305,7 +320,15 @@ impl Process {
 
     /// Who keeps a key: all of them, or those that were heard of a moment ago.
     pub(super) fn owners(&self, key: Key, live: bool) -> Owners {
-        let (partition, _) = self.place(key);
+        self.owners_of(self.place(key).0, live)
+    }
+
+    pub(super) fn layout(&self) -> Vec<Owners> {
+        let partitions = self.peer.view().map_or(0, |view| view.newest().sizes().partitions);
+        (0..partitions).map(|partition| self.owners_of(partition, false)).collect()
+    }
+
+    fn owners_of(&self, partition: PartitionId, live: bool) -> Owners {
         let owners = self.peer.view().into_iter().flat_map(|view| view.newest().owners(partition));
         let wanted = owners.filter(|id| !live || self.peer.hears(*id));
         let peers: Vec<String> = wanted.filter_map(|id| self.wire.address_of(id)).collect();
@@ -314,7 +337,7 @@ impl Process {
 
     pub(super) fn status(&self) -> RingStatus {
         let Some(view) = self.peer.view() else {
-            return RingStatus { members: Vec::new(), ready: false, keys: 0, bytes: 0 };
+            return RingStatus::default();
         };
         let layout = view.newest();
         let member = |member: &Member| MemberInfo {
@@ -325,7 +348,10 @@ impl Process {
         let mut members: Vec<MemberInfo> = layout.members().iter().map(member).collect();
         members.sort_by(|one, other| one.address.cmp(&other.address));
         let ready = self.peer.is_whole() && !view.is_moving();
-        RingStatus { members, ready, keys: self.keys(), bytes: self.peer.bytes() }
+        let (keys, bytes, hints) = (self.keys(), self.peer.bytes(), self.peer.hints());
+        let (incoming, outgoing) = (self.peer.incoming(), self.peer.outgoing());
+        let Pulled { transferred, repaired } = self.peer.pulled();
+        RingStatus { members, ready, keys, bytes, hints, incoming, outgoing, transferred, repaired }
     }
 
     fn keys(&self) -> usize {

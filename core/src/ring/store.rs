@@ -142,10 +142,13 @@ impl Default for IncrOptions {
 pub struct Kept {
     /// The version that the write has given to the key.
     pub version: Version,
-    /// How many of the peers that keep the key have the write for sure. The others get it soon.
+    /// How many of the peers that keep the key have acknowledged the write. The others get it soon.
     pub acks: usize,
     /// How many other peers keep it for peers that did not answer.
     pub hinted: usize,
+    /// Whether the write has asked for a majority of the peers that keep the key, and has reached it without hints. Then every later read
+    /// from a majority sees it.
+    pub strong: bool,
 }
 
 impl Store {
@@ -180,7 +183,7 @@ impl Store {
     /// Returns what several keys have, in their order: 1,000 at most.
     ///
     /// *Errors*: as [`Store::get`]. If one key cannot be read, there is an error for all. *Consistency*: as [`Store::get`] for each key; others
-    /// may write some of them between the looks. *Cost*: that of one [`Store::get`]: the keys are asked for together.
+    /// may write some of them between the reads. *Cost*: that of one [`Store::get`]: the keys are asked for together.
     pub async fn get_many(
         &self,
         keys: &[impl AsRef<str> + Sync],
@@ -204,7 +207,7 @@ impl Store {
         Ok(found)
     }
 
-    /// Returns which peers keep a key, or will do so as soon as they have their copies; with `live`, only those that were heard of in the
+    /// Returns which peers keep a key, or will do so as soon as they have their copies; with `live`, only those that have sent a heartbeat in the
     /// last two seconds. The key need not be there.
     ///
     /// *Errors*: `Invalid` for a bad key; `Closed`. *Consistency*: as this peer knows the ring. *Cost*: none.
@@ -251,7 +254,7 @@ impl Store {
         self.write("store.set", key, op, options).await
     }
 
-    /// Sets several keys, 1,000 at most, and returns for each how that has ended, in their order. The options hold for each key by itself.
+    /// Sets several keys, 1,000 at most, and returns the result of each, in their order. The options hold for each key by itself.
     ///
     /// *Errors*: `Invalid` if one of the keys or values is bad: nothing is written then. All others are those of [`Store::set_with`], for
     /// each key. *Consistency*: as [`Store::set`] for each key; they are not written in one step. *Cost*: that of one [`Store::set`]: the
@@ -438,8 +441,8 @@ impl Store {
 }
 
 impl Kept {
-    fn new(Done { record, acks, hinted, .. }: Done) -> Self {
-        Self { version: record.map(|record| record.version).unwrap_or_default(), acks, hinted }
+    fn new(Done { record, acks, hinted, strong, .. }: Done) -> Self {
+        Self { version: record.map(|record| record.version).unwrap_or_default(), acks, hinted, strong }
     }
 }
 

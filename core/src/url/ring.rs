@@ -12,6 +12,7 @@ const KNOWN: &[&str] = &[
     "peers",
     "advertise",
     "secret",
+    "id",
     "zone",
     "weight",
     "copies",
@@ -43,6 +44,9 @@ pub struct RingUrl {
     pub min_members: Option<usize>,
     /// What only peers of this ring know (`secret`).
     pub secret: String,
+    /// The name of this peer (`id`, default: its address), which decides what it owns. A peer that starts with the id of a member replaces
+    /// that member at once, also from another address.
+    pub id: String,
     /// What fails together with this peer (`zone`): copies are kept in different zones.
     pub zone: String,
     /// The share of this peer beside the others (`weight`, from 1 to 255).
@@ -105,6 +109,7 @@ impl RingUrl {
             peers,
             min_members,
             secret: text("secret"),
+            id: text("id"),
             zone: text("zone"),
             weight: parameters.number("weight", 1, 255)?.unwrap_or(1) as u8,
             copies: parameters.number("copies", 1, 16)?.unwrap_or(3) as usize,

@@ -23,6 +23,7 @@ from ..records import (
     Message,
     Owners,
     Published,
+    RingEvent,
     RingStatus,
     ScheduleInfo,
     ServeCounts,
@@ -1962,37 +1963,43 @@ class Store(Held[V]):
 
     __slots__ = ()
 
-    def get(self, key: str, *, answers: int | None = None) -> V | None:
+    def get(
+        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+    ) -> V | None:
         """Returns the value of a key; nothing if it is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
         `ClosedError`.
         Consistency: shows every write that had returned.
         Cost: one round trip to the peers that keep the key.
         """
-        found = do(self._ask, "store.get", key, [answers])
+        found = do(self._ask, "store.get", key, [answers, timeout])
         return None if found is None else found.decoded()
 
-    def entry(self, key: str, *, answers: int | None = None) -> StoreEntry[V] | None:
+    def entry(
+        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+    ) -> StoreEntry[V] | None:
         """Returns the value of a key with its version; nothing if it is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`.
         Consistency: as `get`.
         Cost: as `get`.
         """
-        found = do(self._ask, "store.entry", key, [answers])
+        found = do(self._ask, "store.entry", key, [answers, timeout])
         return None if found is None else StoreEntry(*found)
 
     def owners(self, key: str, *, live: bool | None = None) -> Owners:
         """Returns which peers keep a key, or will do so as soon as they have their copies. The key need not be there.
 
-        - `live`: Only those that were heard of in the last two seconds. Default: false.
+        - `live`: Only those that have sent a heartbeat in the last two seconds. Default: false.
 
         Errors: `InvalidError` for a bad key; `ClosedError`.
         Consistency: as this peer knows the ring.
@@ -2000,21 +2007,43 @@ class Store(Held[V]):
         """
         return Owners(*do(self._ask, "store.owners", key, [live]))
 
-    def get_many(self, keys: Topics, *, answers: int | None = None) -> list[StoreEntry[V]]:
+    def get_many(
+        self, keys: Topics, *, answers: int | None = None, timeout: float | timedelta | None = None
+    ) -> list[StoreEntry[V]]:
         """Returns those of up to 1,000 keys that are there, with their values and versions.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`. If one key cannot be read, there is an error for all.
-        Consistency: as `get` for each key; others may write some of them between the looks.
+        Consistency: as `get` for each key; others may write some of them between the reads.
         Cost: that of one `get`: the keys are asked for together.
         """
-        return [StoreEntry(*each) for each in do(self._ask, "store.get_many", keys, [answers])]
+        return [StoreEntry(*each) for each in do(self._ask, "store.get_many", keys, [answers, timeout])]
+
+    def count(self) -> int:
+        """Returns how many keys the store has in the whole ring.
+
+        Errors: `QuorumError` if not enough peers answer in time; `ClosedError`.
+        Consistency: keys that are written meanwhile may be counted or not.
+        Cost: it lists all keys, with one round trip to all peers for each 1,000.
+        """
+        return do(self._ask, "store.count")
+
+    def total_bytes(self) -> int:
+        """Returns how many bytes the keys and values of the store have in the whole ring. Copies are not counted.
+
+        Errors: as `count`.
+        Consistency: as `count`.
+        Cost: it reads all values, with one round trip to all peers for each 1,000 keys or megabyte.
+        """
+        return do(self._ask, "store.total_bytes")
 
     def page(self, after: str) -> list[StoreEntry[V]]:
-        """Returns up to 1,000 keys with their values and versions: those behind the key `after` in the ring's order, or
-        the first ones if it is "". Give the last key of a page to get the next one. An empty page is the end.
+        """Returns up to 1,000 keys with their values and versions: those that follow the key `after` in the ring's
+        order, or the first ones if it is "". Give the last key of a page to get the next one. An empty page is the
+        end.
 
         Errors: `QuorumError` if not enough peers answer in time; `ClosedError`.
         Consistency: each key is listed once. One that is there all the time is among them. If a key is written
@@ -2042,6 +2071,7 @@ class Store(Held[V]):
         if_value: V | NotGiven = ...,
         answers: int | None = None,
         stand_in: bool = False,
+        timeout: float | timedelta | None = None,
     ) -> Kept:
         """Sets a key.
 
@@ -2053,12 +2083,13 @@ class Store(Held[V]):
         - `answers`: How many peers have to have it. Default: as the store says.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key or a value over "max_value"; `ConflictError` if the condition does not
         hold: nothing has changed then; `LimitedError` if a peer that keeps the key has reached its "max_memory";
         `QuorumError` if not enough peers answer in time: the write may still be applied then; `ClosedError`.
         Consistency: of two writes at the same time, one wins, the same one on all peers. Conditions are exact: nobody
-        else writes the key between the look and the write.
+        else writes the key between the check and the write.
         Cost: two round trips to the peers that keep the key, one with fewer `answers` than most of them. A condition
         takes three, and needs most of these peers.
         """
@@ -2068,7 +2099,16 @@ class Store(Held[V]):
                 "store.set",
                 key,
                 self._encode(value),
-                [if_absent, ttl, if_present, if_version, given(if_value, self._encode), answers, stand_in],
+                [
+                    if_absent,
+                    ttl,
+                    if_present,
+                    if_version,
+                    given(if_value, self._encode),
+                    answers,
+                    stand_in,
+                    timeout,
+                ],
             )
         )
 
@@ -2084,9 +2124,10 @@ class Store(Held[V]):
         if_value: V | NotGiven = ...,
         answers: int | None = None,
         stand_in: bool = False,
+        timeout: float | timedelta | None = None,
     ) -> list[SetResult]:
-        """Sets up to 1,000 keys, each to the value at the same place of the other list, and says for each how that has
-        ended. The options hold for each key by itself.
+        """Sets up to 1,000 keys, each to the value at the same place of the other list, and returns the result of each.
+        The options hold for each key by itself.
 
         - `if_absent`: Only if the key is absent.
         - `ttl`, in seconds: The time to live. Default: for ever.
@@ -2096,6 +2137,7 @@ class Store(Held[V]):
         - `answers`: How many peers have to have it. Default: as the store says.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` if one of the keys or values is bad, or if there are not as many values as keys:
         nothing is written then. What fails for a single key is in its result.
@@ -2109,7 +2151,16 @@ class Store(Held[V]):
                 "store.set_many",
                 keys,
                 encode_all(self._encode, values),
-                [if_absent, ttl, if_present, if_version, given(if_value, self._encode), answers, stand_in],
+                [
+                    if_absent,
+                    ttl,
+                    if_present,
+                    if_version,
+                    given(if_value, self._encode),
+                    answers,
+                    stand_in,
+                    timeout,
+                ],
             )
         ]
 
@@ -2122,6 +2173,7 @@ class Store(Held[V]):
         if_value: V | NotGiven = ...,
         answers: int | None = None,
         stand_in: bool = False,
+        timeout: float | timedelta | None = None,
     ) -> Kept:
         """Removes a key. If it is absent, nothing changes.
 
@@ -2131,6 +2183,7 @@ class Store(Held[V]):
         - `answers`: How many peers have to have it. Default: as the store says.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`.
         Cost: as `set`.
@@ -2140,7 +2193,7 @@ class Store(Held[V]):
                 self._ask,
                 "store.delete",
                 key,
-                [if_present, if_version, given(if_value, self._encode), answers, stand_in],
+                [if_present, if_version, given(if_value, self._encode), answers, stand_in, timeout],
             )
         )
 
@@ -2164,7 +2217,7 @@ class Store(Held[V]):
     ) -> Worker[V]:
         """Registers handlers for commands on keys of this store, one for each name, until what this returns is closed.
         Any peer can `execute` them, in any language, and they run on the peers that keep the key. Register them on
-        all peers: those without are passed over. Use it with `with`, or by itself.
+        all peers: those without are skipped. Use it with `with`, or by itself.
 
         Handlers run in threads.
 
@@ -2192,7 +2245,7 @@ class Store(Held[V]):
         answers: int | None = None,
         timeout: float | timedelta | None = None,
     ) -> list[V]:
-        """Has a command run where a key of this store is kept, and returns the results: one, or those of all peers that
+        """Runs a command where a key of this store is kept, and returns the results: one, or those of all peers that
         have answered if several have to. The key need not exist.
 
         - `answers`: How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
@@ -2245,48 +2298,55 @@ class Multistore(Held[V]):
 
     __slots__ = ()
 
-    def get(self, key: str, *, answers: int | None = None) -> list[V]:
+    def get(
+        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+    ) -> list[V]:
         """Returns the values of a key, each once; none if it is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
         `ClosedError`.
         Consistency: shows every write that had returned.
         Cost: one round trip to the peers that keep the key.
         """
-        return [each.decoded() for each in do(self._ask, "multistore.get", key, [answers])]
+        return [each.decoded() for each in do(self._ask, "multistore.get", key, [answers, timeout])]
 
-    def entries(self, key: str, *, answers: int | None = None) -> list[StoreEntry[V]]:
+    def entries(
+        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+    ) -> list[StoreEntry[V]]:
         """Returns the values of a key with their versions. If several programs have written one value, it is there
         several times.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`.
         Consistency: as `get`.
         Cost: as `get`.
         """
-        return [StoreEntry(*each) for each in do(self._ask, "multistore.entries", key, [answers])]
+        return [StoreEntry(*each) for each in do(self._ask, "multistore.entries", key, [answers, timeout])]
 
-    def count(self, key: str, *, answers: int | None = None) -> int:
+    def count(self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None) -> int:
         """Returns the sum of a counter; 0 if the key is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`; `InvalidError` if a value of the key is no whole number.
         Consistency: as `get`.
         Cost: as `get`.
         """
-        return do(self._ask, "multistore.count", key, [answers])
+        return do(self._ask, "multistore.count", key, [answers, timeout])
 
     def page(self, after: str) -> list[StoreEntry[V]]:
-        """Returns the values of up to 1,000 keys, with their versions: those of the keys behind `after` in the ring's
-        order, or of the first ones if it is "". Give the last key of a page to get the next one. An empty page is the
-        end.
+        """Returns the values of up to 1,000 keys, with their versions: those of the keys that follow `after` in the
+        ring's order, or of the first ones if it is "". Give the last key of a page to get the next one. An empty page
+        is the end.
 
         Errors: `QuorumError` if not enough peers answer in time; `ClosedError`.
         Consistency: all values of a key are in one page. A key that is there all the time is listed. If it is written
@@ -2304,6 +2364,7 @@ class Multistore(Held[V]):
         seen: Topics | None = None,
         answers: int | None = None,
         stand_in: bool = False,
+        timeout: float | timedelta | None = None,
     ) -> Kept:
         """Sets a key: this value takes the place of those that you have `seen`, by default of all that the key has now.
 
@@ -2313,6 +2374,7 @@ class Multistore(Held[V]):
         - `answers`: How many peers have to have it. Default: as the store says.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key or a value over "max_value"; `LimitedError` if the key has 1,000 values,
         or 64 MiB of them, and would get one more, or if a peer that keeps it has reached its "max_memory";
@@ -2321,11 +2383,19 @@ class Multistore(Held[V]):
         Cost: one round trip to the peers that keep the key with `seen`, two without.
         """
         return Kept(
-            *do(self._ask, "multistore.set", key, self._encode(value), [ttl, seen, answers, stand_in])
+            *do(
+                self._ask, "multistore.set", key, self._encode(value), [ttl, seen, answers, stand_in, timeout]
+            )
         )
 
     def delete(
-        self, key: str, *, seen: Topics | None = None, answers: int | None = None, stand_in: bool = False
+        self,
+        key: str,
+        *,
+        seen: Topics | None = None,
+        answers: int | None = None,
+        stand_in: bool = False,
+        timeout: float | timedelta | None = None,
     ) -> Kept:
         """Removes the values that you have `seen`, by default all that the key has now.
 
@@ -2334,27 +2404,45 @@ class Multistore(Held[V]):
         - `answers`: How many peers have to have it. Default: as the store says.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`.
         Consistency: as `set`.
         Cost: as `set`.
         """
-        return Kept(*do(self._ask, "multistore.delete", key, [seen, answers, stand_in]))
+        return Kept(*do(self._ask, "multistore.delete", key, [seen, answers, stand_in, timeout]))
 
-    def add(self, key: str, value: V, *, answers: int | None = None, stand_in: bool = False) -> Kept:
+    def add(
+        self,
+        key: str,
+        value: V,
+        *,
+        answers: int | None = None,
+        stand_in: bool = False,
+        timeout: float | timedelta | None = None,
+    ) -> Kept:
         """Adds a value to those of a key, unless it is among them.
 
         - `answers`: How many peers have to have it. Default: as the store says.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`.
         Consistency: if somebody removes the same value at the same time, it stays.
         Cost: two round trips to the peers that keep the key.
         """
-        return Kept(*do(self._ask, "multistore.add", key, self._encode(value), [answers, stand_in]))
+        return Kept(*do(self._ask, "multistore.add", key, self._encode(value), [answers, stand_in, timeout]))
 
-    def incr(self, key: str, by: int = 1, *, answers: int | None = None, stand_in: bool = False) -> int:
+    def incr(
+        self,
+        key: str,
+        by: int = 1,
+        *,
+        answers: int | None = None,
+        stand_in: bool = False,
+        timeout: float | timedelta | None = None,
+    ) -> int:
         """Adds to a counter, and returns its sum as this peer knows it. An absent key counts as 0.
 
         The key has several numbers as its values, and the counter is their sum. Each process that counts keeps one of
@@ -2364,6 +2452,7 @@ class Multistore(Held[V]):
         - `answers`: How many peers have to have it. Default: as the store says.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`; `InvalidError` if a value of the key is no whole number; `ConflictError` if the sum would
         have more than 64 bits.
@@ -2371,20 +2460,31 @@ class Multistore(Held[V]):
         same time, this may stay with all that the process has added.
         Cost: two round trips to the peers that keep the key.
         """
-        return do(self._ask, "multistore.incr", key, by, [answers, stand_in])
+        return do(self._ask, "multistore.incr", key, by, [answers, stand_in, timeout])
 
-    def remove(self, key: str, value: V, *, answers: int | None = None, stand_in: bool = False) -> Kept:
+    def remove(
+        self,
+        key: str,
+        value: V,
+        *,
+        answers: int | None = None,
+        stand_in: bool = False,
+        timeout: float | timedelta | None = None,
+    ) -> Kept:
         """Removes a value from those of a key. If it is not among them, nothing changes.
 
         - `answers`: How many peers have to have it. Default: as the store says.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
+        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`.
         Consistency: as `add`.
         Cost: two round trips to the peers that keep the key.
         """
-        return Kept(*do(self._ask, "multistore.remove", key, self._encode(value), [answers, stand_in]))
+        return Kept(
+            *do(self._ask, "multistore.remove", key, self._encode(value), [answers, stand_in, timeout])
+        )
 
     def __iter__(self) -> Iterator[StoreEntry[V]]:
         """Yields the entries of all keys: see `page`."""
@@ -2486,15 +2586,36 @@ class Ring(Held[Any]):
         """
         return RingStatus._of(do(self._ask, "ring.status"))
 
+    def events(self, after: int) -> list[RingEvent]:
+        """Returns the events whose numbers are above `after`, and waits if there is none yet. Give 0 first, and then the
+        number of the last event that you have got.
+
+        Errors: `ClosedError`.
+        Consistency: as this peer sees the ring, ten times a second. It remembers 1,000 events: if the numbers have a
+        gap, read the status.
+        Cost: none.
+        """
+        return [RingEvent(*each) for each in do(self._ask, "ring.events", after)]
+
+    def layout(self) -> list[Owners]:
+        """Returns the owners of each partition, in the order of the partitions. During a hand-over these are the new
+        owners.
+
+        Errors: `ClosedError`.
+        Consistency: as this peer knows the ring.
+        Cost: none.
+        """
+        return [Owners(*each) for each in do(self._ask, "ring.layout")]
+
     def declare_lost(self, peers: Topics) -> None:
-        """Says that peers are gone for good, by their addresses, so that a ring that has lost most of its members goes
-        on without them. Otherwise it waits for them: they could still be there, in another part of a split network.
-        If you can, start a lost peer again at its address instead: then the ring goes on by itself.
+        """Declares peers permanently lost, by their addresses, so that a ring that has lost most of its members goes on
+        without them. Otherwise it waits for them: they could still be there, in another part of a split network. If
+        you can, start a lost peer again at its address instead: then the ring goes on by itself.
 
         Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two for one
         key only the later one will count.
 
-        Errors: `InvalidError` if one of them is no member, or was heard of in the last two seconds;
+        Errors: `InvalidError` if one of them is no member, or has sent a heartbeat in the last two seconds;
         `UnavailableError` if the other members do not agree within 30 seconds: all that are left have to answer;
         `ClosedError`.
         Consistency: when this returns, the ring takes calls again. Keys that only the lost peers had are lost.

@@ -97,14 +97,14 @@ def join_ring(
     The list can also have "dns:peers.example:7400" for all addresses of a host name,
     "srv:_ring._tcp.peers.example" for the hosts and ports of a service by its SRV records ("…@10.0.0.1:8600"
     names a name server that knows them, such as Consul's), and "file:/etc/peers" for a file with an address in
-    each line; they are looked up again and again. Then "min_members" in the URL says how many peers begin the
+    each line; they are looked up every two seconds. Then "min_members" in the URL says how many peers begin the
     ring: more than half of all.
 
     The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret",
-    "advertise", "copies" (on how many peers each key is kept, default 3), "partitions", "zone", "weight",
-    "timeout", "join_timeout", "max_value" and "max_memory" (about how many bytes the keys of this peer may take
-    before writes are refused). With "ca", "cert" and "key" (PEM files) connections are encrypted, and each peer
-    shows a certificate that the authority "ca" has signed.
+    "advertise", "copies" (on how many peers each key is kept, default 3), "partitions", "id" (the name of this
+    peer, if its address can change), "zone", "weight", "timeout", "join_timeout", "max_value" and "max_memory"
+    (about how many bytes the keys of this peer may take before writes are refused). With "ca", "cert" and "key"
+    (PEM files) connections are encrypted, and each peer shows a certificate that the authority "ca" has signed.
 
     - `peers`: Where the other peers are: addresses such as "10.0.0.5:7400".
     - `secret`: A secret that all peers of the ring have. It is needed if other machines can reach this peer.

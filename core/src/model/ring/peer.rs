@@ -8,6 +8,7 @@ mod council;
 mod forget;
 mod list;
 mod meet;
+mod progress;
 mod repair;
 mod serve;
 
@@ -15,6 +16,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use self::list::OpenListing;
+pub use self::progress::Pulled;
 use super::command::{Command, Order, Outcome, Results};
 use super::company::{BEAT, Company};
 use super::layout::{Member, Sizes};
@@ -166,6 +168,7 @@ pub struct Peer {
     /// Those in which it has not looked yet for what may be forgotten.
     unseen: Vec<PartitionId>,
     sync: Sync,
+    pulled: Pulled,
     /// Since when it holds partitions that are not its own.
     strays: BTreeMap<PartitionId, u64>,
     voter: Voter,
@@ -219,6 +222,7 @@ impl Peer {
             partitions: BTreeMap::new(),
             unseen: Vec::new(),
             sync: Sync::new(me.id),
+            pulled: Pulled::default(),
             strays: BTreeMap::new(),
             voter: Voter::default(),
             proposal: None,
@@ -388,12 +392,13 @@ impl Peer {
         self.partitions.get(&self.partition_of(key))?.get(key)
     }
 
-    /// Keeps a record, in a partition that may be its own or that of others.
-    fn keep(&mut self, partition: PartitionId, key: &Key, record: Record) {
-        self.partitions.entry(partition).or_default().put(key, record, self.now.here);
+    /// Keeps a record, in a partition that may be its own or that of others. Whether it was new.
+    fn keep(&mut self, partition: PartitionId, key: &Key, record: Record) -> bool {
+        let is_new = self.partitions.entry(partition).or_default().put(key, record, self.now.here);
         if self.view.as_ref().is_none_or(|view| !view.owns(self.me.id, partition)) {
             self.strays.entry(partition).or_insert(self.now.here);
         }
+        is_new
     }
 
     /// Its view.

@@ -77,6 +77,8 @@ pub struct Done {
     pub acks: usize,
     /// How many others keep it for owners that did not answer.
     pub hinted: usize,
+    /// Of a write: whether it has asked for a majority of the owners, and they have it.
+    pub strong: bool,
     /// Why a change was not made: then the record is the one that it depends on.
     pub refused: Option<Refusal>,
     /// The page of keys, if one was wanted.
@@ -490,7 +492,9 @@ impl Request {
         let (acks, _) = self.owners.progress(Level::All, &self.holders);
         let end = self.changing.as_mut().and_then(|changing| changing.end.take());
         let (record, refused) = end.unwrap_or((record, None));
-        Next::Tell(Done { record, acks, hinted: self.hinted.len(), refused, page: None })
+        let strong =
+            self.owners.orders(self.options.level) && self.owners.reach(Level::Quorum, &self.holders, 0);
+        Next::Tell(Done { record, acks, hinted: self.hinted.len(), strong, refused, page: None })
     }
 
     /// Whether the caller has its answer.

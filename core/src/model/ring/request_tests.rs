@@ -63,7 +63,14 @@ fn a_write_hears_a_majority_before_it_takes_its_version() {
     assert_eq!(request.written(3, round(2)), Next::Wait, "the same peer twice is one acknowledgement");
     assert_eq!(
         request.written(1, round(2)),
-        Next::Tell(Done { record: Some(record(50)), acks: 2, hinted: 0, refused: None, page: None })
+        Next::Tell(Done {
+            record: Some(record(50)),
+            acks: 2,
+            hinted: 0,
+            strong: true,
+            refused: None,
+            page: None
+        })
     );
     assert!(!request.is_over());
     assert_eq!(request.written(2, round(2)), Next::Wait);

@@ -91,7 +91,7 @@ impl Sync {
     }
 
     /// The partitions that it owns and has not got.
-    fn lacking<'a>(&'a self, layout: &'a Layout) -> impl Iterator<Item = PartitionId> + 'a {
+    pub fn lacking<'a>(&'a self, layout: &'a Layout) -> impl Iterator<Item = PartitionId> + 'a {
         let partitions = 0..layout.sizes().partitions;
         partitions.filter(|partition| layout.owns(self.me, *partition) && !self.is_synced(layout, *partition))
     }
@@ -186,6 +186,12 @@ impl Sync {
     pub fn gave(&mut self, partition: PartitionId, to: PeerId, since: u64) -> u64 {
         let given = self.given.entry((partition, to)).or_default();
         std::mem::replace(given, since.max(*given))
+    }
+
+    /// Whether a peer has confirmed a partition in this view.
+    #[must_use]
+    pub fn has_given(&self, partition: PartitionId, to: PeerId) -> bool {
+        self.given.contains_key(&(partition, to))
     }
 
     /// Up to when all owners have what is here, this peer aside.

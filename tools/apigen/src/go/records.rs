@@ -31,6 +31,7 @@ const CHOICES: &[(&str, &str, &str, bool)] = &[
     ("Ordering", "Order", "Order", false),
     ("Overlap", "Overlap", "Overlap", false),
     ("Reason", "Reason", "Reason", true),
+    ("RingEventKind", "RingEventKind", "Ring", false),
     ("Shape", "Shape", "Shape", true),
     ("State", "State", "State", false),
     ("TaskState", "TaskState", "Task", false),

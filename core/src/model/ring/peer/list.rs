@@ -79,7 +79,7 @@ impl Peer {
         let now = self.clock.now(self.now.wall);
         let Some(open) = self.listings.get_mut(&round.request) else { return };
         let Some(page) = open.listing.listed(from, round, page, now) else { return };
-        let done = Done { record: None, acks: 0, hinted: 0, refused: None, page: Some(page) };
+        let done = Done { page: Some(page), ..Done::default() };
         self.out.push(Output::Reply(open.call, Ok(done)));
         self.listings.remove(&round.request);
     }

@@ -102,13 +102,19 @@ impl Peer {
         let now = self.clock.now(self.now.wall);
         // What all have forgotten, or are about to forget, does not come back. In a new view somebody may still have an older value.
         let forgets = self.turned + self.rules.remember < self.now.here;
+        let mut new = 0;
         for (key, record) in page.records {
             let gone = record.gone_since(now);
             let is_old = forgets && gone.is_some_and(|since| since + self.rules.remember < now.ms());
             let held = self.partitions.get(&page.partition);
             if !is_old || held.is_some_and(|held| held.get(&key).is_some()) {
-                self.keep(page.partition, &key, record);
+                new += u64::from(self.keep(page.partition, &key, record));
             }
+        }
+        if self.view.as_ref().is_some_and(|view| self.sync.is_synced(view.newest(), page.partition)) {
+            self.pulled.repaired += new;
+        } else {
+            self.pulled.transferred += new;
         }
         if is_last {
             self.send(from, Body::Taken(vec![page.partition], page.since));

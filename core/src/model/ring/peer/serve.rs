@@ -133,6 +133,8 @@ impl Peer {
             {
                 self.send(from, Body::Full(round));
             }
+            // Without an answer the hint does not count, and the writer learns that too few have its write.
+            Body::Write(_, key, _) if self.refuses_hint(&key) => {}
             Body::Write(round, key, record) => {
                 self.keep(self.partition_of(&key), &key, record);
                 self.send(from, Body::Written(round));
@@ -173,6 +175,12 @@ impl Peer {
             }
             _ => {}
         }
+    }
+
+    /// Whether it has reached its memory limit, and the key belongs to others.
+    fn refuses_hint(&self, key: &Key) -> bool {
+        self.said.is_some_and(|beat| beat.lacks_memory)
+            && self.view.as_ref().is_some_and(|view| !view.owns(self.me.id, self.partition_of(key)))
     }
 
     fn end_turn(&mut self, from: PeerId, key: &Key) {
