@@ -5,5 +5,6 @@ mod calls;
 mod changes;
 mod commands;
 mod faults;
+mod processes;
 mod strangers;
 mod values;
