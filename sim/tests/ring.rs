@@ -1,6 +1,7 @@
 //! Rings of peers through faults: no promise breaks. `tools/sim.sh ring` runs many more of them.
 
 use ponos_sim::ring::case::Case;
+use ponos_sim::ring::command::SEEDS;
 use ponos_sim::ring::run::{Report, Story, run};
 
 const TEN_MINUTES: u64 = 600_000;
@@ -27,14 +28,27 @@ fn whatever_happens_to_a_ring_no_promise_breaks() {
     let mut reached = std::collections::BTreeMap::new();
     for (seed, report) in run_all(1..11) {
         assert!(report.broken.is_empty(), "tools/sim.sh ring --shrink --seed {seed}: {:#?}", report.broken);
-        for (what, times) in report.history.reached {
+        let probes = &report.history.probes;
+        let measured = [
+            ("acks", probes.acks.len() as u64),
+            ("differences", probes.differences.len() as u64),
+            ("age of hints", probes.oldest_hint.0),
+        ];
+        for (what, times) in report.history.reached.into_iter().chain(measured) {
             *reached.entry(what).or_insert(0) += times;
         }
     }
     // A simulation in which nothing goes wrong shows nothing.
-    for (what, least) in
-        [("done", 25_000), ("refused", 250), ("unknown", 10), ("lost memory", 5), ("left", 12)]
-    {
+    for (what, least) in [
+        ("done", 25_000),
+        ("refused", 250),
+        ("unknown", 10),
+        ("lost memory", 5),
+        ("left", 12),
+        ("acks", 1_000),
+        ("differences", 100),
+        ("age of hints", 10_000),
+    ] {
         assert!(reached.get(what).is_some_and(|times| *times >= least), "{what}: {reached:?}");
     }
 }
@@ -51,4 +65,10 @@ fn a_seed_repeats_its_run() {
     let story = |seed| format!("{:?}", run(&Case::new(seed, 120_000), Story::default()).history);
     assert!(story(5) == story(5));
     assert!(story(5) != story(6));
+}
+
+#[test]
+fn a_thousand_of_the_default_seeds_have_five_to_nine_peers() {
+    let large = (1..=SEEDS).filter(|seed| (5..=9).contains(&Case::new(*seed, TEN_MINUTES).seats)).count();
+    assert!(large >= 1_000, "{large}");
 }

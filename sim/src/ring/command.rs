@@ -11,6 +11,9 @@ use super::run::{Report, Story, run};
 use super::shrink::shrink;
 use crate::seeds::{Seeds, number};
 
+/// How many seeds run by default: 1,000 of them have five to nine peers, and the others two to four.
+pub const SEEDS: u64 = 1_260;
+
 /// What the words of the command line say.
 #[derive(Default)]
 struct Wanted {
@@ -21,6 +24,7 @@ struct Wanted {
 
 fn wanted(mut words: impl Iterator<Item = String>) -> Result<Wanted, String> {
     let mut wanted = Wanted::default();
+    wanted.seeds.count = SEEDS;
     while let Some(word) = words.next() {
         match &*word {
             "--shrink" => wanted.shrinks = true,

@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use ponos::model::ring::PeerId;
 use ponos::model::ring::layout::Layout;
 use ponos::model::ring::stamp::Version;
 use ponos::model::ring::view::{View, ViewId};
+
+use super::probes::Probes;
 
 /// What a client does with a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +46,8 @@ pub const SCALE: u64 = 1_000_000;
 
 /// How long a value lives that is lent, in milliseconds.
 pub const LIFE: u64 = 20_000;
+/// What a right clock shows when a run begins.
+pub const EPOCH: u64 = 1_700_000_000_000;
 /// How much the clocks of two peers may differ.
 pub const SKEW: u64 = 4_000;
 
@@ -161,8 +166,14 @@ pub struct History {
     pub calls: Vec<Call>,
     /// What some of them have to do with several values.
     pub values: BTreeMap<u64, Values>,
-    /// The views that peers were in, with what somebody has found wrong about them.
+    /// The views that peers were in.
     pub views: BTreeMap<ViewId, Arc<View>>,
+    /// Which peer has gone to which view, in order.
+    pub turns: Vec<(PeerId, Arc<View>)>,
+    /// What was measured inside the peers.
+    pub probes: Probes,
+    /// How long it took until all peers were members with what they own, after the last fault.
+    pub healed: Option<u64>,
     /// What went wrong beside the calls.
     pub wrong: Vec<String>,
     /// How long it took until all peers agreed, after the last fault; none if they did not.
@@ -175,13 +186,10 @@ pub struct History {
 
 impl History {
     /// A peer is in another view. Whether it is the first one.
-    pub(super) fn turned(&mut self, seat: usize, view: &Arc<View>) -> bool {
+    pub(super) fn turned(&mut self, peer: PeerId, view: &Arc<View>) -> bool {
         let is_first = !self.views.contains_key(&view.id());
-        let known = self.views.entry(view.id()).or_insert_with(|| view.clone());
-        if known != view {
-            let (one, other) = (describe(known), describe(view));
-            self.wrong.push(format!("seat {seat} is in view {other}, and others are in {one}"));
-        }
+        self.views.entry(view.id()).or_insert_with(|| view.clone());
+        self.turns.push((peer, view.clone()));
         is_first
     }
 }

@@ -10,6 +10,7 @@ pub mod history;
 mod invariants;
 mod net;
 mod player;
+pub mod probes;
 pub mod run;
 pub mod shrink;
 mod world;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use ponos::model::op::{self, Condition};
+use ponos::model::ring::PeerId;
 use ponos::model::ring::change::Change;
 use ponos::model::ring::page::{Page, Wanted};
 use ponos::model::ring::peer::Input;
@@ -16,7 +17,8 @@ use ponos::model::ring::stamp::{Stamp, Version};
 use ponos_test_support::Chance;
 
 use super::history::{Act, BESIDE, Call, Found, LIFE, Outcome, SCALE, Values, Way};
-use super::world::{Event, World};
+use super::probes::Acks;
+use super::world::{Event, World, held};
 
 /// How long a call may take, in milliseconds, and how much later its client gives it up: then its peer must be dead.
 const PATIENCE: u64 = 3_000;
@@ -74,6 +76,22 @@ fn op(act: Act, (id, key): (u64, u64), wall: u64, partitions: u16) -> Op {
 }
 
 impl World {
+    /// Measures how many peers a `set` has reached when it is acknowledged.
+    fn acks(&self, call: u64, version: Version, reported: usize) -> Option<Acks> {
+        let Call { seat, key, act, .. } = self.history.calls[call as usize - 1];
+        let peer = self.seats[seat].peer.as_ref().filter(|_| act == Act::Set && key < BESIDE)?;
+        let owners = peer.view()?.layouts().map(|layout| layout.owners(0).count()).min()?;
+        let delivered = self.history.probes.delivered.range((version, 0)..=(version, PeerId::MAX));
+        let others = delivered.filter(|(_, to)| *to != peer.id()).count();
+        let here = held(peer, key).is_some_and(|record| record.version >= version);
+        Some(Acks {
+            call,
+            wanted: level(key, act).0.of(owners),
+            reported,
+            reached: others + usize::from(here),
+        })
+    }
+
     /// A client makes its next call, if the time for that is not over.
     pub(super) fn next_call(&mut self, client: usize) {
         if self.now >= self.active {
@@ -136,12 +154,7 @@ impl World {
         let (began, outcome) = (self.now, Outcome::Unknown);
         self.history.calls.push(Call { id, client, seat, key, act, began, ended: None, view: 0, outcome });
         self.players.waits.insert(id, client);
-        let (level, sloppy) = match (Way::of(key), act) {
-            (Way::Strict | Way::Beside, _) => (Level::Quorum, false),
-            (Way::Wide, Act::Get) => (Level::Count(1), false),
-            (Way::Wide, _) => (Level::All, false),
-            (Way::Loose | Way::LooseBeside, _) => (Level::Count(1), true),
-        };
+        let (level, sloppy) = level(key, act);
         let options = Options { level, sloppy, patience: PATIENCE };
         self.at(self.now + PATIENCE + LATER, Event::GiveUp(id));
         let op = match Way::of(key) {
@@ -169,7 +182,9 @@ impl World {
                 let found = record.map(|record| found(record, now));
                 if is_covered { Outcome::Done(found) } else { Outcome::Refused }
             }
-            Ok(Done { record, refused, .. }) => {
+            Ok(Done { record, refused, acks, hinted, .. }) => {
+                let acks = record.as_ref().and_then(|record| self.acks(call, record.version, acks + hinted));
+                self.history.probes.acks.extend(acks);
                 self.found_siblings(call, record.as_ref());
                 let found = record.as_ref().map(|record| found(record, now));
                 if refused.is_some() { Outcome::Kept(found) } else { Outcome::Done(found) }
@@ -215,5 +230,15 @@ impl World {
             self.reach("no answer");
             self.at(self.now, Event::Next(client));
         }
+    }
+}
+
+/// How many peers have to answer a call, and whether others may stand in for owners.
+const fn level(key: u64, act: Act) -> (Level, bool) {
+    match (Way::of(key), act) {
+        (Way::Strict | Way::Beside, _) => (Level::Quorum, false),
+        (Way::Wide, Act::Get) => (Level::Count(1), false),
+        (Way::Wide, _) => (Level::All, false),
+        (Way::Loose | Way::LooseBeside, _) => (Level::Count(1), true),
     }
 }

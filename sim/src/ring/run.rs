@@ -1,5 +1,7 @@
 //! One run of a case, from the first peers to the verdict of the invariants.
 
+use ponos::model::ring::peer::Peer;
+
 use super::case::{Case, QUIET};
 use super::history::{Act, History};
 use super::invariants;
@@ -24,12 +26,17 @@ pub fn run(case: &Case, story: Story) -> Report {
     let mut world = World::new(case, story);
     world.run(case.active);
     world.heal();
+    while world.now < case.active + QUIET && !world.is_whole() {
+        world.run(world.now + LOOK);
+    }
+    world.history.healed = world.is_whole().then_some(world.now - case.active);
     while world.now < case.active + QUIET && !world.differences().is_empty() {
         world.run(world.now + LOOK);
     }
     let left = world.differences();
     world.history.converged = left.is_empty().then_some(world.now - case.active);
     world.history.wrong.extend(left);
+    world.history.probes.hints_left = world.seats.iter().flat_map(|seat| &seat.peer).map(Peer::hints).sum();
     look_around(&mut world);
     let history = std::mem::take(&mut world.history);
     Report { broken: invariants::judge(case, &history), history }

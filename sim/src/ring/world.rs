@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use ponos::model::hash::stable;
 use ponos::model::ring::PeerId;
 use ponos::model::ring::layout::Member;
-use ponos::model::ring::message::Message;
+use ponos::model::ring::message::{Body, Message};
 use ponos::model::ring::peer::{Input, Moment, Output, Peer, Rules, TICK};
 use ponos::model::ring::placement::Seat as Name;
 use ponos::model::ring::record::{Key, Record};
@@ -16,12 +16,11 @@ use ponos_test_support::Chance;
 
 use super::case::{Beginning, Case};
 use super::fault::Fault;
-use super::history::{History, SKEW, describe};
+use super::history::{EPOCH, History, SKEW, describe};
 use super::net::Net;
 use super::player::{Players, name};
+use super::probes::{EVERY, LATE};
 
-/// 1970 is long ago.
-const EPOCH: u64 = 1_700_000_000_000;
 /// When clients begin: there is a ring by then, if nothing goes wrong.
 const START: u64 = 4_000;
 
@@ -76,7 +75,7 @@ fn values(partition: &Partition, now: Stamp) -> Vec<(Key, Version)> {
 }
 
 /// What a peer has for a key.
-fn held(peer: &Peer, key: u64) -> Option<Record> {
+pub(super) fn held(peer: &Peer, key: u64) -> Option<Record> {
     peer.partitions().values().find_map(|held| held.get(&name(key))).cloned()
 }
 
@@ -196,6 +195,9 @@ impl World {
                 if self.now < paused {
                     return self.at(paused, Event::Message(seat, life, from, message));
                 }
+                if let Body::Write(_, _, record) = &message.body {
+                    self.history.probes.delivered.insert((record.version, self.seats[seat].life));
+                }
                 self.step(seat, Input::Message(from, message));
             }
             Event::Tick(..) | Event::Message(..) => {}
@@ -203,7 +205,10 @@ impl World {
             Event::Begin(seat) => self.begin(seat),
             Event::Next(client) => self.next_call(client),
             Event::GiveUp(call) => self.give_up(call),
-            Event::Look => self.look(),
+            Event::Look => {
+                self.sample();
+                self.look();
+            }
         }
     }
 
@@ -226,7 +231,7 @@ impl World {
         }
         let (life, view) = (place.life, peer.view().cloned());
         if let Some(view) = view.filter(|view| before != Some(view.id()))
-            && self.history.turned(seat, &view)
+            && self.history.turned(life, &view)
         {
             self.tell(|| format!("peer {life} is the first one in view {}", describe(&view)));
         }
@@ -316,6 +321,13 @@ impl World {
             }
             Fault::Roll(rest) => all.for_each(|seat| self.waiting.push_back(Fault::Leave(seat, rest))),
             Fault::Lose(..) | Fault::Leave(..) => self.waiting.push_back(fault),
+        }
+    }
+
+    fn sample(&mut self) {
+        if self.now.is_multiple_of(EVERY) {
+            let running = self.seats.iter().filter(|seat| self.now >= seat.paused + LATE);
+            self.history.probes.sample(self.now, running.filter_map(|seat| seat.peer.as_ref()));
         }
     }
 

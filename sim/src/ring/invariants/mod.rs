@@ -1,14 +1,20 @@
 //! What must be true of every run of a ring, one file an invariant.
 
+mod acks_are_distinct;
 mod calls_are_in_order;
 mod calls_end;
 mod changes_are_done_once;
 mod changes_are_exact;
+mod clock_skew_is_bounded;
 mod deleted_stays_deleted;
+mod hints_are_dropped;
 mod lent_values_expire;
 mod peers_agree;
 mod siblings_are_kept;
+mod splits_heal;
+mod sums_show_differences;
 mod values_are_kept;
+mod views_are_unique;
 mod wide_writes_are_seen;
 mod writes_are_kept;
 
@@ -33,6 +39,12 @@ const ALWAYS: &[Invariant] = &[
     ("writes are kept", writes_are_kept::check),
     ("siblings are kept", siblings_are_kept::check),
     ("peers agree", peers_agree::check),
+    ("acks are distinct", acks_are_distinct::check),
+    ("hints are dropped", hints_are_dropped::check),
+    ("sums show differences", sums_show_differences::check),
+    ("views are unique", views_are_unique::check),
+    ("splits heal", splits_heal::check),
+    ("clock skew is bounded", clock_skew_is_bounded::check),
 ];
 
 /// What is true as long as there is one ring.

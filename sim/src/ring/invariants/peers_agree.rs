@@ -1,4 +1,4 @@
-//! There is one view of each number, and soon after the last fault all owners of a partition have the same.
+//! Soon after the last fault all owners of a partition have the same.
 
 use super::{Breaks, Seen};
 
