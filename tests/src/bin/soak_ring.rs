@@ -30,6 +30,13 @@ const CALM: (u64, u64) = (6, 10);
 /// Calls may take longer for so long after a fault.
 const AFTER: Duration = Duration::from_secs(3);
 
+/// A run shows too little with fewer calls in a second, or with more seconds from one fault to the next.
+const RATE: u64 = 2_000;
+const BETWEEN: u64 = 20;
+
+/// Both are averages, which are checked from this length of a run on: in a shorter one, a few long faults decide them.
+const AVERAGED: Duration = Duration::from_secs(600);
+
 /// How often it says how it goes.
 const PROGRESS: Duration = Duration::from_secs(60);
 
@@ -101,6 +108,7 @@ async fn soak(duration: Duration, seed: u64) -> Result<Vec<String>, String> {
             println!("{:>5} s, {faults:?}: {}", begun.elapsed().as_secs(), load.told());
         }
     }
+    let weak = check_load(begun.elapsed(), load.calls(), faults.values().sum());
     load.ends.store(true, Ordering::Relaxed);
     for caller in callers {
         caller.await.map_err(|error| error.to_string())?;
@@ -112,5 +120,13 @@ async fn soak(duration: Duration, seed: u64) -> Result<Vec<String>, String> {
         begun.elapsed().as_secs()
     );
     println!("{}", load.told());
-    Ok(load.broken())
+    Ok(load.broken().into_iter().chain(weak).collect())
+}
+
+/// Prints how hard a run was, and complains if it was too easy.
+fn check_load(time: Duration, calls: u64, faults: u64) -> Option<String> {
+    let (rate, between) = (calls / time.as_secs().max(1), time.as_secs().div_ceil(faults.max(1)));
+    println!("{rate} calls/s, a fault every {between} s");
+    (time >= AVERAGED && (rate < RATE || between > BETWEEN))
+        .then(|| format!("a run needs {RATE} calls/s and a fault every {BETWEEN} s"))
 }

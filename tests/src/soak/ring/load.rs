@@ -51,6 +51,11 @@ impl Load {
         (0..CALLERS).map(caller).collect()
     }
 
+    /// How many calls have ended.
+    pub fn calls(&self) -> u64 {
+        self.calls.load(Ordering::Relaxed)
+    }
+
     async fn call(self: Arc<Self>, askers: Askers, mut dice: Chance) {
         let mut next = tokio::time::interval(EVERY);
         next.set_missed_tick_behavior(MissedTickBehavior::Delay);
