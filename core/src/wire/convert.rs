@@ -251,11 +251,11 @@ impl frame::Message {
                 let (records, next) = (read_records(records)?, read_all(next, frame::Place::read)?);
                 Body::Listed(Round { request, round }, page::Page { records, next })
             }
-            frame::Body::Prepare(vote) => Body::Prepare(vote.ballot()),
-            frame::Body::Promise(vote) => Body::Promise(vote.ballot(), vote.agreed()?),
-            frame::Body::Propose(vote) => Body::Propose(vote.ballot(), vote.agreed()??.1),
-            frame::Body::Agree(vote) => Body::Agree(vote.ballot()),
-            frame::Body::Reject(vote) => Body::Reject(vote.ballot()),
+            frame::Body::Prepare(vote) => Body::Prepare(vote.ballot()?),
+            frame::Body::Promise(vote) => Body::Promise(vote.ballot()?, vote.agreed()?),
+            frame::Body::Propose(vote) => Body::Propose(vote.ballot()?, vote.agreed()??.1),
+            frame::Body::Agree(vote) => Body::Agree(vote.ballot()?),
+            frame::Body::Reject(vote) => Body::Reject(vote.ballot()?),
             frame::Body::Pull(pull) => Body::Pull(Pull {
                 partition: partition(pull.partition)?,
                 from: pull.from,
@@ -299,6 +299,11 @@ impl frame::Place {
     }
 }
 
+/// A number from which peers count on. No ring gets near the end of its range, where that would overflow.
+fn counter(number: u64) -> Option<u64> {
+    (number < 1 << 63).then_some(number)
+}
+
 fn partition(number: u32) -> Option<PartitionId> {
     PartitionId::try_from(number).ok()
 }
@@ -310,8 +315,8 @@ impl Asked {
 }
 
 impl Vote {
-    const fn ballot(&self) -> Ballot {
-        Ballot { round: self.round, by: self.by }
+    fn ballot(&self) -> Option<Ballot> {
+        Some(Ballot { round: counter(self.round)?, by: self.by })
     }
 
     /// What was agreed to, if anything was.
@@ -342,7 +347,7 @@ impl frame::Layout {
 impl frame::View {
     fn read(self) -> Option<View> {
         let new = read_all(self.new, frame::Layout::read)?;
-        let id = ViewId { ring: Reverse(self.ring), number: self.number };
+        let id = ViewId { ring: Reverse(self.ring), number: counter(self.number)? };
         Some(View::restore(id, self.lost.into_iter().collect(), self.old?.read()?, new))
     }
 }

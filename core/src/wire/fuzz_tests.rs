@@ -8,6 +8,7 @@ use std::mem::discriminant;
 use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, percent_encode};
 use ponos_test_support::Chance;
 use prost::Message as _;
+use prost::encoding::{WireType, decode_key, decode_varint, encode_varint};
 
 use super::convert::tests::{messages, peer};
 use super::frame::{self, Frame, Greeting};
@@ -28,7 +29,40 @@ fn line(input: &[u8]) -> String {
     percent_encode(input, NON_ALPHANUMERIC).to_string()
 }
 
+/// Sets one number of a protocol buffer to an extreme, and corrects the lengths around it: changed bytes hardly ever do that.
+fn with_extreme(message: &[u8], chance: &mut Chance) -> Option<Vec<u8>> {
+    let (mut rest, mut fields) = (message, Vec::new());
+    while !rest.is_empty() {
+        let (_, kind) = decode_key(&mut rest).ok()?;
+        let before = &message[..message.len() - rest.len()];
+        let length = match kind {
+            WireType::Varint => decode_varint(&mut rest).map(|_| 0).ok()?,
+            WireType::SixtyFourBit => 8,
+            _ => decode_varint(&mut rest).ok()? as usize,
+        };
+        fields.push((kind, before, rest.split_off(..length)?, rest));
+    }
+    let (kind, before, content, after) = *fields.get(chance.below(fields.len().max(1) as u64) as usize)?;
+    let (mut changed, extreme) = (before.to_vec(), *chance.pick(&[0, 0xffff, 0xffff_ffff, u64::MAX]));
+    match kind {
+        WireType::Varint => encode_varint(extreme, &mut changed),
+        WireType::SixtyFourBit => changed.extend(extreme.to_le_bytes()),
+        _ => {
+            let inner = with_extreme(content, chance)?;
+            encode_varint(inner.len() as u64, &mut changed);
+            changed.extend(inner);
+        }
+    }
+    Some([&changed, after].concat())
+}
+
 fn mutate(input: &mut Vec<u8>, other: &[u8], chance: &mut Chance) {
+    if chance.percent(40)
+        && let Some(changed) = with_extreme(input, chance)
+    {
+        *input = changed;
+        return;
+    }
     let at = chance.below(input.len() as u64 + 1) as usize;
     let end = input.len().min(at + *chance.pick(&[1, 1, 1, 2, 8]));
     match chance.below(8) {
@@ -53,7 +87,7 @@ fn fuzz(name: &str, target: impl Fn(&[u8]) -> bool) {
     assert!(!accepted.is_empty() && accepted.len() < corpus.len(), "a corpus has good and bad inputs");
     for _ in 0..number("PONOS_FUZZ", 2_000) {
         let at = chance.below(accepted.len() as u64) as usize;
-        let mut input = if chance.percent(10) { chance.pick(&corpus) } else { &accepted[at] }.clone();
+        let mut input = if chance.percent(30) { chance.pick(&corpus) } else { &accepted[at] }.clone();
         let other: &Vec<u8> = chance.pick(&corpus);
         mutate(&mut input, other, &mut chance);
         if run(&input) && input.len() < 2_000 {
