@@ -13,7 +13,7 @@
 # our own runs for as long as the demo does. Fails unless the totals are exactly those of the file.
 # With --ring it is the other demo: four peers in four languages count the same flights on a ring, without a server, and
 # each is killed and started again.
-# PONOS_PROFILE is cargo's profile for what is still to be built.
+# PONOS_PROFILE is cargo's profile for what is still to be built. With PONOS_BUILT=1 the programs in Rust are built already.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -54,7 +54,7 @@ prepare() {
         exit 1
     fi
     if [ "$language" = rust ]; then
-        cargo build --profile "$PONOS_PROFILE" --bin "ponos-example-$example"
+        [ -n "${PONOS_BUILT:-}" ] || cargo build --profile "$PONOS_PROFILE" --bin "ponos-example-$example"
         return
     fi
     if [ -d "$installed/$language" ]; then

@@ -63,13 +63,17 @@ stage "setup" tools/setup.sh
 beside "simulation" tools/sim.sh
 beside "simulation on memory" tools/sim.sh --memory
 beside "simulation of rings" tools/sim.sh ring
+# `make verify` checks the benchmarks, which have no tests. `make soak` has more seeds of the pool's model.
+crates=(--workspace --exclude ponos-benches)
+export PONOS_POOL_SEEDS=200
 # The skipped test is for `make mutants`: the simulation of rings has its seeds, and runs them optimised.
-stage "rust: tests" env RUST_TEST_THREADS=4 cargo test --workspace --no-fail-fast -- --skip where_mistakes_show
+stage "rust: tests" env RUST_TEST_THREADS=4 cargo test "${crates[@]}" --no-fail-fast -- --skip where_mistakes_show
 for each in python node go; do language "$each"; done
 
 # What drives all languages. Built with the tests of Rust, they use the same libraries, and those are there already.
-stage "programs" cargo build --workspace --tests --bins
+stage "programs" cargo build "${crates[@]}" --tests --bins
 for each in scenarios cross parity readme; do stage "$each" "target/debug/$each"; done
+export PONOS_BUILT=1
 stage "demo in all languages" tools/demo.sh --lang all
 stage "demo of a ring" tools/demo.sh --ring
 await

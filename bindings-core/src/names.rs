@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "7fac7eec01a61217";
+pub(crate) const SCHEMA: &str = "b6a9eea7963f44a8";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[

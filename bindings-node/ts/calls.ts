@@ -312,7 +312,10 @@ export class Stream<T> extends Named<T> {
    * *Errors*: as `publish`. If one event is refused, the whole batch is.
    *
    * @example
-   * await orders.publishBatch([{ topic: "created", payload: 7 }, { topic: "paid", payload: 7, key: "ann" }]);
+   * await orders.publishBatch([
+   *   { topic: "created", payload: { id: 7 } },
+   *   { topic: "paid", payload: { id: 7 }, key: "ann" },
+   * ]);
    */
   async publishBatch(
     messages: Iterable<Message<T>>,

@@ -7,7 +7,7 @@ use smol_str::format_smolstr;
 
 use super::options::TaskOptions;
 use super::patience::with_room;
-use super::shared::{error, new_id};
+use super::shared::error;
 use super::{Pool, Task};
 use crate::error::{Error, Result};
 use crate::limits::{CALL, PARTS};
@@ -139,7 +139,7 @@ impl Pool {
         if task.unique.is_some() || !task.after.is_empty() {
             return Err(Error::invalid("a task of a batch has no unique name, and waits for no others"));
         }
-        let id = task.id.clone().map_or_else(new_id, JobId::from);
+        let id = task.id.clone().map_or_else(|| self.shared.new_id(), JobId::from);
         let name = |id: &JobId, spec: &Spec| spec.key.clone().unwrap_or_else(|| id.to_string());
         let end = then.as_ref().map(|(kind, payload)| {
             let options = TaskOptions::default().tenant(task.tenant.clone());

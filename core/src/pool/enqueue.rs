@@ -7,7 +7,6 @@ use super::Pool;
 use super::options::{TaskOptions, check_name};
 use super::patience::with_room;
 use super::place::Placed;
-use super::shared::new_id;
 use super::task::Task;
 use crate::error::{Error, Result};
 use crate::model::pool::assign::slot_of;
@@ -47,8 +46,8 @@ impl Pool {
     /// As [`Pool::enqueue`], with a key, a tenant, a delay and other options.
     ///
     /// *Errors*: as [`Pool::enqueue`]; `Invalid` for an option out of its limits; `Conflict` if its
-    /// [unique](TaskOptions::unique) name is taken. *Cost*: two more round trips for a task with a unique
-    /// name.
+    /// [unique](TaskOptions::unique) name is taken. *Cost*: up to three more round trips if its unique
+    /// name is in use.
     pub async fn enqueue_with(
         &self,
         kind: &str,
@@ -69,7 +68,7 @@ impl Pool {
     async fn want(&self, kind: &str, payload: Bytes, options: TaskOptions) -> Result<Task> {
         let shared = &self.shared;
         let _pass = shared.enter()?;
-        let id = options.id.clone().map_or_else(new_id, JobId::from);
+        let id = options.id.clone().map_or_else(|| self.shared.new_id(), JobId::from);
         let before: Vec<Task> = options.after.iter().map(|id| self.task(id)).collect::<Result<_>>()?;
         let is_named = options.id.is_some() || options.unique.is_some();
         let mut spec = self.spec(kind, payload, options)?;

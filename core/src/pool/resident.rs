@@ -9,7 +9,6 @@ use super::Pool;
 use super::options::{TaskOptions, check_name};
 use super::patience::with_room;
 use super::place::Placed;
-use super::shared::new_id;
 use super::task::Task;
 use crate::engine::Engine;
 use crate::error::{Error, ErrorKind, Result};
@@ -45,8 +44,8 @@ impl Pool {
     ///
     /// *Errors*: `Conflict` if there is one for this key; `Invalid`, `Closed`, `Timeout`, `Unavailable`. If
     /// the error says `maybe_applied`, call it again with the same [id](TaskOptions::id). *Consistency*: as
-    /// with [`Pool::enqueue`]; if no worker has a handler for its kind, it waits for one. *Cost*: three round
-    /// trips.
+    /// with [`Pool::enqueue`]; if no worker has a handler for its kind, it waits for one. *Cost*: one round
+    /// trip if the key is free.
     ///
     /// ```
     /// # let runtime = tokio::runtime::Runtime::new()?;
@@ -97,7 +96,7 @@ impl Pool {
             if options.unique.is_some() {
                 return Err(Error::invalid("a resident is known by its key, and by nothing else"));
             }
-            let id = options.id.clone().map_or_else(new_id, JobId::from);
+            let id = options.id.clone().map_or_else(|| self.shared.new_id(), JobId::from);
             let spec = self.spec(kind, payload.clone(), options.clone().key(key))?;
             let spec = Spec { work: Work::Resident, ..spec };
             self.add(Placed { id, spec, name: key.into(), slot: None, is_named: true }).await
@@ -131,7 +130,7 @@ impl Pool {
     /// the first message of a client to a key.
     pub async fn notify(&self, key: &str, payload: impl Into<Bytes>) -> Result<()> {
         let letter = Letter::Notify(payload.into().to_vec());
-        self.post(key, new_id().to_string(), letter)
+        self.post(key, self.shared.new_id().to_string(), letter)
             .await
             .map_err(|error| error.at("pool.notify", self.name()))
     }
@@ -162,7 +161,7 @@ impl Pool {
     ///
     /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: as [`Pool::notify`].
     pub async fn stop(&self, key: &str) -> Result<()> {
-        self.post(key, new_id().to_string(), Letter::Stop)
+        self.post(key, self.shared.new_id().to_string(), Letter::Stop)
             .await
             .map_err(|error| error.at("pool.stop", self.name()))
     }

@@ -42,6 +42,7 @@ pub(crate) struct Shared {
     pub(super) groups: Mutex<Arc<Groups>>,
     /// The residents to which this client has written last, by key.
     pub(super) residents: Mutex<HashMap<String, JobId>>,
+    chance: time::RandomNumbers,
     gate: Gate,
     ends: Arc<Ends>,
     /// Tells all workers of this program to leave; each listens until it has left.
@@ -133,6 +134,7 @@ impl Shared {
             max_value,
             groups,
             residents: Mutex::default(),
+            chance: time::RandomNumbers::default(),
             gate,
             ends,
             leave,
@@ -372,12 +374,14 @@ pub(super) fn found(store: &mut Store, options: &PoolOptions, group: &str) -> Re
 /// The digits of ids, in the order of their codes.
 const DIGITS: &[u8; 64] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz~";
 
-/// An id that nothing else has and nobody can guess. Ids sort by time, so tasks that are asked for together are also
-/// together in a worker's memory.
-pub(super) fn new_id() -> JobId {
-    let number = u128::from(time::wall_ms()) << 64 | u128::from(time::random_u64());
-    let digit = |place: u32| char::from(DIGITS[(number >> (6 * place)) as usize % DIGITS.len()]);
-    (0..19).rev().map(digit).collect()
+impl Shared {
+    /// An id that nothing else has and nobody can guess. Ids sort by time, so tasks that are asked for together are also
+    /// together in a worker's memory.
+    pub(super) fn new_id(&self) -> JobId {
+        let number = u128::from(time::wall_ms()) << 64 | u128::from(self.chance.next());
+        let digit = |place: u32| char::from(DIGITS[(number >> (6 * place)) as usize % DIGITS.len()]);
+        (0..19).rev().map(digit).collect()
+    }
 }
 
 /// What a refusal of the model is to a caller.

@@ -252,11 +252,11 @@ impl frame::Message {
                 let (records, next) = (read_records(records)?, read_all(next, frame::Place::read)?);
                 Body::Listed(Round { request, round }, page::Page { records, next })
             }
-            frame::Body::Prepare(vote) => Body::Prepare(vote.ballot()),
-            frame::Body::Promise(vote) => Body::Promise(vote.ballot(), vote.agreed()?),
-            frame::Body::Propose(vote) => Body::Propose(vote.ballot(), vote.agreed()??.1),
-            frame::Body::Agree(vote) => Body::Agree(vote.ballot()),
-            frame::Body::Reject(vote) => Body::Reject(vote.ballot()),
+            frame::Body::Prepare(vote) => Body::Prepare(vote.ballot()?),
+            frame::Body::Promise(vote) => Body::Promise(vote.ballot()?, vote.agreed()?),
+            frame::Body::Propose(vote) => Body::Propose(vote.ballot()?, vote.agreed()??.1),
+            frame::Body::Agree(vote) => Body::Agree(vote.ballot()?),
+            frame::Body::Reject(vote) => Body::Reject(vote.ballot()?),
             frame::Body::Pull(pull) => Body::Pull(Pull {
                 partition: partition(pull.partition)?,
                 from: pull.from,
@@ -301,6 +301,11 @@ impl frame::Place {
     }
 }
 
+/// A number from which peers count on. No ring gets near the end of its range, where that would overflow.
+fn counter(number: u64) -> Option<u64> {
+    (number < 1 << 63).then_some(number)
+}
+
 fn partition(number: u32) -> Option<PartitionId> {
     PartitionId::try_from(number).ok()
 }
@@ -312,8 +317,8 @@ impl Asked {
 }
 
 impl Vote {
-    const fn ballot(&self) -> Ballot {
-        Ballot { round: self.round, by: self.by }
+    fn ballot(&self) -> Option<Ballot> {
+        Some(Ballot { round: counter(self.round)?, by: self.by })
     }
 
     /// What was agreed to, if anything was.
@@ -344,7 +349,7 @@ impl frame::Layout {
 impl frame::View {
     fn read(self) -> Option<View> {
         let new = read_all(self.new, frame::Layout::read)?;
-        let id = ViewId { ring: Reverse(self.ring), number: self.number };
+        let id = ViewId { ring: Reverse(self.ring), number: counter(self.number)? };
         Some(View::restore(id, self.lost.into_iter().collect(), self.old?.read()?, new))
     }
 }
@@ -428,4 +433,4 @@ pub(crate) fn size(message: &Message) -> usize {
 
 #[cfg(test)]
 #[path = "convert_tests.rs"]
-mod tests;
+pub(super) mod tests;

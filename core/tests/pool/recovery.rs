@@ -8,7 +8,7 @@ use ponos::pool::{Handlers, Job, Pool, PoolOptions, TaskOptions};
 use ponos::stream::StepBuilder;
 use ponos::{Error, Map, Ponos, Result};
 use ponos_test_support::{Proxy, RedisServer, soon, until};
-use tokio::task::JoinSet;
+use tokio::task::{JoinSet, LocalSet};
 
 const TASKS: usize = 4;
 
@@ -80,8 +80,11 @@ async fn a_recovery_that_is_cut_or_dies_at_any_step_loses_nothing() -> Result<()
     let mut faults = 0;
     for first in (1..).step_by(AT_ONCE) {
         let both = |step| [Fault::Cut, Fault::Death].map(|fault| recover(server.port(), step, fault));
-        let runs: JoinSet<_> = (first..first + AT_ONCE).flat_map(both).collect();
-        let reached = runs.join_all().await.into_iter().collect::<Result<Vec<bool>>>()?;
+        let (local, mut runs) = (LocalSet::new(), JoinSet::new());
+        for run in (first..first + AT_ONCE).flat_map(both) {
+            runs.spawn_local_on(run, &local);
+        }
+        let reached = local.run_until(runs.join_all()).await.into_iter().collect::<Result<Vec<bool>>>()?;
         if !reached.contains(&true) {
             break;
         }
