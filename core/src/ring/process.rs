@@ -3,11 +3,12 @@
 //! The machine is behind a lock. A call runs it on the task of its caller, and a message of another peer on the task of the
 //! connection. No step waits for anything.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use foldhash::HashMap;
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -145,8 +146,8 @@ impl Process {
             events: Events::default(),
             tasks: tasks.clone(),
             has_id: !url.id.is_empty(),
-            calls: HashMap::new(),
-            commands: HashMap::new(),
+            calls: HashMap::default(),
+            commands: HashMap::default(),
             last: 0,
             leaving: Vec::new(),
             began: time::now(),
@@ -236,13 +237,21 @@ impl Process {
         if from == self.peer.id() {
             return; // it has found itself, under another name
         }
+        let now = self.now();
         for message in messages {
-            self.step(Input::Message(from, message));
+            self.step_at(now, Input::Message(from, message));
         }
     }
 
+    fn now(&self) -> Moment {
+        Moment { here: time::whole_ms(time::since(self.began)), wall: time::wall_ms() }
+    }
+
     fn step(&mut self, input: Input) {
-        let now = Moment { here: time::whole_ms(time::since(self.began)), wall: time::wall_ms() };
+        self.step_at(self.now(), input);
+    }
+
+    fn step_at(&mut self, now: Moment, input: Input) {
         for output in self.peer.step(now, input) {
             match output {
                 Output::Send(to, message) => self.wire.send(to, message),
@@ -260,7 +269,7 @@ impl Process {
                 }
                 Output::Run { from, call, order, patience } => {
                     if !self.handlers.run(from, call, &order, patience) {
-                        self.step(Input::Ran(from, call, Some(Outcome::Unknown)));
+                        self.step_at(now, Input::Ran(from, call, Some(Outcome::Unknown)));
                     }
                 }
                 Output::ChangedRings(keys) => {

@@ -49,6 +49,8 @@ pub struct Permits {
     /// When it asks again.
     next: u64,
     is_asking: bool,
+    /// Whether it named no limit when it asked last. Then the first job that needs a permit need not wait for the next period.
+    named_none: bool,
     /// Whether it asks also if it needs none: the engine may count permits that nobody has.
     has_to_ask: bool,
 }
@@ -57,7 +59,7 @@ impl Permits {
     /// None yet, of a node that runs so many jobs at once.
     #[must_use]
     pub const fn new(room: u64) -> Self {
-        Self { room, held: BTreeMap::new(), next: 0, is_asking: false, has_to_ask: true }
+        Self { room, held: BTreeMap::new(), next: 0, is_asking: false, named_none: false, has_to_ask: true }
     }
 
     /// A job of these limits is to start. Whether it may: it uses a permit of each until they are [given back](Self::give_back).
@@ -122,6 +124,7 @@ impl Permits {
             return None;
         }
         (self.is_asking, self.next, self.has_to_ask) = (true, now + PERIOD, false);
+        self.named_none = self.held.is_empty();
         let asks = self.held.iter_mut().map(|(limit, held)| {
             let wanted = held.needed.max(held.used);
             // From now on the engine may have taken the others back.
@@ -141,6 +144,9 @@ impl Permits {
     /// The engine has answered: it gives so many more of each limit.
     pub fn answered(&mut self, given: impl IntoIterator<Item = (SmolStr, u64)>) {
         self.is_asking = false;
+        if self.named_none {
+            self.next = 0;
+        }
         for (limit, more) in given.into_iter().filter(|(_, more)| *more > 0) {
             self.held.entry(limit).or_default().has += more;
         }

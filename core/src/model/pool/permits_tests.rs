@@ -111,3 +111,12 @@ fn a_node_that_needs_none_asks_when_the_engine_may_count_what_nobody_has() {
     permits.answered([]);
     assert_eq!(permits.ask(9_000), None);
 }
+
+#[test]
+fn a_node_that_has_just_joined_asks_as_soon_as_a_job_needs_a_permit() {
+    let mut permits = Permits::new(8);
+    assert_eq!(permits.ask(0), Some(Vec::new()));
+    permits.answered([]);
+    assert!(!permits.take(5, &[LIMIT]));
+    assert_eq!(asked(&mut permits, 5), (0, 8));
+}

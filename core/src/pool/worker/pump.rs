@@ -257,6 +257,7 @@ impl Node {
         let state = &mut *state;
         if let Some(run) = state.runs.get_mut(place).filter(|run| !run.is_resident) {
             run.is_over = true;
+            state.permits.give_back(&std::mem::take(&mut run.permits));
             state.starting -= usize::from(std::mem::take(&mut run.is_starting));
             state.tasks -= 1;
             state.ending += 1;
