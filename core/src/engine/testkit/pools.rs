@@ -203,7 +203,7 @@ async fn slot(link: &dyn PoolEngine, slot: SlotId) -> Result<Board> {
 async fn cells(bench: &Bench<'_>) -> Result<()> {
     let (link, _) = bench.pool().await?;
     let (mut model, mut chance, mut seen, mut permits) = (Cells::default(), Chance(3), [0; 7], 0);
-    for round in 0..2_500 {
+    for round in 0..5_000 {
         if round < 10 || chance.below(12) == 0 {
             let redraw = redraw(&model, &mut chance);
             assert_eq!(
