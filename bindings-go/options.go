@@ -223,8 +223,8 @@ type TenantOption interface {
 
 func (option) isTenantOption() {}
 
-// ScheduleOption says when a schedule adds tasks, and the options of these tasks. TaskID, Delay and Expires do not
-// apply.
+// ScheduleOption says when a schedule adds tasks, and the options of these tasks. TaskID, Delay, NotBefore and Expires
+// do not apply.
 type ScheduleOption interface {
 	anyOption
 	isScheduleOption()
@@ -491,6 +491,9 @@ func Priority(n int) TaskOption { return option{"priority", n} }
 
 // Delay: how long to wait before it may start.
 func Delay(d time.Duration) Place { return option{"delay", d} }
+
+// NotBefore: the earliest time at which it may start. With a Delay, the later of both counts.
+func NotBefore(t time.Time) TaskOption { return option{"not_before", t.UnixMilli()} }
 
 // Expires: the task is given up if it has not ended after this time. Default: no limit.
 func Expires(d time.Duration) TaskOption { return option{"expires", d} }

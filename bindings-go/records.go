@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "b6a9eea7963f44a8"
+var schema = "86b0d71ae93f4a85"
 
 // CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after Late.
 type CatchUp string

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "b6a9eea7963f44a8";
+pub(crate) const SCHEMA: &str = "86b0d71ae93f4a85";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -56,6 +56,7 @@ pub(crate) const NAMES: &[&str] = &[
     "max_len",
     "min",
     "moves",
+    "not_before",
     "order",
     "ordered",
     "overlap",

@@ -201,6 +201,8 @@ export interface TaskOptions extends CallOptions {
   priority?: number | undefined;
   /** How many milliseconds to wait before it may start. */
   delayMs?: number | undefined;
+  /** The earliest time at which it may start. With a `delayMs`, the later of both counts. */
+  notBefore?: Date | number | undefined;
   /** The task is given up if it has not ended after this time. Default: no limit. */
   expiresMs?: number | undefined;
   /** How often it is retried after a failure. Default: 5. */
@@ -286,8 +288,8 @@ export interface TenantOptions extends CallOptions {
 }
 
 /**
- * When a schedule adds tasks, and the options of these tasks. `taskId`, `delayMs` and `expiresMs` do not
- * apply.
+ * When a schedule adds tasks, and the options of these tasks. `taskId`, `delayMs`, `notBefore` and
+ * `expiresMs` do not apply.
  */
 export interface ScheduleOptions extends TaskOptions {
   /**

@@ -6,7 +6,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "b6a9eea7963f44a8";
+export const SCHEMA = "86b0d71ae93f4a85";
 
 /**
  * Why a handler should stop, mildest first.

@@ -47,6 +47,8 @@ pub struct TaskOptions {
     pub priority: Option<u8>,
     /// How long to wait before it may start.
     pub delay: Option<Duration>,
+    /// The earliest time at which it may start. With a `delay`, the later of both counts.
+    pub not_before: Option<Timestamp>,
     /// The task is given up if it has not ended after this time. Default: no limit.
     pub expires: Option<Duration>,
     /// How often it is retried after a failure. Default: 5.
@@ -124,7 +126,7 @@ pub struct WorkOptions {
     pub versions: Vec<String>,
 }
 
-/// When a schedule adds tasks, and the options of these tasks. `task_id`, `delay` and `expires` do not apply.
+/// When a schedule adds tasks, and the options of these tasks. `task_id`, `delay`, `not_before` and `expires` do not apply.
 #[derive(Default)]
 pub struct ScheduleOptions {
     /// The options of each task.
@@ -886,6 +888,7 @@ impl TaskOptions {
         options.version = self.version.unwrap_or_default();
         options.wait_for_room = self.wait_for_room.unwrap_or_default();
         options.delay = self.delay.unwrap_or_default();
+        options.not_before = self.not_before.map(|time| time.0);
         if let Some(failures) = self.retries {
             options = options.retries(failures);
         }

@@ -1184,6 +1184,7 @@ class Pool(Held[V]):
         tenant: str | None = None,
         priority: int | None = None,
         delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
@@ -1207,6 +1208,7 @@ class Pool(Held[V]):
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
@@ -1254,6 +1256,7 @@ class Pool(Held[V]):
                     tenant,
                     priority,
                     delay,
+                    not_before,
                     expires,
                     retries,
                     retry_after,
@@ -1282,6 +1285,7 @@ class Pool(Held[V]):
         tenant: str | None = None,
         priority: int | None = None,
         delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
@@ -1306,6 +1310,7 @@ class Pool(Held[V]):
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
@@ -1347,6 +1352,7 @@ class Pool(Held[V]):
                     tenant,
                     priority,
                     delay,
+                    not_before,
                     expires,
                     retries,
                     retry_after,
@@ -1377,6 +1383,7 @@ class Pool(Held[V]):
         tenant: str | None = None,
         priority: int | None = None,
         delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
@@ -1401,6 +1408,7 @@ class Pool(Held[V]):
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
@@ -1442,6 +1450,7 @@ class Pool(Held[V]):
                     tenant,
                     priority,
                     delay,
+                    not_before,
                     expires,
                     retries,
                     retry_after,
@@ -1606,6 +1615,7 @@ class Pool(Held[V]):
         tenant: str | None = None,
         priority: int | None = None,
         delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
@@ -1637,6 +1647,7 @@ class Pool(Held[V]):
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
@@ -1690,6 +1701,7 @@ class Pool(Held[V]):
                 tenant,
                 priority,
                 delay,
+                not_before,
                 expires,
                 retries,
                 retry_after,

@@ -17,7 +17,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "b6a9eea7963f44a8"
+SCHEMA = "86b0d71ae93f4a85"
 
 
 @dataclass(frozen=True)

@@ -103,6 +103,7 @@ impl Pool {
         }
         self.shared.check_size(payload.len())?;
         let now = self.shared.engine.now();
+        let due = now.saturating_add(time::whole_ms(options.delay)).max(options.not_before.unwrap_or(0));
         Ok(Spec {
             kind: Kind { name: kind.into(), version: options.version },
             key: options.key,
@@ -114,7 +115,7 @@ impl Pool {
             },
             payload: payload.to_vec(),
             priority: options.priority,
-            due: if options.delay.is_zero() { 0 } else { now + time::whole_ms(options.delay) },
+            due: if due > now { due } else { 0 },
             deadline: options.expires.map(|time| now + time::whole_ms(time)),
             retry: options.retry,
             unique: options.unique,

@@ -97,6 +97,8 @@ pub struct TaskOptions {
     pub priority: u8,
     /// How long to wait before it may start.
     pub delay: Duration,
+    /// The earliest time at which it may start, in milliseconds since 1970 by the clock of the engine.
+    pub not_before: Option<u64>,
     /// It is given up if it has not ended after this time.
     pub expires: Option<Duration>,
     /// How often and when it is retried.
@@ -153,6 +155,13 @@ impl TaskOptions {
     #[must_use]
     pub const fn priority(mut self, priority: u8) -> Self {
         self.priority = priority;
+        self
+    }
+
+    /// Sets the earliest time at which it may start, in milliseconds since 1970. With a delay, the later of both counts.
+    #[must_use]
+    pub const fn not_before(mut self, time: u64) -> Self {
+        self.not_before = Some(time);
         self
     }
 

@@ -143,7 +143,11 @@ impl Pool {
             let _pass = self.shared.enter()?;
             check_name("name", name)?;
             let ScheduleOptions { task, catch_up, overlap, version, paused, zone } = options;
-            if task.id.is_some() || !task.delay.is_zero() || task.expires.is_some() {
+            if task.id.is_some()
+                || !task.delay.is_zero()
+                || task.not_before.is_some()
+                || task.expires.is_some()
+            {
                 return Err(Error::invalid("a task of a schedule has no id, delay or end of its own"));
             }
             let (job, now) = (self.spec(kind, payload, task)?, self.shared.engine.now());

@@ -56,6 +56,7 @@ var options = map[string]any{
 	"min f64":                 ponos.AtLeast[float64],
 	"min i64":                 ponos.AtLeast[int64],
 	"moves Moves":             ponos.Moving,
+	"not_before Timestamp":    ponos.NotBefore,
 	"order Ordering":          ponos.InOrder,
 	"ordered bool":            ponos.Ordered,
 	"overlap Overlap":         ponos.Overlapping,

@@ -1123,6 +1123,7 @@ class Pool(Held[V]):
         tenant: str | None = None,
         priority: int | None = None,
         delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
@@ -1146,6 +1147,7 @@ class Pool(Held[V]):
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
@@ -1193,6 +1195,7 @@ class Pool(Held[V]):
                     tenant,
                     priority,
                     delay,
+                    not_before,
                     expires,
                     retries,
                     retry_after,
@@ -1221,6 +1224,7 @@ class Pool(Held[V]):
         tenant: str | None = None,
         priority: int | None = None,
         delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
@@ -1245,6 +1249,7 @@ class Pool(Held[V]):
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
@@ -1286,6 +1291,7 @@ class Pool(Held[V]):
                     tenant,
                     priority,
                     delay,
+                    not_before,
                     expires,
                     retries,
                     retry_after,
@@ -1316,6 +1322,7 @@ class Pool(Held[V]):
         tenant: str | None = None,
         priority: int | None = None,
         delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
@@ -1340,6 +1347,7 @@ class Pool(Held[V]):
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
@@ -1381,6 +1389,7 @@ class Pool(Held[V]):
                     tenant,
                     priority,
                     delay,
+                    not_before,
                     expires,
                     retries,
                     retry_after,
@@ -1543,6 +1552,7 @@ class Pool(Held[V]):
         tenant: str | None = None,
         priority: int | None = None,
         delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
@@ -1574,6 +1584,7 @@ class Pool(Held[V]):
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
@@ -1627,6 +1638,7 @@ class Pool(Held[V]):
                 tenant,
                 priority,
                 delay,
+                not_before,
                 expires,
                 retries,
                 retry_after,

@@ -276,6 +276,7 @@ pub(super) fn taken(name: &str, kind: &Type) -> Option<(&'static str, &'static s
         Type::One(name) => match name.as_str() {
             "bool" => ("", "true"),
             "Duration" => ("d time.Duration", "d"),
+            "Timestamp" => ("t time.Time", "t.UnixMilli()"),
             "String" => ("name string", "name"),
             "Value" => ("value []byte", "value"),
             "Ordering" => ("order Order", "string(order)"),
