@@ -2,6 +2,7 @@
 #![allow(clippy::print_stdout, reason = "it says what it measures")]
 
 use std::convert::Infallible;
+use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
@@ -22,6 +23,15 @@ const SLOW: &str = "5000";
 fn tasks() -> (usize, bool) {
     let said = std::env::var("PONOS_TASKS").ok().and_then(|text| text.parse().ok());
     (said.unwrap_or(20_000), said.is_some())
+}
+
+/// Lets no other process interrupt the server, if this user may: its log of slow calls also counts the time in which it did not run.
+fn prefer(server: &RedisServer) -> bool {
+    let process = server.info("server", "process_id").to_string();
+    Command::new("chrt")
+        .args(["--fifo", "--pid", "1", &process])
+        .status()
+        .is_ok_and(|status| status.success())
 }
 
 async fn open(client: &Ponos) -> Result<Pool> {
@@ -48,6 +58,7 @@ async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
     for (name, value) in [("slowlog-log-slower-than", SLOW), ("slowlog-max-len", "100000")] {
         assert_eq!(server.command(&["CONFIG", "SET", name, value]), "+OK\r\n");
     }
+    let has_priority = is_alone && prefer(&server);
     let client = Ponos::open(&server.url()).await?;
     let pool = open(&client).await?;
     let victim = Victim::start("many::runs_them_for_ever", &server.url());
@@ -90,7 +101,8 @@ async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
         "{tasks} tasks ran {took:.1?} after their worker had died; {slow} calls took more than {SLOW} us"
     );
     // Beside other tests the server itself has to wait.
-    assert!(!is_alone || slow <= tasks / 10_000, "{slow} calls kept the server busy for long");
+    let interrupted = if has_priority { 0 } else { tasks / 10_000 };
+    assert!(!is_alone || slow <= interrupted, "{slow} calls kept the server busy for long");
     client.close().await;
     Ok(())
 }
