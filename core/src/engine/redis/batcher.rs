@@ -49,6 +49,12 @@ pub(super) trait BatchKind: Send + Sync + 'static {
         1
     }
 
+    /// Into how many calls the callers of such requests are divided. If the server takes longer for a request than its caller, two keep it
+    /// busy, and it has fewer calls to begin.
+    fn calls(_request: &Self::Request) -> usize {
+        3
+    }
+
     /// Whether a request shares its call with no other.
     fn alone(_request: &Self::Request) -> bool {
         false
@@ -261,7 +267,8 @@ impl<F: BatchKind> Queue<F> {
     /// The next call to make: at once if none is under way; beside another only if it is worth its while, or the
     /// first caller to come back would always travel alone.
     fn next_batch(&mut self) -> Vec<Waiting<F>> {
-        let worthwhile = self.flying == 0 || self.waiting.len() * 3 >= self.count.callers();
+        let calls = self.waiting.front().map_or(0, |first| F::calls(&first.request));
+        let worthwhile = self.flying == 0 || self.waiting.len() * calls >= self.count.callers();
         let most = if self.far && self.count.callers() >= MANY { 1 } else { FLYING };
         if self.flying >= most || !worthwhile {
             return Vec::new();

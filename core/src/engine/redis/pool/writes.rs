@@ -179,6 +179,10 @@ impl BatchKind for Writes {
         2 + request.cells.len()
     }
 
+    fn calls(request: &Write) -> usize {
+        if only_adds(request) { 2 } else { 3 }
+    }
+
     /// One with many slots: a call has room for the names of so many and no more.
     fn alone(request: &Write) -> bool {
         !request.more.is_empty()

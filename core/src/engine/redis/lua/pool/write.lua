@@ -127,15 +127,20 @@ end
 
 -- Most calls only add jobs that no limit can refuse. This loop does the same for them as the next one, without its questions.
 if only_adds then
-  local added = {}
+  local added, numbered = {}, { read('>' .. string.rep('H', 2 * requests), heads, head) }
+  -- Tables that have their size already: to grow, a table is copied several times.
+  verdicts, renumbered = { unpack(numbered, 1, requests) }, { unpack(numbered) }
   for request = 1, requests do
-    local slot, shape = read('>I2I2', heads, head + 4 * (request - 1))
-    local number, turn = next_number(slot)
-    local name, value = ARGV[at], pack('>I8', number) .. ARGV[at + 1]
-    if call('HSETNX', begin .. ARGV[4 + slot], name, value) == 1 then
-      renumber(slot, number, turn)
-      if known[slot] then add(tell(slot, number, 1), name, value) end
-      added[shape], verdicts[request] = (added[shape] or 0) + 1, number
+    local slot, shape = numbered[2 * request - 1], numbered[2 * request]
+    local field, number, turn = ARGV[4 + slot], 0, 0
+    if numbers[slot] then number, turn = read('>I8I8', numbers[slot]) end
+    local packed = pack('>I8I8', number + 1, turn)
+    local name, value = ARGV[at], sub(packed, 1, 8) .. ARGV[at + 1]
+    if call('HSETNX', begin .. field, name, value) == 1 then
+      renumbered_len = renumbered_len + 2
+      numbers[slot], renumbered[renumbered_len - 1], renumbered[renumbered_len] = packed, field, packed
+      if known[slot] then add(tell(slot, number + 1, 1), name, value) end
+      added[shape], verdicts[request] = (added[shape] or 0) + 1, number + 1
     else
       verdicts[request] = THERE
     end
@@ -214,7 +219,7 @@ for request = #verdicts + 1, requests do
   verdicts[request] = verdict
 end
 
-if renumbered_len > 0 then call('HSET', counts, unpack(renumbered)) end
+if renumbered_len > 0 then call('HSET', counts, unpack(renumbered, 1, renumbered_len)) end
 local kept, news_of_limits = {}, {}
 for limit in pairs(moved) do
   local name, meter = ARGV[4 + slots + nodes + limit], meters[limit]
