@@ -24,6 +24,7 @@ pub mod life;
 pub mod limit;
 pub mod member;
 mod pack;
+pub mod pause;
 pub mod permits;
 pub mod probes;
 pub mod queue;

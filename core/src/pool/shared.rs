@@ -19,7 +19,7 @@ use crate::model::pool::groups::{Groups, MOST};
 use crate::model::pool::queue::Place;
 use crate::model::pool::store::{Store, job_cell, record};
 use crate::model::pool::visit::Visit;
-use crate::model::pool::{JobId, Refused, SlotId, job::Record};
+use crate::model::pool::{JobId, Refused, SlotId, job::Record, pause};
 use crate::retry::Attempts;
 use crate::rt::{Gate, Pass};
 use crate::time;
@@ -313,6 +313,7 @@ impl Shared {
     ) -> Result<Result<T, Refused>> {
         // The names of a new job are mostly free. To guess so saves a round trip, and the engine checks it with the write.
         let mut may_guess = new.is_some();
+        let (began, mut failed, mut has_paused) = (time::now(), 0, false);
         loop {
             let guesses = std::mem::take(&mut may_guess);
             let (mut visit, mut names) = (Visit::new(slot), roots.clone());
@@ -331,7 +332,8 @@ impl Shared {
                 Ok(taken) => taken,
                 Err(refused) => return Ok(Err(refused)),
             };
-            let Some(write) = write else { return Ok(Ok(value)) };
+            let Some(mut write) = write else { return Ok(Ok(value)) };
+            write.cells.extend(has_paused.then(pause::end));
             let limits: Vec<_> = write.counts.iter().map(|count| count.name.clone()).collect();
             match self.link.write(write).await? {
                 Verdict::Done(_) => return Ok(Ok(value)),
@@ -343,7 +345,11 @@ impl Shared {
                     return Ok(Err(Refused::Limited { name, until, freed }));
                 }
                 // Somebody was faster: it is decided again.
-                _ => {}
+                _ => failed += 1,
+            }
+            if let Some(request) = pause::request(slot, failed, time::whole_ms(time::since(began))) {
+                self.link.write(request).await?;
+                has_paused = true;
             }
         }
     }

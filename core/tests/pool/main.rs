@@ -2,6 +2,7 @@
 
 mod batches;
 mod calls;
+mod contention;
 mod costs;
 mod faults;
 mod groups;

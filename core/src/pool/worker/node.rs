@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use smol_str::SmolStr;
-use tokio::sync::{Notify, Semaphore, watch};
+use tokio::sync::{Notify, Semaphore, oneshot, watch};
 
 use super::Handlers;
 use super::run::Run;
@@ -35,7 +35,7 @@ use crate::model::pool::probes::Probes;
 use crate::model::pool::queue::{Place, places};
 use crate::model::pool::replica::{Heard, Replica};
 use crate::model::pool::resident::Turn;
-use crate::model::pool::{JobId, NodeId, SlotId};
+use crate::model::pool::{JobId, NodeId, SlotId, pause};
 use crate::pool::board::{self, Drawn, Nodes};
 use crate::pool::options::PoolOptions;
 use crate::pool::options::WorkOptions;
@@ -103,6 +103,8 @@ pub(super) struct State {
     pub(super) ending: usize,
     /// One step of a slot at a time.
     pub(super) turns: BTreeMap<SlotId, Arc<tokio::sync::Mutex<()>>>,
+    /// Slots in which it has paused for a client. To drop the sender ends the pause.
+    pub(super) pauses: BTreeMap<SlotId, oneshot::Sender<()>>,
     /// What was heard last of limits that may allow more: a refusal may be older than that.
     pub(super) freed: BTreeMap<SmolStr, u64>,
     /// How many tasks it may start that limits count, without a write for each.
@@ -194,6 +196,7 @@ impl State {
             tasks: 0,
             ending: 0,
             turns: BTreeMap::new(),
+            pauses: BTreeMap::new(),
             freed: BTreeMap::new(),
             permits: Permits::new(options.concurrency as u64),
             probes: Probes::default(),
@@ -622,6 +625,9 @@ impl Node {
     fn hear(self: &Arc<Self>, news: News) {
         let slot = news.slot;
         let mut state = self.state.lock();
+        if let Some(length) = pause::asked(&news) {
+            self.pause(&mut state, slot, Duration::from_millis(length));
+        }
         let heard = state.replica.hear(news);
         self.heard(&mut state, slot, heard);
         drop(state);

@@ -1,5 +1,6 @@
 //! The slots of a node: how they are read, how steps are taken as their owner, and what has to be seen to in them.
 
+use std::collections::btree_map::Entry;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -63,6 +64,27 @@ impl Node {
                 state.turns.remove(&slot);
             }
             Action::Claim(..) | Action::HandOver(..) | Action::Release(..) => {}
+        }
+    }
+
+    /// Takes no step in a slot for some time, so that a client can write; zero ends that. A pause waits for its turn like a step, and
+    /// cannot be extended: so clients cannot starve the owner either.
+    pub(super) fn pause(&self, state: &mut State, slot: SlotId, length: Duration) {
+        state.pauses.retain(|_, pause| !pause.is_closed());
+        if length.is_zero() {
+            state.pauses.remove(&slot);
+        } else if let (Entry::Vacant(pause), Some(turn)) =
+            (state.pauses.entry(slot), state.turns.get(&slot).cloned())
+        {
+            let (end, ended) = tokio::sync::oneshot::channel();
+            pause.insert(end);
+            self.tasks.spawn(async move {
+                let _turn = turn.lock().await;
+                tokio::select! {
+                    _ = ended => {}
+                    () = time::sleep(length) => {}
+                }
+            });
         }
     }
 

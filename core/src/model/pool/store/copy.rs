@@ -81,6 +81,7 @@ impl Store {
                 Some(schedule) => drop(part.schedules.insert(id.to_owned(), schedule)),
                 None => drop(part.schedules.remove(id)),
             },
+            super::super::pause::PREFIX => {}
             _ => return None,
         }
         Some(())
