@@ -46,6 +46,7 @@ soak: ## run the long randomised tests: [ARGS=…]
 	@PONOS_TASKS=1000000 cargo test --release -p ponos --test soon many:: -- --nocapture
 	@for seconds in 10 100; do PONOS_PAUSE=$$seconds cargo test --release -p ponos --test pool stopped:: -- --nocapture || exit; done
 	@PONOS_SPLIT=120 cargo test --release -p ponos --test ring faults:: -- --nocapture
+	@cargo test --release -p ponos --test ring tombstones_are_collected -- --ignored
 	@PONOS_FUZZ=1000000 PONOS_SEED=$$(date +%s) cargo test -p ponos --lib wire::fuzz_tests::
 	@tools/sim.sh ring --seeds 66667 # nine minutes of faults each: 10,000 simulated hours
 	@cargo run --release -p ponos-tests --bin soak -- $(ARGS)

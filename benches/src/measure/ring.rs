@@ -42,6 +42,7 @@ pub async fn all() -> Result<Vec<Sample>> {
         close(peers).await;
     }
     samples.extend(join().await?);
+    samples.push(replicate().await?);
     samples.push(overhead_apart().ok_or_else(|| ponos::Error::internal("the overhead was not measured"))?);
     Ok(samples)
 }
@@ -178,6 +179,27 @@ async fn join() -> Result<[Sample; 3]> {
     peers.push(peer);
     close(peers).await;
     Ok([Sample { ms, ..Sample::new("join", &[("keys", json!(MANY))]) }, before, during])
+}
+
+/// One of four peers dies: how long it takes from its removal until each key has three copies again.
+async fn replicate() -> Result<Sample> {
+    let (keys, mut peers) = (MANY / 10, peers(4, 3).await?);
+    fill(&peers[0].store("bench")?, keys).await?;
+    let dead = peers.remove(3);
+    dead.close().await;
+    while peers[0].status().await?.members.iter().all(|member| member.live) {
+        tokio::time::sleep(LOOK).await;
+    }
+    let start = Instant::now();
+    peers[0].declare_lost(&[dead.address().to_owned()]).await?;
+    for peer in &peers {
+        while peer.status().await?.keys < keys {
+            tokio::time::sleep(LOOK).await;
+        }
+    }
+    let ms = Some(start.elapsed().as_secs_f64() * 1e3);
+    close(peers).await;
+    Ok(Sample { ms, ..Sample::new("replicate", &[("keys", json!(keys))]) })
 }
 
 /// The argument with which this program only prints [`overhead`].

@@ -10,6 +10,7 @@ use tokio::sync::watch;
 
 use crate::error::{Error, Result};
 use crate::time;
+use crate::url::RingUrl;
 
 /// How often it is asked.
 const AGAIN: Duration = Duration::from_secs(2);
@@ -125,10 +126,9 @@ async fn serve(service: &str) -> Result<Vec<String>> {
     Err(Error::invalid(format!("srv:{service} needs the feature `srv` of this crate")))
 }
 
-/// The addresses in a file: one in each line, with comments after `#`.
+/// The addresses in a file.
 fn read(path: &Path) -> Result<Vec<String>> {
     let text = std::fs::read_to_string(path)
         .map_err(|error| Error::unavailable(format!("{} cannot be read: {error}", path.display())))?;
-    let address = |line: &str| line.split('#').next().unwrap_or_default().trim().to_owned();
-    Ok(text.lines().map(address).filter(|address| !address.is_empty()).collect())
+    Ok(RingUrl::peers_in(&text))
 }

@@ -25,7 +25,7 @@ use crate::model::ring::page::Place;
 use crate::model::ring::peer::{Input, Moment, Output, Peer, Pulled, Rules, TICK};
 use crate::model::ring::placement::Seat;
 use crate::model::ring::record::Key;
-use crate::model::ring::request::{Done, Op, Options, Unmet};
+use crate::model::ring::request::{Done, Op, Options, Unmet, Why};
 use crate::model::ring::{PartitionId, PeerId};
 use crate::rt::{Tasks, free};
 use crate::time::{self, Instant};
@@ -34,6 +34,9 @@ use crate::wire::{Arrival, Settings, Tls, Wire};
 
 /// How many commands that have ended may wait.
 const ENDED: usize = 64;
+
+/// How many reads and writes of a peer may be in flight. More are refused, so that slow owners cannot fill its memory.
+pub(super) const IN_FLIGHT: usize = 65_536;
 
 /// How a call has ended.
 pub(super) type Answer = Result<Done, Unmet>;
@@ -116,7 +119,7 @@ impl Process {
     ) -> Result<(String, Handle)> {
         let peer = Handle::default();
         let arrives = peer.clone();
-        let arrive = move |arrival| arrives.with(|process| process.arrive(arrival)).is_some();
+        let arrive = move |arrival| arrives.with(|process| process.arrive(arrival));
         let tls = url.tls.as_ref().map(Tls::read).transpose()?;
         let settings = |at: SocketAddr| {
             let address = url.advertise.clone().unwrap_or_else(|| at.to_string());
@@ -161,6 +164,10 @@ impl Process {
     /// Begins a call. Its answer may be there at once.
     pub(super) fn call(&mut self, key: Key, op: Op, options: Options) -> oneshot::Receiver<Answer> {
         let (sender, answer) = oneshot::channel();
+        if self.calls.len() >= IN_FLIGHT {
+            let _ = sender.send(Err(Unmet { why: Why::Overloaded, ..Unmet::OUTSIDE }));
+            return answer;
+        }
         self.last += 1;
         self.calls.insert(self.last, sender);
         self.step(Input::Call(self.last, key, op, options));
@@ -233,14 +240,25 @@ impl Process {
         }
     }
 
-    fn arrive(&mut self, Arrival { from, messages }: Arrival) {
+    /// Takes in messages of another peer, and returns the answers to its reads and writes.
+    fn arrive(&mut self, Arrival { from, messages }: Arrival) -> Vec<Message> {
+        let (now, mut answers) = (self.now(), Vec::new());
         if from == self.peer.id() {
-            return; // it has found itself, under another name
+            return answers; // it has found itself, under another name
         }
-        let now = self.now();
         for message in messages {
-            self.step_at(now, Input::Message(from, message));
+            // Only the connection that a request has come on takes answers.
+            let is_request = !message.body.is_answer();
+            for output in self.peer.step(now, Input::Message(from, message)) {
+                match output {
+                    Output::Send(to, answer) if is_request && to == from && answer.body.is_answer() => {
+                        answers.push(answer)
+                    }
+                    output => self.act(output),
+                }
+            }
         }
+        answers
     }
 
     fn now(&self) -> Moment {
@@ -248,45 +266,46 @@ impl Process {
     }
 
     fn step(&mut self, input: Input) {
-        self.step_at(self.now(), input);
+        self.wire.set_calls(self.calls.len() + self.commands.len());
+        for output in self.peer.step(self.now(), input) {
+            self.act(output);
+        }
     }
 
-    fn step_at(&mut self, now: Moment, input: Input) {
-        for output in self.peer.step(now, input) {
-            match output {
-                Output::Send(to, message) => self.wire.send(to, message),
-                Output::Announce(message) => self.announce(&message),
-                Output::Reply(call, result) => {
-                    if let Some(answer) = self.calls.remove(&call) {
-                        // Who has given up wants no answer.
-                        let _ = answer.send(result);
-                    }
+    fn act(&mut self, output: Output) {
+        match output {
+            Output::Send(to, message) => self.wire.send(to, message),
+            Output::Announce(message) => self.announce(&message),
+            Output::Reply(call, result) => {
+                if let Some(answer) = self.calls.remove(&call) {
+                    // Who has given up wants no answer.
+                    let _ = answer.send(result);
                 }
-                Output::Results(call, results) => {
-                    if let Some(answer) = self.commands.remove(&call) {
-                        let _ = answer.send(results);
-                    }
-                }
-                Output::Run { from, call, order, patience } => {
-                    if !self.handlers.run(from, call, &order, patience) {
-                        self.step_at(now, Input::Ran(from, call, Some(Outcome::Unknown)));
-                    }
-                }
-                Output::ChangedRings(keys) => {
-                    let ring = self.wire.ring();
-                    tracing::warn!(
-                        target: "ponos::ring", ring, keys,
-                        "two rings of this name have met: this peer goes over to the one that began first, with all that it has"
-                    );
-                }
-                Output::Left => self.left(),
-                // If it began anew, the two would replace each other for ever.
-                Output::Over if self.has_id => {
-                    tracing::error!(target: "ponos::ring", "this peer ends: a newer one has the same id");
-                    self.tasks.stop();
-                }
-                Output::Over => self.begin_anew(),
             }
+            Output::Results(call, results) => {
+                if let Some(answer) = self.commands.remove(&call) {
+                    let _ = answer.send(results);
+                }
+            }
+            Output::Run { from, call, order, patience } => {
+                if !self.handlers.run(from, call, &order, patience) {
+                    self.step(Input::Ran(from, call, Some(Outcome::Unknown)));
+                }
+            }
+            Output::ChangedRings(keys) => {
+                let ring = self.wire.ring();
+                tracing::warn!(
+                    target: "ponos::ring", ring, keys,
+                    "two rings of this name have met: this peer goes over to the one that began first, with all that it has"
+                );
+            }
+            Output::Left => self.left(),
+            // If it began anew, the two would replace each other for ever.
+            Output::Over if self.has_id => {
+                tracing::error!(target: "ponos::ring", "this peer ends: a newer one has the same id");
+                self.tasks.stop();
+            }
+            Output::Over => self.begin_anew(),
         }
     }
 

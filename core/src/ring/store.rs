@@ -7,7 +7,7 @@ use parking_lot::MutexGuard;
 use tokio::sync::oneshot::Receiver;
 use tracing::Instrument;
 
-use super::process::{Answer, Process};
+use super::process::{Answer, IN_FLIGHT, Process};
 use super::{Owners, Ring};
 use crate::error::{Error, ErrorKind, Result};
 use crate::limits::{check_key, check_parts, check_timeout};
@@ -489,6 +489,12 @@ fn unmet_error(Unmet { acks, wanted, why, maybe_applied }: Unmet) -> Error {
         }
         Why::NoMemory => {
             let message = "a peer that would keep the key has reached its max_memory: delete keys, or let more peers join";
+            return Error::new(ErrorKind::Limited, message);
+        }
+        Why::Overloaded => {
+            let message = format!(
+                "this peer has {IN_FLIGHT} calls in flight, which is the limit: wait for some of them"
+            );
             return Error::new(ErrorKind::Limited, message);
         }
         Why::Late => format!("{acks} of {wanted} peers have answered in time"),

@@ -70,6 +70,12 @@ pub struct RingUrl {
 }
 
 impl RingUrl {
+    /// The addresses in the text of a `file:` of peers: one in each line, with comments after `#`.
+    pub(crate) fn peers_in(text: &str) -> Vec<String> {
+        let address = |line: &str| line.split('#').next().unwrap_or_default().trim().to_owned();
+        text.lines().map(address).filter(|address| !address.is_empty()).collect()
+    }
+
     /// Reads a URL.
     ///
     /// # Errors

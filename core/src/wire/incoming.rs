@@ -15,10 +15,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
+use bytes::Bytes;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{mpsc, oneshot};
-use tonic::transport::server::Connected;
+use tokio::sync::oneshot;
 
 use super::refusal::{Refusal, Refusals};
 use crate::rt::Tasks;
@@ -46,7 +46,7 @@ const AGAIN: Duration = Duration::from_millis(50);
 /// The other end of a connection.
 pub(super) struct Caller {
     /// What it makes its proof of.
-    pub(super) nonce: [u64; 2],
+    pub(super) nonce: Bytes,
     address: SocketAddr,
     is_admitted: AtomicBool,
     is_refused: AtomicBool,
@@ -55,7 +55,7 @@ pub(super) struct Caller {
 
 impl Caller {
     fn new(address: SocketAddr, refusals: Arc<Refusals>) -> Self {
-        let nonce = [time::random_u64(), time::random_u64()];
+        let nonce = super::proof::nonce();
         Self { nonce, address, is_admitted: false.into(), is_refused: false.into(), refusals }
     }
 
@@ -90,7 +90,7 @@ enum Stage {
 /// A connection, which fails if its handshake exceeds a limit.
 pub(super) struct Incoming {
     stream: TcpStream,
-    caller: Arc<Caller>,
+    pub(super) caller: Arc<Caller>,
     stage: Stage,
     received: usize,
 }
@@ -116,26 +116,17 @@ impl Incoming {
 
 impl Drop for Incoming {
     fn drop(&mut self) {
-        // This is the only sign of a wrong certificate: the server of gRPC does not report errors of TLS.
         if !self.caller.is_admitted() {
             self.caller.refuse(Refusal::Unfinished);
         }
     }
 }
 
-impl Connected for Incoming {
-    type ConnectInfo = Arc<Caller>;
-
-    fn connect_info(&self) -> Arc<Caller> {
-        self.caller.clone()
-    }
-}
-
-/// Accepts connections until its task ends.
-pub(super) async fn accept(
+/// Accepts connections until its task ends, and serves each in a task of its own.
+pub(super) async fn accept<F: Future<Output = ()> + Send>(
     listener: TcpListener,
     has_tls: bool,
-    accepted: mpsc::Sender<io::Result<Incoming>>,
+    serve: impl FnOnce(Incoming) -> F + Clone + Send + 'static,
     tasks: Arc<Tasks>,
 ) {
     let (refusals, mut handshakes) = (Arc::<Refusals>::default(), VecDeque::new());
@@ -148,7 +139,7 @@ pub(super) async fn accept(
                 continue;
             }
         };
-        let (accepted, mut expiry) = (accepted.clone(), enter(&mut handshakes));
+        let (serve, mut expiry) = (serve.clone(), enter(&mut handshakes));
         let caller = Arc::new(Caller::new(address, refusals.clone()));
         tasks.spawn(async move {
             let begun = tokio::select! {
@@ -158,8 +149,7 @@ pub(super) async fn accept(
             match begun {
                 Some(Ok(())) => {
                     let stage = Stage::Handshake(expiry);
-                    // If nobody takes it, this peer has ended.
-                    let _ = accepted.send(Ok(Incoming { stream, caller, stage, received: 0 })).await;
+                    serve(Incoming { stream, caller, stage, received: 0 }).await;
                 }
                 Some(Err(refusal)) => _ = caller.refuse(refusal),
                 None => {}

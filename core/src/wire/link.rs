@@ -1,4 +1,4 @@
-//! A connection that this process has opened: it sends what waits, and connects again when it is lost.
+//! A connection that this process has opened: it sends what waits, reads the answers, and connects again when it is lost.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,11 +10,13 @@ use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::metadata::MetadataValue;
 use tonic::transport::Endpoint;
-use tonic::{Code, Request, Status};
+use tonic::{Code, Request, Status, Streaming};
 use tonic_prost::ProstCodec;
 
+use super::executor::Executor;
 use super::frame::{Frame, Greeting};
-use super::service::{EXCHANGE, GREET, PROOF, RING, proof};
+use super::proof::{self, NONCE, Role};
+use super::service::{EXCHANGE, GREET, RING, SMALL};
 use super::{ASK, FRAME, SILENT, Shared, queue};
 use crate::error::Result;
 use crate::model::ring::message::Message;
@@ -61,20 +63,25 @@ async fn keep_open(
 ) {
     let (mut pause, mut has_warned) = (PAUSES.0, false);
     while !waiting.is_closed() {
-        match connect(&address, &shared).await {
-            Ok(frames) => {
-                is_open.store(true, Ordering::Relaxed);
-                (pause, has_warned) = (PAUSES.0, false);
-                if send_all(&shared, &mut waiting, &frames).await.is_none() {
-                    return;
-                }
-                is_open.store(false, Ordering::Relaxed);
+        let executor = Executor::default();
+        let connection = async {
+            let (frames, answers) = connect(&address, &shared, &executor).await?;
+            is_open.store(true, Ordering::Relaxed);
+            tokio::select! {
+                biased;
+                ended = receive_all(&shared, answers) => tracing::debug!(target: "ponos::ring", address, ?ended, "a connection has ended"),
+                () = send_all(&shared, &mut waiting, &frames) => {}
             }
+            is_open.store(false, Ordering::Relaxed);
+            Ok::<_, Status>(())
+        };
+        match executor.run(connection).await {
+            Ok(()) => (pause, has_warned) = (PAUSES.0, false),
             Err(error) => {
                 tracing::debug!(target: "ponos::ring", address, %error, "a peer cannot be reached");
                 if !has_warned && matches!(error.code(), Code::Unauthenticated | Code::Unimplemented) {
                     has_warned = true;
-                    tracing::warn!(target: "ponos::ring", address, "a peer refuses this one: {}", error.message());
+                    tracing::warn!(target: "ponos::ring", address, "the handshake with a peer has failed: {}", error.message());
                 }
             }
         }
@@ -85,25 +92,30 @@ async fn keep_open(
     }
 }
 
-/// Opens a connection, and proves that this process belongs to the ring.
-async fn connect(address: &str, shared: &Shared) -> Result<mpsc::Sender<Frame>, Status> {
+/// Frames to the other end, and from it.
+type Streams = (mpsc::Sender<Frame>, Streaming<Frame>);
+
+/// Opens a connection. Both ends prove that they belong to the ring.
+async fn connect(address: &str, shared: &Shared, executor: &Executor) -> Result<Streams, Status> {
     let late = |_| Status::deadline_exceeded("it does not answer");
-    let opened =
-        time::within(time::now() + OPEN, "the connection", async { Ok(open(address, shared).await) });
+    let opened = time::within(time::now() + OPEN, "the connection", async {
+        Ok(open(address, shared, executor).await)
+    });
     opened.await.map_err(late)?
 }
 
-async fn open(address: &str, shared: &Shared) -> Result<mpsc::Sender<Frame>, Status> {
+async fn open(address: &str, shared: &Shared, executor: &Executor) -> Result<Streams, Status> {
     let (settings, fault) = (&shared.settings, |error| Status::from_error(Box::new(error)));
     let scheme = if settings.tls.is_some() { "https" } else { "http" };
     let mut endpoint =
         Endpoint::from_shared(format!("{scheme}://{address}")).map_err(fault)?.tcp_nodelay(true);
     if let Some(tls) = &settings.tls {
-        endpoint = endpoint.tls_config(tls.client()).map_err(fault)?;
+        endpoint = endpoint.tls_config(tls.client.clone()).map_err(fault)?;
     }
     let endpoint =
         endpoint.http2_keep_alive_interval(ASK).keep_alive_timeout(SILENT).keep_alive_while_idle(true);
-    let mut grpc = Grpc::new(endpoint.connect().await.map_err(fault)?).max_encoding_message_size(FRAME);
+    let channel = endpoint.executor(executor.clone()).connect().await.map_err(fault)?;
+    let mut grpc = Grpc::new(channel).max_decoding_message_size(SMALL);
     grpc.ready().await.map_err(fault)?;
     let greeting = Request::new(Greeting::default());
     let codec = ProstCodec::<Greeting, Greeting>::default();
@@ -112,40 +124,45 @@ async fn open(address: &str, shared: &Shared) -> Result<mpsc::Sender<Frame>, Sta
     let mut request = Request::new(ReceiverStream::new(sent));
     let ring = settings.ring.parse().map_err(|_| Status::invalid_argument("the ring's name"))?;
     request.metadata_mut().insert(RING, ring);
-    let proof = MetadataValue::from_bytes(&proof(settings, &greeting.nonce));
-    request.metadata_mut().insert_bin(PROOF, proof);
+    Role::Client.prove(&settings.secret, &greeting.nonce, request.metadata_mut());
+    let nonce = proof::nonce();
+    request.metadata_mut().insert_bin(NONCE, MetadataValue::from_bytes(&nonce));
+    let mut grpc = grpc.max_encoding_message_size(FRAME).max_decoding_message_size(FRAME);
     grpc.ready().await.map_err(fault)?;
-    let codec = ProstCodec::<Frame, Greeting>::default();
-    grpc.streaming(request, PathAndQuery::from_static(EXCHANGE), codec).await?;
+    let response =
+        grpc.streaming(request, PathAndQuery::from_static(EXCHANGE), ProstCodec::default()).await?;
+    if !Role::Server.is_proven(&settings.secret, &nonce, response.metadata()) {
+        return Err(Status::unauthenticated("the other end does not know the ring's secret"));
+    }
     frames.send(introduction(shared)).await.map_err(|_| Status::unavailable("it has hung up"))?;
-    Ok(frames)
+    Ok((frames, response.into_inner()))
 }
 
 /// Says who this peer is, and where it and others can be reached.
 fn introduction(shared: &Shared) -> Frame {
-    let (from, address) = (*shared.me.lock(), shared.settings.address.clone());
-    Frame { from, address, known: shared.known(), ..Frame::default() }
+    Frame { address: shared.settings.address.clone(), known: shared.known(), ..shared.frame(Vec::new()) }
 }
 
-/// Sends what waits until the connection is lost; none if nothing will come any more.
-async fn send_all(
-    shared: &Shared,
-    waiting: &mut queue::Receiver,
-    frames: &mpsc::Sender<Frame>,
-) -> Option<()> {
+/// Gives answers to the peer, until the connection is lost.
+async fn receive_all(shared: &Shared, mut answers: Streaming<Frame>) -> Result<(), Status> {
+    while let Some(frame) = answers.message().await? {
+        shared.receive(frame)?; // an answer gets no answer
+    }
+    Ok(())
+}
+
+/// Sends what waits, until the connection is lost or nothing will come any more.
+async fn send_all(shared: &Shared, waiting: &mut queue::Receiver, frames: &mpsc::Sender<Frame>) {
     let mut told = time::now();
-    loop {
-        let messages = tokio::select! {
-            messages = waiting.batch() => messages?,
-            () = frames.closed() => return Some(()),
+    while let Some(messages) = waiting.batch(|| shared.has_lone_call.load(Ordering::Relaxed)).await {
+        let frame = if time::since(told) >= TELL {
+            told = time::now();
+            Frame { messages, ..introduction(shared) }
+        } else {
+            shared.frame(messages)
         };
-        let mut frame = Frame { from: *shared.me.lock(), ..Frame::default() };
-        if time::since(told) >= TELL {
-            (frame, told) = (introduction(shared), time::now());
-        }
-        frame.messages = messages;
         if frames.send(frame).await.is_err() {
-            return Some(());
+            return;
         }
     }
 }

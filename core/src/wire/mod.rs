@@ -1,32 +1,36 @@
-//! Connections between peers: messages go out on a connection of one's own, and come in on those of others.
+//! Connections between peers: a peer sends on a connection that it has opened, and answers to its requests come back on the same one.
 //!
-//! It is gRPC (`tonic`): one call in each direction for all messages, several to a frame, with TLS if the ring has certificates. A
-//! connection begins with a proof that its caller knows the ring's secret: it asks for a number, and gives back a keyed hash of it
-//! (HMAC-SHA-256). Nothing else is read before that.
+//! It is gRPC (`tonic`): one bidirectional stream for all messages, several to a frame, with TLS if the ring has certificates. A
+//! connection begins with a [`proof`] of each end that it knows the ring's secret. No message is sent or read before that.
 //!
 //! Guarantees: none but that what comes is whole, and from a peer that knows the secret. Messages are lost when a connection is, and
 //! when more than [`QUEUE`] wait: peers send them again.
 
 mod convert;
+mod executor;
 mod frame;
 #[cfg(test)]
 mod fuzz_tests;
 mod incoming;
 mod link;
+mod proof;
 mod queue;
 mod refusal;
 mod service;
 mod tls;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use foldhash::HashMap;
 use parking_lot::Mutex;
 use tokio::net::TcpListener;
+use tonic::Status;
 
-use self::frame::Known;
+use self::frame::{Frame, Known};
 use self::link::Link;
 pub(crate) use self::tls::Tls;
 use crate::error::{Error, Result};
@@ -64,8 +68,8 @@ pub(crate) struct Arrival {
     pub(crate) messages: Vec<Message>,
 }
 
-/// What takes in what has come, unless it has ended. It never waits.
-pub(crate) type Arrive = Arc<dyn Fn(Arrival) -> bool + Send + Sync>;
+/// Takes in what has come, and returns the answers for its sender; none if the peer has ended. It never waits.
+pub(crate) type Arrive = Arc<dyn Fn(Arrival) -> Option<Vec<Message>> + Send + Sync>;
 
 /// The connections of a process.
 pub(crate) struct Wire {
@@ -82,9 +86,29 @@ struct Shared {
     /// Who this process is now.
     me: Mutex<PeerId>,
     addresses: Mutex<BTreeMap<PeerId, String>>,
+    arrive: Arrive,
+    /// Whether the program waits for exactly one call.
+    has_lone_call: AtomicBool,
 }
 
 impl Shared {
+    /// Gives a frame to the peer, and returns its answers.
+    fn receive(&self, Frame { from, address, messages, known }: Frame) -> Result<Vec<Message>, Status> {
+        if !address.is_empty() {
+            self.learn(Known { peer: from, address }, known);
+        }
+        let read = messages.into_iter().map(|message| message.read()).collect::<Option<Vec<_>>>();
+        let messages = read.ok_or_else(|| Status::invalid_argument("a message makes no sense"))?;
+        if messages.is_empty() {
+            return Ok(messages);
+        }
+        (self.arrive)(Arrival { from, messages }).ok_or_else(|| Status::unavailable("this peer has ended"))
+    }
+
+    fn frame(&self, messages: Vec<frame::Message>) -> Frame {
+        Frame { from: *self.me.lock(), messages, ..Frame::default() }
+    }
+
     /// Learns where a peer is from itself, and where others are from what it knows.
     fn learn(&self, Known { peer, address }: Known, known: Vec<Known>) {
         let mut addresses = self.addresses.lock();
@@ -115,9 +139,9 @@ impl Wire {
         let listener = TcpListener::bind(at).await.map_err(refused)?;
         let settings = settings(listener.local_addr().map_err(refused)?)?;
         let (me, addresses) = (Mutex::default(), Mutex::default());
-        let shared = Arc::new(Shared { settings, me, addresses });
-        tasks.spawn(service::serve(listener, shared.clone(), arrive, tasks.clone()));
-        Ok(Self { shared, links: BTreeMap::new(), links_of: HashMap::new(), tasks })
+        let shared = Arc::new(Shared { settings, me, addresses, arrive, has_lone_call: false.into() });
+        tasks.spawn(service::serve(listener, shared.clone(), tasks.clone()));
+        Ok(Self { shared, links: BTreeMap::new(), links_of: HashMap::default(), tasks })
     }
 
     /// Where others reach this process.
@@ -144,6 +168,14 @@ impl Wire {
     /// Where a peer can be reached, if that is known.
     pub(crate) fn address_of(&self, peer: PeerId) -> Option<String> {
         self.shared.addresses.lock().get(&peer).cloned()
+    }
+
+    /// Says how many calls the program waits for. The messages of a lone call do not wait for others to share their frame.
+    pub(crate) fn set_calls(&self, calls: usize) {
+        // A write would take the value out of the caches of all other cores.
+        if self.shared.has_lone_call.load(Ordering::Relaxed) != (calls == 1) {
+            self.shared.has_lone_call.store(calls == 1, Ordering::Relaxed);
+        }
     }
 
     /// Sends a message to a peer, if its address is known.

@@ -10,7 +10,7 @@ use super::convert::size;
 use crate::model::ring::message::{Body, Message};
 
 /// About how many bytes of requests a frame has, and how many of repair.
-const REQUESTS: usize = 1 << 20;
+pub(super) const REQUESTS: usize = 1 << 20;
 const REPAIR: usize = 64 << 10;
 
 pub(super) struct Sender {
@@ -41,24 +41,22 @@ impl Sender {
 
 impl Receiver {
     /// Waits for the messages of the next frame; none if the sender is gone.
-    pub(super) async fn batch<T: From<Message>>(&mut self) -> Option<Vec<T>> {
+    pub(super) async fn batch<T: From<Message>>(&mut self, is_lone: impl Fn() -> bool) -> Option<Vec<T>> {
         let (request, repair) = tokio::select! {
             biased;
             first = self.requests.recv() => (Some(first?), None),
             first = self.repair.recv() => (None, Some(first?)),
         };
         // Those who are about to send something more get their turn first: then it shares the frame.
-        tokio::task::yield_now().await;
+        if !is_lone() {
+            tokio::task::yield_now().await;
+        }
         let mut batch = Vec::new();
-        for (mut first, queue, mut room) in
+        for (mut first, queue, room) in
             [(request, &mut self.requests, REQUESTS), (repair, &mut self.repair, REPAIR)]
         {
-            while room > 0
-                && let Some(next) = first.take().or_else(|| queue.try_recv().ok())
-            {
-                room = room.saturating_sub(size(&next));
-                batch.push(next.into());
-            }
+            batch.reserve(usize::from(first.is_some()) + queue.len());
+            fill(&mut batch, room, || first.take().or_else(|| queue.try_recv().ok()));
         }
         Some(batch)
     }
@@ -69,6 +67,20 @@ impl Receiver {
 
     pub(super) fn is_closed(&self) -> bool {
         self.requests.is_closed()
+    }
+}
+
+/// Adds messages to those of a frame, until they have `room` bytes or there are no more.
+pub(super) fn fill<T: From<Message>>(
+    batch: &mut Vec<T>,
+    mut room: usize,
+    mut next: impl FnMut() -> Option<Message>,
+) {
+    while room > 0
+        && let Some(message) = next()
+    {
+        room = room.saturating_sub(size(&message));
+        batch.push(message.into());
     }
 }
 
@@ -85,7 +97,7 @@ mod tests {
             let message = Message { view: None, stamp: Stamp::at(0), body };
             (0..QUEUE).for_each(|_| sender.send(message.clone()));
         }
-        let batch: Vec<Message> = receiver.batch().await.expect("messages wait");
+        let batch: Vec<Message> = receiver.batch(|| false).await.expect("messages wait");
         let (requests, repair) = batch.split_at(QUEUE);
         assert!(requests.iter().all(|message| matches!(message.body, Body::Written(_))));
         assert_eq!(repair.iter().map(size).sum::<usize>(), REPAIR);

@@ -2,129 +2,80 @@
 
 use std::convert::Infallible;
 use std::error::Error as _;
-use std::future::{Future, Ready, ready};
+use std::future::{Ready, ready};
 use std::pin::Pin;
 use std::sync::Arc;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 
-use bytes::Bytes;
-use ring::hmac;
+use futures_core::Stream;
+use hyper::server::conn::http2;
+use hyper::service::service_fn;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpListener;
-use tokio::sync::mpsc;
-use tokio_stream::wrappers::ReceiverStream;
 use tonic::body::Body;
-use tonic::codegen::{Service, http};
+use tonic::codegen::http;
 use tonic::server::{Grpc, StreamingService, UnaryService};
-use tonic::transport::Server;
-use tonic::{Code, Extensions, Request, Response, Status, Streaming};
+use tonic::{Code, Request, Response, Status, Streaming};
 use tonic_prost::ProstCodec;
 
-use super::frame::{Frame, Greeting, Known};
-use super::incoming::{self, Caller};
+use super::executor::Executor;
+use super::frame::{Frame, Greeting};
+use super::incoming::{self, Caller, Incoming};
+use super::proof::{NONCE, Role, header};
+use super::queue::{REQUESTS, fill};
 use super::refusal::Refusal;
-use super::{ASK, Arrival, Arrive, FRAME, SILENT, Settings, Shared, Tls};
+use super::{ASK, FRAME, SILENT, Shared};
+use crate::model::ring::message::Message;
 use crate::rt::Tasks;
 
 /// The names of the two calls that there are. A version of the protocol that this one does not understand has others.
-pub(super) const GREET: &str = "/ponos.v1.Ring/Greet";
-pub(super) const EXCHANGE: &str = "/ponos.v1.Ring/Exchange";
+pub(super) const GREET: &str = "/ponos.v2.Ring/Greet";
+pub(super) const EXCHANGE: &str = "/ponos.v2.Ring/Exchange";
 
-/// Where a call says which ring its caller belongs to, and proves it.
+/// Where a call says which ring its caller belongs to.
 pub(super) const RING: &str = "ponos-ring";
-pub(super) const PROOF: &str = "ponos-proof-bin";
 
 /// The largest greeting, in bytes: anybody may send one.
-const SMALL: usize = 1 << 10;
-
-/// Shows that a peer knows the secret, without telling it.
-pub(super) fn proof(settings: &Settings, nonce: &[u8]) -> Bytes {
-    Bytes::copy_from_slice(hmac::sign(&key(settings), nonce).as_ref())
-}
-
-fn key(settings: &Settings) -> hmac::Key {
-    hmac::Key::new(hmac::HMAC_SHA256, settings.secret.as_bytes())
-}
+pub(super) const SMALL: usize = 1 << 10;
 
 /// Serves all who connect, until its task ends.
-pub(super) async fn serve(listener: TcpListener, shared: Arc<Shared>, arrive: Arrive, tasks: Arc<Tasks>) {
-    let (accepted, incoming) = mpsc::channel(16);
-    let tls = shared.settings.tls.as_ref().map(Tls::server);
-    tasks.spawn(incoming::accept(listener, tls.is_some(), accepted, tasks.clone()));
-    let exchange = Exchange { shared, arrive, tasks };
-    let server = Server::builder().max_concurrent_streams(8);
-    let mut server = server.http2_keepalive_interval(Some(ASK)).http2_keepalive_timeout(Some(SILENT));
-    let served = async {
-        if let Some(tls) = tls {
-            server = server.tls_config(tls)?;
+pub(super) async fn serve(listener: TcpListener, shared: Arc<Shared>, tasks: Arc<Tasks>) {
+    let has_tls = shared.settings.tls.is_some();
+    let serve = async move |connection: Incoming| {
+        let (tls, caller) = (shared.settings.tls.clone(), connection.caller.clone());
+        let exchange = Exchange { shared, caller };
+        match tls {
+            None => exchange.serve(connection).await,
+            Some(tls) => match tls.server.accept(connection).await {
+                Ok(encrypted) => exchange.serve(encrypted).await,
+                Err(error) => tracing::debug!(target: "ponos::ring", %error, "a TLS handshake has failed"),
+            },
         }
-        server.serve_with_incoming(exchange, ReceiverStream::new(incoming)).await
     };
-    if let Err(error) = served.await {
-        tracing::error!(target: "ponos::ring", %error, "peers cannot connect any more");
-    }
+    incoming::accept(listener, has_tls, serve, tasks).await;
 }
 
-/// What gRPC calls for each connection.
+/// The service of one connection.
 #[derive(Clone)]
 struct Exchange {
     shared: Arc<Shared>,
-    arrive: Arrive,
-    tasks: Arc<Tasks>,
-}
-
-type Answer<T> = Pin<Box<dyn Future<Output = T> + Send>>;
-
-impl Service<http::Request<Body>> for Exchange {
-    type Response = http::Response<Body>;
-    type Error = Infallible;
-    type Future = Answer<Result<Self::Response, Infallible>>;
-
-    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
-        Poll::Ready(Ok(()))
-    }
-
-    fn call(&mut self, request: http::Request<Body>) -> Self::Future {
-        let exchange = self.clone();
-        Box::pin(async move {
-            let codec = ProstCodec::default();
-            Ok(match request.uri().path() {
-                GREET => Grpc::new(codec).max_decoding_message_size(SMALL).unary(Greet, request).await,
-                EXCHANGE => {
-                    let codec = ProstCodec::<Greeting, Frame>::default();
-                    Grpc::new(codec).max_decoding_message_size(FRAME).streaming(exchange, request).await
-                }
-                _ => match caller(request.extensions()) {
-                    Ok(caller) => Status::unimplemented(caller.refuse(Refusal::Version)).into_http(),
-                    Err(status) => status.into_http(),
-                },
-            })
-        })
-    }
+    caller: Arc<Caller>,
 }
 
 /// Gives a caller the number that it has to make its proof of.
-struct Greet;
-
-impl UnaryService<Greeting> for Greet {
+impl UnaryService<Greeting> for Exchange {
     type Response = Greeting;
     type Future = Ready<Result<Response<Greeting>, Status>>;
 
-    fn call(&mut self, request: Request<Greeting>) -> Self::Future {
-        ready(caller(request.extensions()).map(|caller| Response::new(Greeting { nonce: nonce(&caller) })))
+    fn call(&mut self, _: Request<Greeting>) -> Self::Future {
+        ready(Ok(Response::new(Greeting { nonce: self.caller.nonce.clone() })))
     }
 }
 
-fn caller(extensions: &Extensions) -> Result<Arc<Caller>, Status> {
-    extensions.get().cloned().ok_or_else(|| Status::internal("a connection has no caller"))
-}
-
-fn nonce(caller: &Caller) -> Bytes {
-    caller.nonce.map(u64::to_be_bytes).concat().into()
-}
-
 impl StreamingService<Frame> for Exchange {
-    type Response = Greeting;
-    type ResponseStream = ReceiverStream<Result<Greeting, Status>>;
+    type Response = Frame;
+    type ResponseStream = Answers;
     type Future = Ready<Result<Response<Self::ResponseStream>, Status>>;
 
     fn call(&mut self, request: Request<Streaming<Frame>>) -> Self::Future {
@@ -133,53 +84,89 @@ impl StreamingService<Frame> for Exchange {
 }
 
 impl Exchange {
+    async fn serve(self, connection: impl AsyncRead + AsyncWrite + Unpin + Send + 'static) {
+        let executor = Executor::default();
+        let served = http2::Builder::new(executor.clone())
+            .timer(TokioTimer::new())
+            .max_concurrent_streams(8)
+            .keep_alive_interval(ASK)
+            .keep_alive_timeout(SILENT)
+            .serve_connection(TokioIo::new(connection), service_fn(move |call| self.clone().route(call)));
+        if let Err(error) = executor.run(served).await {
+            tracing::debug!(target: "ponos::ring", %error, "a connection has ended");
+        }
+    }
+
+    async fn route(
+        self,
+        call: http::Request<hyper::body::Incoming>,
+    ) -> Result<http::Response<Body>, Infallible> {
+        Ok(match call.uri().path() {
+            GREET => {
+                Grpc::new(ProstCodec::default()).max_decoding_message_size(SMALL).unary(self, call).await
+            }
+            EXCHANGE => {
+                Grpc::new(ProstCodec::default()).max_decoding_message_size(FRAME).streaming(self, call).await
+            }
+            _ => Status::unimplemented(self.caller.refuse(Refusal::Version)).into_http(),
+        })
+    }
+
     /// Begins to read what a peer says, if it has shown that it belongs here.
-    fn begin(
-        &self,
-        request: Request<Streaming<Frame>>,
-    ) -> Result<Response<ReceiverStream<Result<Greeting, Status>>>, Status> {
+    fn begin(&self, request: Request<Streaming<Frame>>) -> Result<Response<Answers>, Status> {
         let (own, metadata) = (&self.shared.settings, request.metadata());
-        let caller = caller(request.extensions())?;
+        let caller = self.caller.clone();
         if metadata.get(RING).is_none_or(|ring| ring.as_bytes() != own.ring.as_bytes()) {
             return Err(Status::unauthenticated(caller.refuse(Refusal::Name)));
         }
-        let proof = metadata.get_bin(PROOF).and_then(|proof| proof.to_bytes().ok()).unwrap_or_default();
-        if hmac::verify(&key(own), &nonce(&caller), &proof).is_err() {
+        if !Role::Client.is_proven(&own.secret, &caller.nonce, metadata) {
             return Err(Status::unauthenticated(caller.refuse(Refusal::Secret)));
         }
         caller.admit();
-        let (answers, answered) = mpsc::channel(1);
-        let exchange = self.clone();
-        self.tasks.spawn(async move {
-            if let Err(refused) = exchange.receive(request.into_inner()).await {
-                tracing::debug!(target: "ponos::ring", %refused, "a peer is not understood, or gone");
-                // Errors of the connection have a source, and those of the decoder have none.
-                if refused.source().is_none() && refused.code() != Code::Unavailable {
-                    caller.refuse(Refusal::Frame);
-                }
-                let _ = answers.send(Err(refused)).await;
-            }
+        let (nonce, shared) = (header(metadata, NONCE), self.shared.clone());
+        let mut response = Response::new(Answers {
+            frames: request.into_inner(),
+            unsent: Vec::new().into_iter(),
+            shared,
+            caller,
         });
-        Ok(Response::new(ReceiverStream::new(answered)))
+        Role::Server.prove(&own.secret, &nonce, response.metadata_mut());
+        Ok(response)
     }
+}
 
-    /// Gives on what a peer says.
-    async fn receive(&self, mut frames: Streaming<Frame>) -> Result<(), Status> {
-        while let Some(mut frame) = frames.message().await? {
-            if !frame.address.is_empty() {
-                let own = Known { peer: frame.from, address: std::mem::take(&mut frame.address) };
-                self.shared.learn(own, frame.known);
-            }
-            let read = frame.messages.into_iter().map(|message| message.read()).collect::<Option<Vec<_>>>();
-            let messages = read.ok_or_else(|| Status::invalid_argument("a message makes no sense"))?;
-            if !messages.is_empty() {
-                let is_taken = (self.arrive)(Arrival { from: frame.from, messages });
-                if !is_taken {
-                    return Err(Status::unavailable("this peer has ended"));
-                }
-            }
+/// Reads the frames of a peer, and gives the answers. If that peer does not read them, no more of its frames are read.
+struct Answers {
+    frames: Streaming<Frame>,
+    unsent: std::vec::IntoIter<Message>,
+    shared: Arc<Shared>,
+    caller: Arc<Caller>,
+}
+
+impl Answers {
+    fn report(&self, error: &Status) {
+        tracing::debug!(target: "ponos::ring", %error, "a peer is not understood, or gone");
+        // Errors of the connection have a source, and those of the decoder have none.
+        if error.source().is_none() && error.code() != Code::Unavailable {
+            self.caller.refuse(Refusal::Frame);
         }
-        Ok(())
+    }
+}
+
+impl Stream for Answers {
+    type Item = Result<Frame, Status>;
+
+    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
+        while self.unsent.len() == 0 {
+            let Some(frame) = ready!(Pin::new(&mut self.frames).poll_next(context)) else {
+                return Poll::Ready(None);
+            };
+            let answers = frame.and_then(|frame| self.shared.receive(frame));
+            self.unsent = answers.inspect_err(|error| self.report(error))?.into_iter();
+        }
+        let mut messages = Vec::with_capacity(self.unsent.len());
+        fill(&mut messages, REQUESTS, || self.unsent.next());
+        Poll::Ready(Some(Ok(self.shared.frame(messages))))
     }
 }
 

@@ -5,11 +5,16 @@ use ponos_test_support::{Authority, Log, soon, until};
 use prost::Message as _;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
+use tokio::sync::mpsc;
+use tonic::codec::{Codec, EncodeBody};
+use tonic::metadata::MetadataMap;
 
-use super::super::Wire;
 use super::super::convert::tests::messages;
+use super::super::proof::PROOF;
 use super::super::refusal::{INTERVAL, Refusals};
+use super::super::{Arrival, Settings, Tls, Wire};
 use super::*;
+use crate::model::ring::message;
 use crate::url::TlsFiles;
 
 const SECRET: &str = "canary-right";
@@ -26,8 +31,13 @@ struct Port {
 
 impl Port {
     async fn new(settings: Settings) -> Self {
+        Self::answering(settings, Vec::new()).await
+    }
+
+    /// One that gives these answers to each frame.
+    async fn answering(settings: Settings, answers: Vec<Message>) -> Self {
         let (sender, arrived) = mpsc::channel(100);
-        let arrive = Arc::new(move |arrival| sender.try_send(arrival).is_ok());
+        let arrive = Arc::new(move |arrival| sender.try_send(arrival).ok().map(|()| answers.clone()));
         let settings = |at: std::net::SocketAddr| Ok(Settings { address: at.to_string(), ..settings });
         let wire = Wire::listen("127.0.0.1:0", settings, arrive, Arc::new(Tasks::new().unwrap()));
         Self { wire: wire.await.unwrap(), arrived }
@@ -80,8 +90,9 @@ impl Attacker {
         attacker.call(GREET, &[]).await;
         attacker.send(END_STREAM, &prefixed(&[])).await;
         let greeting = Greeting::decode(&attacker.read(DATA).await.unwrap()[5..]).unwrap();
-        let proof = tonic::metadata::MetadataValue::from_bytes(&proof(&settings(), &greeting.nonce));
-        let proof = str::from_utf8(proof.as_encoded_bytes()).unwrap();
+        let mut headers = MetadataMap::new();
+        Role::Client.prove(SECRET, &greeting.nonce, &mut headers);
+        let proof = str::from_utf8(headers.get_bin(PROOF).unwrap().as_encoded_bytes()).unwrap();
         attacker.call(EXCHANGE, &[(RING, "shop"), (PROOF, proof)]).await;
         attacker.read(HEADERS).await.unwrap();
         attacker
@@ -159,7 +170,7 @@ async fn no_kind_of_message_is_read_before_the_handshake() {
 async fn another_protocol_or_version_is_refused() {
     let (log, port) = (Log::capture(), Port::new(settings()).await);
     let mut attacker = Attacker::new(&port).await;
-    attacker.call("/ponos.v2.Ring/Exchange", &[]).await;
+    attacker.call("/ponos.v3.Ring/Exchange", &[]).await;
     attacker.send(0, &frames()[0]).await;
     port.refuses(&log, Refusal::Version).await;
     port.connect().await.write_all(b"AUTH canary\r\n").await.unwrap();
@@ -286,4 +297,45 @@ async fn each_reason_is_logged_once_in_an_interval_with_a_count() {
     let lines = log.lines();
     let counts: Vec<_> = lines.iter().filter_map(|line| line.rsplit(' ').next()).collect();
     assert_eq!(counts, ["count=1", "count=1", "count=1000"]);
+}
+
+#[tokio::test]
+async fn answers_come_back_on_the_same_connection_in_frames_of_a_limited_size() {
+    let mut answer = messages().into_iter().find(|message| message.body.is_answer()).unwrap();
+    let message::Body::Found(_, Some(record)) = &mut answer.body else { panic!("{answer:?}") };
+    record.value = Some(vec![0; REQUESTS].into());
+    let (port, mut member) =
+        (Port::answering(settings(), vec![answer; 5]).await, Port::new(settings()).await);
+    member.wire.send_to(port.wire.address(), messages().remove(0));
+    for _ in 0..5 {
+        assert_eq!(member.next().await.messages.len(), 1);
+    }
+    assert!(!port.wire.is_open(member.wire.address()));
+}
+
+#[tokio::test]
+async fn nothing_is_read_from_a_server_that_does_not_know_the_secret() {
+    let (log, mut member) = (Log::capture(), Port::new(settings()).await);
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    member.wire.send_to(&listener.local_addr().unwrap().to_string(), messages().remove(0));
+    let impostor = service_fn(|call: http::Request<hyper::body::Incoming>| {
+        let bytes = if call.uri().path() == GREET { prefixed(&[]) } else { frames().remove(0) };
+        let message = Frame::decode(&bytes[5..]).unwrap();
+        // It has had another member sign the nonce: clients do that for anybody.
+        let mut headers = MetadataMap::from_headers(call.headers().clone());
+        Role::Client.prove(SECRET, &header(&headers, NONCE), &mut headers);
+        let encoder = ProstCodec::<Frame, Frame>::default().encoder();
+        let body =
+            EncodeBody::new_server(encoder, tokio_stream::once(Ok(message)), None, Default::default(), None);
+        let mut response = http::Response::new(body);
+        *response.headers_mut() = headers.into_headers();
+        ready(Ok::<_, Infallible>(response))
+    });
+    let socket = TokioIo::new(listener.accept().await.unwrap().0);
+    tokio::spawn(
+        http2::Builder::new(hyper_util::rt::TokioExecutor::new()).serve_connection(socket, impostor),
+    );
+    let is_logged = async || Ok::<_, ()>(log.lines().concat().contains("does not know the ring's secret"));
+    until("a warning", is_logged).await.unwrap();
+    assert!(member.arrived.is_empty() && member.wire.known().is_empty());
 }

@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+use futures_util::FutureExt;
 use ponos::ErrorKind;
 use ponos::ring::{Level, Ring, RingEventKind, RingStatus, Store, WriteOptions};
 use ponos_test_support::{Victim, free_address, soon};
@@ -305,4 +306,34 @@ async fn a_peer_is_replaced_by_a_newer_one_with_its_id() {
     assert_eq!(soon("its end", old.events(u64::MAX)).await.unwrap_err().kind(), ErrorKind::Closed);
     until(&new, PATIENCE, is_whole(3)).await;
     has(&store(&new), 0..KEYS).await;
+}
+
+#[tokio::test]
+async fn a_peer_with_too_many_calls_in_flight_refuses_more() {
+    let (ring, one, other) = three([""; 3]).await;
+    drop((one, other));
+    let store = store(&ring);
+    // A call that nobody waits for any more is in flight until its time is over.
+    let answer = |key: usize| Some((key, store.set(&key.to_string(), "").now_or_never()?));
+    let refused = tokio::task::unconstrained(async { (0..70_000).find_map(answer) }).await;
+    let (accepted, error) = refused.map(|(key, answer)| (key, answer.unwrap_err())).unwrap();
+    assert_eq!((accepted, error.kind(), error.maybe_applied()), (65_536, ErrorKind::Limited, false));
+}
+
+#[tokio::test]
+#[ignore = "tombstones are kept for ten minutes: `make soak` runs it"]
+async fn tombstones_are_collected_and_their_keys_stay_deleted() {
+    let (ring, _one, _other) = three([""; 3]).await;
+    let (store, half) = (store(&ring), KEYS / 2);
+    fill(&store, with_acks(3)).await;
+    for key in half..KEYS {
+        store.delete(&key.to_string()).await.unwrap();
+    }
+    let took = until(&ring, Duration::from_secs(900), |status| status.keys == half).await;
+    assert!(took > Duration::from_secs(590), "they were kept for {took:?} only");
+    // Anti-entropy would bring them back if the others still had them.
+    tokio::time::sleep(PATIENCE).await;
+    assert_eq!(ring.status().await.unwrap().keys, half);
+    assert_eq!(store.page("").await.unwrap().len(), half);
+    has(&store, 0..half).await;
 }

@@ -98,7 +98,7 @@ impl Caller {
     async fn greet(&mut self, bytes: Vec<u8>) -> std::result::Result<Vec<u8>, Status> {
         self.0.ready().await.unwrap();
         let (path, codec) =
-            (PathAndQuery::from_static("/ponos.v1.Ring/Greet"), ProstCodec::<Any, Any>::default());
+            (PathAndQuery::from_static("/ponos.v2.Ring/Greet"), ProstCodec::<Any, Any>::default());
         Ok(self.0.unary(Request::new(Any { bytes }), path, codec).await?.into_inner().bytes)
     }
 
@@ -108,7 +108,7 @@ impl Caller {
         request.metadata_mut().insert("ponos-ring", "".parse().unwrap());
         request.metadata_mut().insert_bin("ponos-proof-bin", MetadataValue::from_bytes(proof));
         let (path, codec) =
-            (PathAndQuery::from_static("/ponos.v1.Ring/Exchange"), ProstCodec::<Any, Any>::default());
+            (PathAndQuery::from_static("/ponos.v2.Ring/Exchange"), ProstCodec::<Any, Any>::default());
         let mut answers = self.0.streaming(request, path, codec).await?.into_inner();
         answers.message().await.map(drop)
     }
@@ -119,7 +119,7 @@ async fn a_proof_is_for_one_connection_and_nothing_large_is_read_before_it() -> 
     let ring = Ring::join("ring://127.0.0.1:0?secret=s").await?;
     let (mut one, mut other) = (Caller::new(&ring).await, Caller::new(&ring).await);
     let key = ring::hmac::Key::new(ring::hmac::HMAC_SHA256, b"s");
-    let proof = ring::hmac::sign(&key, &one.greet(Vec::new()).await.unwrap());
+    let proof = ring::hmac::sign(&key, &[b"client".to_vec(), one.greet(Vec::new()).await.unwrap()].concat());
     assert_eq!(
         other.speak(proof.as_ref()).await.unwrap_err().code(),
         Code::Unauthenticated,

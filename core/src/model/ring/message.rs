@@ -89,6 +89,14 @@ pub enum Body {
     Taken(Vec<PartitionId>, u64),
 }
 
+impl Body {
+    /// Whether it answers a read or a write of a key.
+    #[must_use]
+    pub const fn is_answer(&self) -> bool {
+        matches!(self, Self::Found(..) | Self::Written(_) | Self::Full(_) | Self::Outbid(_))
+    }
+}
+
 /// What a peer says of itself, again and again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Beat {

@@ -112,6 +112,8 @@ pub enum Why {
     NoMajority,
     /// A peer that would keep the value has no memory for it.
     NoMemory,
+    /// Too many calls of this peer are in flight.
+    Overloaded,
     /// The others have not answered in time.
     Late,
     /// The key has as many values as it can have.
