@@ -85,7 +85,7 @@ impl PoolOptions {
 pub struct TaskOptions {
     /// Its id. Enqueued again with the same id, it is the same task. Default: a random one.
     pub id: Option<String>,
-    /// Tasks with the same key run one after the other, in the order in which they were enqueued.
+    /// Tasks with the same key run one after the other, in the order in which they were enqueued, whatever their priority.
     pub key: Option<String>,
     /// How many tasks of its key may run at the same time. Default: 1.
     pub at_once: Option<u32>,

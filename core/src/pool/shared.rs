@@ -14,7 +14,7 @@ use crate::engine::stream::Home;
 use crate::engine::{Engine, Reply};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::pool::backlog::Change;
-use crate::model::pool::cells::{Cell, News, Verdict};
+use crate::model::pool::cells::{Cell, News, Verdict, Write};
 use crate::model::pool::groups::{Groups, MOST};
 use crate::model::pool::queue::Place;
 use crate::model::pool::store::{Store, job_cell, record};
@@ -313,8 +313,9 @@ impl Shared {
     ) -> Result<Result<T, Refused>> {
         // The names of a new job are mostly free. To guess so saves a round trip, and the engine checks it with the write.
         let mut may_guess = new.is_some();
-        let (began, mut failed, mut has_paused) = (time::now(), 0, false);
-        loop {
+        let (began, mut conflicts) = (time::now(), pause::Conflicts::default());
+        let elapsed = || time::whole_ms(time::since(began));
+        let outcome = loop {
             let guesses = std::mem::take(&mut may_guess);
             let (mut visit, mut names) = (Visit::new(slot), roots.clone());
             while !names.is_empty() {
@@ -330,27 +331,31 @@ impl Shared {
             let (value, write) = match visit.step(new, &step) {
                 Ok((_, None)) | Err(_) if guesses => continue,
                 Ok(taken) => taken,
-                Err(refused) => return Ok(Err(refused)),
+                Err(refused) => break Err(refused),
             };
-            let Some(mut write) = write else { return Ok(Ok(value)) };
-            write.cells.extend(has_paused.then(pause::end));
+            let Some(write) = write else { break Ok(value) };
             let limits: Vec<_> = write.counts.iter().map(|count| count.name.clone()).collect();
             match self.link.write(write).await? {
-                Verdict::Done(_) => return Ok(Ok(value)),
+                Verdict::Done(_) => break Ok(value),
                 // It was asked for before: what became of that is to be seen.
                 Verdict::There => roots.extend(new.map(|(id, _)| job_cell(id))),
-                Verdict::Moved => return Ok(Err(Refused::Moved)),
+                Verdict::Moved => break Err(Refused::Moved),
                 Verdict::Limited(at, until, freed) => {
                     let name = limits.into_iter().nth(at).unwrap_or_default();
-                    return Ok(Err(Refused::Limited { name, until, freed }));
+                    break Err(Refused::Limited { name, until, freed });
                 }
                 // Somebody was faster: it is decided again.
-                _ => failed += 1,
+                _ => self.advise(conflicts.add(slot, elapsed())).await,
             }
-            if let Some(request) = pause::request(slot, failed, time::whole_ms(time::since(began))) {
-                self.link.write(request).await?;
-                has_paused = true;
-            }
+        };
+        self.advise(conflicts.end(slot, elapsed())).await;
+        Ok(outcome)
+    }
+
+    /// Sends a request about a [`pause`]. If it fails, the step is not affected.
+    async fn advise(&self, request: Option<Write>) {
+        if let Some(request) = request {
+            drop(self.link.write(request).await);
         }
     }
 

@@ -201,3 +201,36 @@ async fn a_message_comes_once_though_its_reader_stops_waiting() -> Result<()> {
     client.close().await;
     Ok(())
 }
+
+#[tokio::test]
+async fn a_task_does_not_overtake_earlier_ticks_of_a_schedule_with_its_key() {
+    everywhere(async |url| {
+        let client = Ponos::open(&url).await?;
+        let pool = client.pool_with("p", PoolOptions::default().slots(1)).await?;
+        let (gate, (ran, mut order)) =
+            (tokio::sync::watch::Sender::new(false), tokio::sync::mpsc::unbounded_channel());
+        let open = gate.subscribe();
+        let note = move |job: Job| {
+            let (mut open, ran) = (open.clone(), ran.clone());
+            async move {
+                drop(open.wait_for(|open| *open).await);
+                ran.send(job.id()).map(|()| "")
+            }
+        };
+        let _worker = pool.work(Handlers::new().on("note", note)).await?;
+        let keyed = || TaskOptions::default().key("k");
+        let options = ScheduleOptions::default().overlap(Overlap::Allow).task(keyed());
+        pool.schedule("s", When::Every(Duration::from_millis(20)), "note", "", options).await?;
+        let ten_wait = async || pool.tasks(TaskState::Queued, 10).await.map(|tasks| tasks.len() == 10);
+        ponos_test_support::until("ten ticks", ten_wait).await?;
+        let late = pool.enqueue_with("note", "", keyed()).await?;
+        gate.send_replace(true);
+        for _ in 0..10 {
+            assert_ne!(order.recv().await, Some(late.id()));
+        }
+        late.result().await?;
+        client.close().await;
+        Ok(())
+    })
+    .await;
+}

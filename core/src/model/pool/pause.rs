@@ -7,7 +7,7 @@
 //! guarantee depends on it, and a pause ends after [`LONGEST`] even if the client dies.
 
 use super::SlotId;
-use super::cells::{Asks, By, Cell, News, Write};
+use super::cells::{Asks, By, News, Write};
 
 /// What the name of that cell begins with. The length of the pause follows, in milliseconds; 0 ends a pause.
 pub(super) const PREFIX: &str = "w";
@@ -19,26 +19,32 @@ pub const LONGEST: u64 = 1_000;
 const ATTEMPTS: u64 = 2;
 const PATIENCE: u64 = 100;
 
-/// The request of a client whose `attempts` have failed in `elapsed` milliseconds; none if it is too early.
-#[must_use]
-pub fn request(slot: SlotId, attempts: u64, elapsed: u64) -> Option<Write> {
-    (attempts >= ATTEMPTS && elapsed >= PATIENCE).then(|| Write {
-        slot,
-        by: By::Anybody(Vec::new()),
-        new: None,
-        more: Vec::new(),
-        // Time for several attempts: the first one may still meet a write that was under way.
-        cells: vec![cell(PATIENCE + 4 * elapsed / attempts)],
-        ended: Vec::new(),
-        counts: Vec::new(),
-        asks: Asks::Nothing,
-    })
+/// The failed attempts of one step of a client. Times are milliseconds since the first attempt began.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Conflicts {
+    attempts: u64,
+    /// When the pause ends that it has asked for.
+    until: u64,
 }
 
-/// What the client adds to its own write, so that the owner goes on at once.
-#[must_use]
-pub fn end() -> Cell {
-    cell(0)
+impl Conflicts {
+    /// Another attempt has failed. Returns the request for a pause, if it is time for one.
+    pub fn add(&mut self, slot: SlotId, now: u64) -> Option<Write> {
+        self.attempts += 1;
+        if self.attempts < ATTEMPTS || now < PATIENCE.max(self.until) {
+            return None;
+        }
+        // Time for several attempts: the first one may still meet a write that was under way.
+        let length = (PATIENCE + 4 * now / self.attempts).min(LONGEST);
+        self.until = now + length;
+        Some(request(slot, length))
+    }
+
+    /// The step is over. Returns the request that ends its pause, if that still lasts.
+    #[must_use]
+    pub fn end(self, slot: SlotId, now: u64) -> Option<Write> {
+        (now < self.until).then(|| request(slot, 0))
+    }
 }
 
 /// For how many milliseconds the owner is asked to pause; 0 if it may go on.
@@ -48,8 +54,17 @@ pub fn asked(news: &News) -> Option<u64> {
     Some(length.min(LONGEST))
 }
 
-fn cell(length: u64) -> Cell {
-    (format!("{PREFIX}{length}"), None)
+fn request(slot: SlotId, length: u64) -> Write {
+    Write {
+        slot,
+        by: By::Anybody(Vec::new()),
+        new: None,
+        more: Vec::new(),
+        cells: vec![(format!("{PREFIX}{length}"), None)],
+        ended: Vec::new(),
+        counts: Vec::new(),
+        asks: Asks::Nothing,
+    }
 }
 
 #[cfg(test)]
@@ -58,10 +73,11 @@ mod tests {
 
     #[test]
     fn only_a_client_that_keeps_failing_asks_and_the_pause_is_limited() {
-        let heard = |cells| asked(&News { slot: 0, number: 1, cells });
-        let pause = |attempts, elapsed| heard(request(0, attempts, elapsed)?.cells);
-        assert_eq!([pause(1, 500), pause(50, 99)], [None, None]);
-        assert_eq!([pause(2, 100), pause(2, 60_000)], [Some(300), Some(LONGEST)]);
-        assert_eq!(heard(vec![("jw5".into(), None), end()]), Some(0));
+        let heard = |write: Option<Write>| asked(&News { slot: 0, number: 1, cells: write?.cells });
+        let mut conflicts = Conflicts::default();
+        assert_eq!(conflicts.end(0, 0), None);
+        let pauses = [10, 20, 120, 200, 9_000].map(|now| heard(conflicts.add(0, now)));
+        assert_eq!(pauses, [None, None, Some(260), None, Some(LONGEST)]);
+        assert_eq!([9_999, 10_000].map(|now| heard(conflicts.end(0, now))), [Some(0), None]);
     }
 }

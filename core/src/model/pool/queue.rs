@@ -69,6 +69,11 @@ struct Hold {
 }
 
 impl Entry {
+    /// Among the jobs of a key, the number decides: times come from clients, whose clocks differ.
+    const fn rank_in_key(&self) -> Rank {
+        (self.rank.1, self.rank.0)
+    }
+
     fn new((slot, _): &Place, record: &Record) -> Self {
         let spec = &record.spec;
         let keeps_key = spec.at_once <= 1 && matches!(record.state, State::Retrying(_) | State::Parked);
@@ -166,7 +171,7 @@ impl Queue {
         if let Some(key) = &entry.key
             && let Some(lane) = self.lanes.get_mut(key)
         {
-            lane.remove(entry.rank, place);
+            lane.remove(entry.rank_in_key(), place);
             if lane.is_empty() {
                 self.lanes.remove(key);
             } else {
@@ -228,7 +233,7 @@ impl Queue {
         let Some(entry) = self.jobs.get(place).cloned() else { return };
         self.withdraw(place, &entry);
         if let Some(lane) = entry.key.as_ref().and_then(|key| self.lanes.get_mut(key)) {
-            lane.remove(entry.rank, place);
+            lane.remove(entry.rank_in_key(), place);
             lane.open.insert(place.clone());
         }
     }
@@ -280,7 +285,7 @@ impl Queue {
         let Some(entry) = self.jobs.get(place) else { return false };
         let waits = entry.startable.is_none_or(|due| self.due.contains(&(due, place.clone())));
         let key = entry.key.as_ref().filter(|_| !entry.has_key);
-        let is_first = |key| self.lanes.get(key).is_some_and(|lane| lane.shows(entry.rank, place));
+        let is_first = |key| self.lanes.get(key).is_some_and(|lane| lane.shows(entry.rank_in_key(), place));
         !waits && key.is_none_or(is_first)
     }
 
@@ -302,7 +307,7 @@ impl Queue {
         match entry.key.clone().filter(|_| !entry.has_key) {
             None => self.show(place),
             Some(key) => {
-                let waiting = (entry.rank, place.clone());
+                let waiting = (entry.rank_in_key(), place.clone());
                 self.lanes.entry(key.clone()).or_default().waiting.insert(waiting);
                 self.refresh(&key);
             }

@@ -71,6 +71,15 @@ fn failed() -> Outcome {
 }
 
 #[test]
+fn jobs_of_a_key_keep_their_order_whatever_the_clocks_of_their_clients_show() {
+    let mut jobs = Jobs::new();
+    jobs.keyed(100_005, "first", 1);
+    jobs.keyed(100_000, "from a slow clock", 1);
+    jobs.add(100_010, "urgent", Spec { key: Some("k".into()), priority: 1, ..Spec::default() });
+    assert_eq!(jobs.start(100_010), ["first"]);
+}
+
+#[test]
 fn priority_comes_first_and_age_makes_up_for_it() {
     const NOW: u64 = 1_000 * AGEING;
     let mut jobs = Jobs::new();
@@ -226,11 +235,13 @@ fn a_full_kind_lets_other_kinds_by_and_a_full_key_other_keys() {
 #[test]
 fn a_delayed_job_that_a_limit_held_back_does_not_overtake_its_key() {
     let mut jobs = Jobs::new();
+    jobs.keyed(5, "0", 1);
+    jobs.queue.remove(&place("0")); // the queue learns of it later
     jobs.add(10, "1", Spec { key: Some("k".into()), due: 20, ..Spec::default() });
     let first = jobs.queue.next(20).expect("a job");
     jobs.queue.refused(&first, &jobs.records[&first], &limited("kind/a", None, 0));
     jobs.queue.release("kind/a", 1);
-    jobs.keyed(5, "0", 1);
+    jobs.change("0", |_| {});
     assert_eq!(jobs.start(20), ["0"], "it was asked for earlier");
 }
 
@@ -288,11 +299,8 @@ fn can_start(jobs: &Jobs, place: &Place, taken: &BTreeSet<Place>, now: u64) -> b
     }
     let of_key = || jobs.records.iter().filter(|(_, other)| other.spec.key == record.spec.key);
     let open = of_key().filter(|(place, other)| has_key(place, other)).count();
-    let rank =
-        |record: &Record| (record.asked.saturating_sub(u64::from(record.spec.priority) * AGEING), record.seq);
-    let before = of_key().filter(|(place, other)| {
-        is_ready(place, other) && !has_key(place, other) && rank(other) < rank(record)
-    });
+    let before = of_key()
+        .filter(|(place, other)| is_ready(place, other) && !has_key(place, other) && other.seq < record.seq);
     open + before.count() < record.spec.at_once as usize
 }
 

@@ -68,7 +68,7 @@ impl Node {
     }
 
     /// Takes no step in a slot for some time, so that a client can write; zero ends that. A pause waits for its turn like a step, and
-    /// cannot be extended: so clients cannot starve the owner either.
+    /// cannot be extended: so the steps that wait are taken between two pauses.
     pub(super) fn pause(&self, state: &mut State, slot: SlotId, length: Duration) {
         state.pauses.retain(|_, pause| !pause.is_closed());
         if length.is_zero() {

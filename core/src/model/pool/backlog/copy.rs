@@ -8,6 +8,14 @@ use super::super::pack::{pack, unpack};
 use super::{Backlog, Retention};
 
 impl Backlog {
+    /// Gives the job that was just added the number of the one before it. The engine does not count what an owner adds, and
+    /// the job must not get a higher number than those that clients add later.
+    pub fn share_number(&mut self, id: &str) {
+        if let Some(record) = self.records.get_mut(id) {
+            (self.next, record.seq) = (record.seq, record.seq.saturating_sub(1));
+        }
+    }
+
     /// A job as it is where it is kept; none if it is not there.
     pub(in super::super) fn put(&mut self, id: &str, record: Option<Record>) {
         self.loose.remove(id);

@@ -98,7 +98,10 @@ impl Part {
             }
             let id = job_of(name, tick);
             match self.add(now, &id, job.named(), changes) {
-                Ok(Added::New) => schedule.last = Some(id),
+                Ok(Added::New) => {
+                    self.backlog.share_number(&id);
+                    schedule.last = Some(id);
+                }
                 Ok(Added::Joined(other)) => schedule.last = Some(other),
                 Err(_) => schedule.missed += 1, // its unique name is taken, or what it comes after is gone
             }
