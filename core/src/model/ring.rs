@@ -59,6 +59,7 @@ pub mod page;
 pub mod peer;
 pub mod placement;
 pub mod quorum;
+pub mod receipts;
 pub mod record;
 pub mod request;
 pub mod seen;

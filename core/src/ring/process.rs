@@ -252,9 +252,9 @@ impl Process {
             for output in self.peer.step(now, Input::Message(from, message)) {
                 match output {
                     Output::Send(to, answer) if is_request && to == from && answer.body.is_answer() => {
-                        answers.push(answer)
+                        answers.push(answer);
                     }
-                    output => self.act(output),
+                    output => self.act(now, output),
                 }
             }
         }
@@ -267,12 +267,16 @@ impl Process {
 
     fn step(&mut self, input: Input) {
         self.wire.set_calls(self.calls.len() + self.commands.len());
-        for output in self.peer.step(self.now(), input) {
-            self.act(output);
+        self.step_at(self.now(), input);
+    }
+
+    fn step_at(&mut self, now: Moment, input: Input) {
+        for output in self.peer.step(now, input) {
+            self.act(now, output);
         }
     }
 
-    fn act(&mut self, output: Output) {
+    fn act(&mut self, now: Moment, output: Output) {
         match output {
             Output::Send(to, message) => self.wire.send(to, message),
             Output::Announce(message) => self.announce(&message),
@@ -289,7 +293,7 @@ impl Process {
             }
             Output::Run { from, call, order, patience } => {
                 if !self.handlers.run(from, call, &order, patience) {
-                    self.step(Input::Ran(from, call, Some(Outcome::Unknown)));
+                    self.step_at(now, Input::Ran(from, call, Some(Outcome::Unknown)));
                 }
             }
             Output::ChangedRings(keys) => {

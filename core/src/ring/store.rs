@@ -240,7 +240,7 @@ impl Store {
     ///
     /// *Errors*: `Invalid` for a bad key or a value over `max_value`; `Limited` if a peer that keeps the key has reached its `max_memory`;
     /// `Quorum` if not enough peers answer in time: the write may still be applied then, see [`Error::maybe_applied`]; `Closed`. *Consistency*: of two writes at the same time, one wins, the same one on all
-    /// peers. *Cost*: two round trips to the peers that keep the key, one with fewer `answers` than most of them.
+    /// peers. *Cost*: two round trips to the peers that keep the key, one with fewer `answers` than most of them, and mostly one with `copies=1`.
     pub async fn set(&self, key: &str, value: impl Into<Bytes>) -> Result<Kept> {
         self.set_with(key, value, WriteOptions::default()).await
     }

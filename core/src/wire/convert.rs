@@ -42,6 +42,9 @@ impl From<Message> for frame::Message {
             Body::Read(round, key) => frame::Body::Read(asked(round, Some(key), None)),
             Body::Found(round, record) => frame::Body::Found(asked(round, None, record)),
             Body::Write(round, key, record) => frame::Body::Write(asked(round, Some(key), Some(record))),
+            Body::TryWrite(round, key, record, since) => {
+                frame::Body::TryWrite(Asked { since, ..asked(round, Some(key), Some(record)) })
+            }
             Body::Written(round) => frame::Body::Written(asked(round, None, None)),
             Body::Full(round) => frame::Body::Full(asked(round, None, None)),
             Body::Execute(call, order, patience) => {
@@ -232,6 +235,9 @@ impl frame::Message {
                 Body::Found(asked.round(), read_all(asked.record, frame::Record::read)?)
             }
             frame::Body::Write(asked) => Body::Write(asked.round(), own(asked.key), asked.record?.read()?),
+            frame::Body::TryWrite(asked) => {
+                Body::TryWrite(asked.round(), own(asked.key), asked.record?.read()?, asked.since)
+            }
             frame::Body::Written(asked) => Body::Written(asked.round()),
             frame::Body::Full(asked) => Body::Full(asked.round()),
             frame::Body::Execute(frame::Execute { call, name, key, payload, patience }) => {
@@ -419,7 +425,9 @@ fn read_all<T, R>(part: Option<T>, read: impl FnOnce(T) -> Option<R>) -> Option<
 /// About how many bytes a message has.
 pub(crate) fn size(message: &Message) -> usize {
     64 + match &message.body {
-        Body::Write(_, key, record) | Body::Change(_, key, record) => key.len() + record.size(),
+        Body::Write(_, key, record) | Body::TryWrite(_, key, record, _) | Body::Change(_, key, record) => {
+            key.len() + record.size()
+        }
         Body::Found(_, Some(record)) => record.size(),
         Body::Records(Page { records, .. }) | Body::Listed(_, page::Page { records, .. }) => {
             records.iter().map(|(key, record)| 64 + key.len() + record.size()).sum()

@@ -48,7 +48,7 @@ pub(crate) struct Message {
     pub ring: u64,
     #[prost(
         oneof = "Body",
-        tags = "3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 30, 31"
+        tags = "3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 30, 31"
     )]
     pub body: Option<Body>,
 }
@@ -101,6 +101,9 @@ pub(crate) enum Body {
     Listed(Listed),
     #[prost(message, tag = "25")]
     Full(Asked),
+    /// Its `since` is the oldest open request.
+    #[prost(message, tag = "26")]
+    TryWrite(Asked),
     #[prost(message, tag = "30")]
     Execute(Execute),
     #[prost(message, tag = "31")]

@@ -17,7 +17,7 @@ use super::executor::Executor;
 use super::frame::{Frame, Greeting};
 use super::proof::{self, NONCE, Role};
 use super::service::{EXCHANGE, GREET, RING, SMALL};
-use super::{ASK, FRAME, SILENT, Shared, queue};
+use super::{ASK, FRAME, SILENT, Shared, WINDOW, queue};
 use crate::error::Result;
 use crate::model::ring::message::Message;
 use crate::rt::Tasks;
@@ -114,7 +114,12 @@ async fn open(address: &str, shared: &Shared, executor: &Executor) -> Result<Str
     }
     let endpoint =
         endpoint.http2_keep_alive_interval(ASK).keep_alive_timeout(SILENT).keep_alive_while_idle(true);
-    let channel = endpoint.executor(executor.clone()).connect().await.map_err(fault)?;
+    let channel = endpoint
+        .initial_connection_window_size(WINDOW)
+        .executor(executor.clone())
+        .connect()
+        .await
+        .map_err(fault)?;
     let mut grpc = Grpc::new(channel).max_decoding_message_size(SMALL);
     grpc.ready().await.map_err(fault)?;
     let greeting = Request::new(Greeting::default());

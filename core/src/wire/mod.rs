@@ -44,6 +44,10 @@ pub(crate) const QUEUE: usize = 16_384;
 /// The largest frame, in bytes: several times the largest value.
 const FRAME: usize = 256 << 20;
 
+/// The HTTP/2 window of a connection, in bytes. That of its stream is what limits memory. This one is far larger because the library
+/// derives from it how many small frames may wait before it takes them for an attack.
+const WINDOW: u32 = 32 << 20;
+
 /// How often the other end of a connection is asked whether it is there, and how long it may be silent then. TCP alone would wait for
 /// minutes after a network was down, and try again ever more seldom.
 const ASK: Duration = Duration::from_secs(2);

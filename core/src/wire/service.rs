@@ -7,7 +7,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
-use futures_core::Stream;
+use futures_util::{FutureExt, Stream};
 use hyper::server::conn::http2;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
@@ -25,7 +25,7 @@ use super::incoming::{self, Caller, Incoming};
 use super::proof::{NONCE, Role, header};
 use super::queue::{REQUESTS, fill};
 use super::refusal::Refusal;
-use super::{ASK, FRAME, SILENT, Shared};
+use super::{ASK, FRAME, SILENT, Shared, WINDOW};
 use crate::model::ring::message::Message;
 use crate::rt::Tasks;
 
@@ -89,6 +89,7 @@ impl Exchange {
         let served = http2::Builder::new(executor.clone())
             .timer(TokioTimer::new())
             .max_concurrent_streams(8)
+            .initial_connection_window_size(WINDOW)
             .keep_alive_interval(ASK)
             .keep_alive_timeout(SILENT)
             .serve_connection(TokioIo::new(connection), service_fn(move |call| self.clone().route(call)));
@@ -150,6 +151,16 @@ impl Answers {
         if error.source().is_none() && error.code() != Code::Unavailable {
             self.caller.refuse(Refusal::Frame);
         }
+    }
+}
+
+impl Drop for Answers {
+    /// The last frames of a peer may arrive together with the end of its connection. They may have the only copy of a write.
+    fn drop(&mut self) {
+        while !std::thread::panicking()
+            && let Some(Ok(Some(frame))) = self.frames.message().now_or_never()
+            && self.shared.receive(frame).is_ok()
+        {}
     }
 }
 

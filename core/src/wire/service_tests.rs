@@ -339,3 +339,12 @@ async fn nothing_is_read_from_a_server_that_does_not_know_the_secret() {
     until("a warning", is_logged).await.unwrap();
     assert!(member.arrived.is_empty() && member.wire.known().is_empty());
 }
+
+#[tokio::test]
+async fn frames_that_arrive_with_the_end_of_their_connection_are_read() {
+    let mut port = Port::new(settings()).await;
+    let mut member = Attacker::admitted(&port).await;
+    member.send(0, &frames()[0]).await;
+    member.socket.shutdown().await.unwrap();
+    assert_eq!(port.next().await.from, 2);
+}

@@ -195,7 +195,7 @@ impl World {
                 if self.now < paused {
                     return self.at(paused, Event::Message(seat, life, from, message));
                 }
-                if let Body::Write(_, _, record) = &message.body {
+                if let Body::Write(_, _, record) | Body::TryWrite(_, _, record, _) = &message.body {
                     self.history.probes.delivered.insert((record.version, self.seats[seat].life));
                 }
                 self.step(seat, Input::Message(from, message));

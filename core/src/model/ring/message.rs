@@ -48,6 +48,9 @@ pub enum Body {
     Found(Round, Option<Record>),
     /// Asks to keep a record.
     Write(Round, Key, Record),
+    /// Asks the single owner of a key to keep a record if it has no newer one, and else to answer as to `Hear`. The number is the oldest
+    /// request that the sender has open.
+    TryWrite(Round, Key, Record, u64),
     /// It is kept, or a newer one is.
     Written(Round),
     /// It is not: the key has as many values as it can have.

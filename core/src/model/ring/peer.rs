@@ -22,6 +22,7 @@ use super::company::{BEAT, Company};
 use super::layout::{Member, Sizes};
 use super::message::{Beat, Body, Message};
 use super::placement::partition;
+use super::receipts::Receipts;
 use super::record::{Key, Record};
 use super::request::{Done, Op, Options, Request, Unmet};
 use super::seen::Written;
@@ -183,6 +184,7 @@ pub struct Peer {
     turns: Turns,
     /// When it has written values beside others.
     written: Written,
+    receipts: BTreeMap<PeerId, Receipts>,
     open: BTreeMap<u64, Box<Open>>,
     /// Commands of the program, by its calls.
     commands: BTreeMap<u64, Command>,
@@ -231,6 +233,7 @@ impl Peer {
             wanted: None,
             turns: Turns::default(),
             written: Written::default(),
+            receipts: BTreeMap::new(),
             open: BTreeMap::new(),
             commands: BTreeMap::new(),
             running: BTreeSet::new(),
@@ -340,6 +343,7 @@ impl Peer {
             | Body::Read(..)
             | Body::Found(..)
             | Body::Write(..)
+            | Body::TryWrite(..)
             | Body::Written(_)
             | Body::Full(_)
             | Body::Claim(..)

@@ -11,10 +11,12 @@
 //! With fewer answers, a request is done sooner and promises less: the newest version wins in the end.
 
 mod changing;
+mod direct;
 
 use bytes::Bytes;
 
 use self::changing::{Changing, Step};
+use self::direct::Direct;
 use super::super::op::{self, Refusal};
 use super::agreement::Attempt;
 use super::change::Change;
@@ -144,6 +146,8 @@ enum Phase {
     Agree(Record),
     /// To have this record kept.
     Write(Record),
+    /// To have a single owner keep a record without a round before.
+    Direct(Direct),
 }
 
 /// A request.
@@ -313,31 +317,29 @@ impl Request {
     /// The questions of this round to those that have not answered them. Once some are `late`, others may stand in for them.
     #[must_use]
     pub fn asks(&self, late: bool) -> Vec<(PeerId, Body)> {
+        let body = match (&self.phase, &self.changing) {
+            (Phase::Direct(direct), _) => return self.ask_directly(direct),
+            (Phase::Read(_), Some(changing)) => {
+                let Attempt { ballot, since, .. } = changing.attempt;
+                Body::Claim(self.number(), self.key.clone(), ballot, since)
+            }
+            (Phase::Read(_), _) if self.op == Op::Get => Body::Read(self.number(), self.key.clone()),
+            (Phase::Read(_), _) => Body::Hear(self.number(), self.partition),
+            (Phase::Agree(record), _) => Body::Change(self.number(), self.key.clone(), record.clone()),
+            (Phase::Write(record), _) => Body::Write(self.number(), self.key.clone(), record.clone()),
+        };
         let few = self.few.as_ref().filter(|_| !late);
         let has_answered = |peer: &PeerId| match self.phase {
             Phase::Read(_) | Phase::Agree(_) => {
                 self.answered.contains(peer) || few.is_some_and(|few| !few.contains(peer))
             }
-            Phase::Write(_) => self.holders.contains(peer),
+            Phase::Write(_) | Phase::Direct(_) => self.holders.contains(peer),
         };
         let silent: Peers = self.owners.all().filter(|peer| !has_answered(peer)).collect();
         let stand_in = late && self.options.sloppy && !self.told && matches!(self.phase, Phase::Write(_));
         let others = self.others.iter().copied().take(if stand_in { silent.len() } else { 0 });
         let others = others.filter(|peer| !self.hinted.contains(peer) && !silent.contains(peer));
-        let ask = |peer| {
-            let body = match (&self.phase, &self.changing) {
-                (Phase::Read(_), Some(changing)) => {
-                    let Attempt { ballot, since, .. } = changing.attempt;
-                    Body::Claim(self.number(), self.key.clone(), ballot, since)
-                }
-                (Phase::Read(_), _) if self.op == Op::Get => Body::Read(self.number(), self.key.clone()),
-                (Phase::Read(_), _) => Body::Hear(self.number(), self.partition),
-                (Phase::Agree(record), _) => Body::Change(self.number(), self.key.clone(), record.clone()),
-                (Phase::Write(record), _) => Body::Write(self.number(), self.key.clone(), record.clone()),
-            };
-            (peer, body)
-        };
-        silent.iter().copied().chain(others).map(ask).collect()
+        silent.iter().copied().chain(others).map(|peer| (peer, body.clone())).collect()
     }
 
     /// An owner has this record, or has let its clock be heard.
@@ -348,10 +350,14 @@ impl Request {
         record: Option<Record>,
         version: impl FnOnce() -> Version,
     ) -> Next {
-        let Phase::Read(newest) = &mut self.phase else { return Next::Wait };
         if round.round != self.round {
             return Next::Wait;
         }
+        if let Phase::Direct(direct) = &self.phase {
+            self.answered.insert(from);
+            return self.found_instead(direct.clone(), record, version);
+        }
+        let Phase::Read(newest) = &mut self.phase else { return Next::Wait };
         self.answered.insert(from);
         // To a change it matters what else may follow the record.
         let is_change = self.changing.is_some();
@@ -450,6 +456,7 @@ impl Request {
         }
         let record = match (&self.phase, &mut self.changing) {
             (Phase::Write(record), _) => record,
+            (Phase::Direct(direct), _) => return self.written_directly(direct.clone()),
             (Phase::Agree(record), Some(changing)) => {
                 self.answered.insert(from);
                 if !self.owners.reach(Level::Quorum, &self.answered, 0) {
@@ -519,7 +526,10 @@ impl Request {
     pub fn give_up(&self) -> Option<Unmet> {
         let maybe_applied = match &self.changing {
             Some(changing) => changing.may_be_done(),
-            None => matches!((&self.op, &self.phase), (Op::Put(..) | Op::Edit(_), Phase::Write(_))),
+            None => matches!(
+                (&self.op, &self.phase),
+                (Op::Put(..) | Op::Edit(_), Phase::Write(_) | Phase::Direct(_))
+            ),
         };
         let heard = if matches!(self.phase, Phase::Write(_)) { &self.holders } else { &self.answered };
         let (acks, wanted) = self.owners.progress(self.options.level, heard);

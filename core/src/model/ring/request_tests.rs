@@ -172,3 +172,35 @@ fn another_view_begins_the_round_again_with_the_same_version() {
     assert_eq!(writes(&request), [1, 2, 3, 4].map(|peer| (peer, version(50))));
     assert_eq!(request.written(2, round(2)), Next::Wait, "that was in the view before");
 }
+
+/// A ring in which this peer has the only copy.
+fn single(owner: PeerId) -> View {
+    View::first(1, Sizes { partitions: 1, copies: 1 }, vec![member(owner)])
+}
+
+fn direct() -> Request {
+    let mut request = request(put(), QUORUM, &single(1));
+    request.write_directly(request.single_owner().expect("one"), version(50), 7);
+    request
+}
+
+#[test]
+fn a_single_owner_gets_a_write_at_once_and_a_newer_version_if_it_refuses() {
+    assert_eq!(request(put(), QUORUM, &view(3)).single_owner(), None);
+    assert!(matches!(direct().asks(false)[..], [(1, Body::TryWrite(..))]));
+    assert!(direct().give_up().is_some_and(|unmet| unmet.maybe_applied));
+    assert!(matches!(direct().written(1, round(1)), Next::Tell(Done { acks: 1, strong: true, .. })));
+    let mut refused = direct();
+    assert_eq!(refused.found(1, round(1), None, || version(70)), Next::Ask);
+    assert_eq!(writes(&refused), [(1, version(70))]);
+}
+
+#[test]
+fn a_direct_write_without_an_answer_never_gets_another_version() {
+    let mut request = direct();
+    request.restart(&single(2));
+    let overwritten = request.clone().found(2, round(2), Some(record(60)), || version(70));
+    assert!(matches!(overwritten, Next::Fail(Unmet { maybe_applied: true, .. })));
+    assert_eq!(request.found(2, round(2), Some(record(50)), || version(70)), Next::Ask);
+    assert_eq!(writes(&request), [(2, version(50))]);
+}

@@ -14,11 +14,22 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     for call in seen.history.calls.iter().filter(|call| Way::of(call.key) == Way::Strict) {
         keys.entry(call.key).or_default().push(call);
     }
-    keys.values().flat_map(|calls| of_key(calls)).collect()
+    keys.values().flat_map(|calls| of_key(calls).into_iter().chain(done_twice(calls))).collect()
 }
 
 fn found(call: &Call) -> Option<Found> {
     call.seen().flatten()
+}
+
+/// Each plain write has a value of its own. If that is seen with two versions, the write has taken effect twice.
+fn done_twice(calls: &[&Call]) -> Breaks {
+    let mut first = BTreeMap::new();
+    let twice = |call: &&Call| {
+        let Found { version, value, .. } = found(call).filter(|found| found.version.change == 0)?;
+        let other = *first.entry(value?).or_insert(version);
+        (other != version).then(|| format!("{call:?} has a value that was also seen with {other:?}"))
+    };
+    calls.iter().filter_map(twice).collect()
 }
 
 fn of_key(calls: &[&Call]) -> Breaks {

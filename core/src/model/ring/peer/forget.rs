@@ -12,6 +12,8 @@ impl Peer {
     /// Looks at the next partitions, some in each tick.
     pub(super) fn forget(&mut self) {
         let Some(view) = self.view.clone() else { return };
+        // After that time, their writes are too old to be read.
+        self.receipts.retain(|_, receipts| self.now.here < receipts.heard + self.rules.remember);
         let mut looked = 0;
         while looked < MANY
             && let Some(partition) = self.unseen.pop()

@@ -6,9 +6,9 @@ use super::super::super::hash::{mix, stable};
 use super::super::agreement::{Attempt, Ballot};
 use super::super::company::BEAT;
 use super::super::layout::Layout;
-use super::super::message::Body;
+use super::super::message::{Body, Round};
 use super::super::quorum::Level;
-use super::super::record::Key;
+use super::super::record::{Key, Record};
 use super::super::request::{Done, Next, Op, Options, Request, Unmet};
 use super::super::siblings::Edit;
 use super::super::stamp::Version;
@@ -48,6 +48,11 @@ impl Peer {
         let end = self.now.here + request.patience().min(self.rules.remember / 4);
         if request.changes().is_some() {
             self.lines.entry(key).or_default().push_back(self.last);
+        } else if let Some(owner) =
+            request.single_owner().filter(|owner| *owner != self.me.id && self.hears(*owner))
+        {
+            let version = Version { stamp: self.clock.next(self.now.wall), by: self.me.id, change: 0 };
+            request.write_directly(owner, version, self.open.keys().next().copied().unwrap_or(self.last));
         } else {
             request.narrow(|peer| self.distance(peer, self.last));
         }
@@ -55,7 +60,7 @@ impl Peer {
         self.ask(self.last, false);
     }
 
-    /// Whether a read needs the answer of no other peer.
+    /// Whether a request needs the answer of no other peer.
     fn is_enough(&self, view: &View, partition: PartitionId, level: Level) -> bool {
         let is_enough = |layout: &Arc<Layout>| {
             layout.owns(self.me.id, partition) && level.of(layout.owners(partition).count()) == 1
@@ -145,6 +150,7 @@ impl Peer {
                 let answer = self.turns.claim(Claim { from, round, key, ballot, since }, self.now.here);
                 self.answer_claims(answer);
             }
+            Body::TryWrite(round, key, record, oldest) => self.try_write(from, round, &key, record, oldest),
             Body::Yield(key) => self.end_turn(from, &key),
             Body::Change(round, key, record) => {
                 let holds = record.ballot().is_some_and(|ballot| self.turns.agree(&key, ballot));
@@ -176,6 +182,19 @@ impl Peer {
             }
             _ => {}
         }
+    }
+
+    /// Keeps a direct write if it is newer than all that was acknowledged. Only a single owner can know that.
+    fn try_write(&mut self, from: PeerId, round: Round, key: &Key, record: Record, oldest: u64) {
+        let partition = self.partition_of(key);
+        let known = self.receipts.entry(from).or_default().was_kept(round.request, oldest, self.now.here);
+        let Some(was_kept) = known.filter(|_| self.may_answer(partition)) else { return };
+        let is_single = self.view.as_ref().is_some_and(|view| self.is_enough(view, partition, Level::All));
+        let is_new = (is_single || was_kept) && self.keep(partition, key, record);
+        if is_new {
+            self.receipts.entry(from).or_default().add(round.request);
+        }
+        self.send(from, if is_new || was_kept { Body::Written(round) } else { Body::Found(round, None) });
     }
 
     /// Whether it has reached its memory limit, and the key belongs to others.
@@ -247,3 +266,7 @@ impl Peer {
         }
     }
 }
+
+#[cfg(test)]
+#[path = "serve_tests.rs"]
+mod tests;
