@@ -11,6 +11,8 @@ use super::view::ViewId;
 pub const BEAT: u64 = 500;
 /// How long somebody is taken to be there after the last sign of life.
 const THERE: u64 = 3 * BEAT;
+/// How long somebody may still be there, behind a network that loses many messages.
+const MAYBE_THERE: u64 = 20 * BEAT;
 
 /// What was heard of others.
 #[derive(Clone, Debug, Default)]
@@ -37,9 +39,9 @@ impl Company {
         self.heard.values_mut().for_each(|heard| heard.at += slept);
     }
 
-    /// Forgets who is not there, except for members.
+    /// Forgets who has long been silent, except for members.
     pub fn forget(&mut self, members: &BTreeSet<PeerId>, now: u64) {
-        self.heard.retain(|peer, heard| now < heard.at + THERE || members.contains(peer));
+        self.heard.retain(|peer, heard| now < heard.at + MAYBE_THERE || members.contains(peer));
     }
 
     /// When somebody was heard of last.
@@ -73,8 +75,37 @@ impl Company {
         self.heard.get(&peer).map(|heard| &heard.beat)
     }
 
+    /// Whether a peer is the last one: all others have left, were restarted, or have long been silent.
+    #[must_use]
+    pub fn is_last(&self, me: PeerId, now: u64) -> bool {
+        let is_gone = |Heard { at, beat, .. }: &Heard| {
+            let has_ended =
+                beat.leaves || self.heard.values().any(|other| other.beat.member.follows(&beat.member));
+            now >= at + if has_ended { THERE } else { MAYBE_THERE }
+        };
+        self.heard.iter().all(|(peer, heard)| *peer == me || is_gone(heard))
+    }
+
     /// All that are there, with what they have said last.
     pub fn there(&self, now: u64) -> impl Iterator<Item = &Beat> {
         self.heard.values().filter(move |heard| now < heard.at + THERE).map(|heard| &heard.beat)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::layout::Member;
+    use super::super::placement::Seat;
+    use super::*;
+
+    #[test]
+    fn a_few_lost_heartbeats_do_not_make_a_peer_the_last_one() {
+        let member = Member { id: 2, seat: Seat { name: 2, weight: 1, zone: 2 } };
+        for (leaves, silence) in [(true, THERE), (false, MAYBE_THERE)] {
+            let mut company = Company::default();
+            company.beat(Beat { member, synced: 0, leaves, lacks_memory: false }, None, 0);
+            company.forget(&BTreeSet::new(), silence - 1);
+            assert_eq!([silence - 1, silence].map(|now| company.is_last(1, now)), [false, true]);
+        }
     }
 }

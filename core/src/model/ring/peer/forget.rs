@@ -65,8 +65,7 @@ impl Peer {
         let (members, is_idle) = (view.members(), self.open.values().all(|open| open.request.is_told()));
         if members.contains(&self.me.id) {
             // The last one takes what it has with it, when nobody is about to join, or still has something for it.
-            let is_alone = self.company.there(self.now.here).all(|beat| beat.member.id == self.me.id);
-            return is_idle && is_alone && members.len() == 1;
+            return is_idle && members.len() == 1 && self.company.is_last(self.me.id, self.now.here);
         }
         // Those who stay have to know that: they cannot choose another view without this peer before.
         let knows = |id: &PeerId| self.company.view(*id) >= Some(view.id());
