@@ -12,7 +12,7 @@ use crate::error::{Error, ErrorKind, Result};
 use crate::model::pool::assign::slot_of;
 use crate::model::pool::backlog::{Added, Change};
 use crate::model::pool::groups::Groups;
-use crate::model::pool::job::Spec;
+use crate::model::pool::job::{Spec, Work};
 use crate::model::pool::store::{Store, job_cell, name_cell};
 use crate::model::pool::{JobId, Refused, SlotId};
 
@@ -147,6 +147,10 @@ impl Pool {
         match shared.attempt(slot, Some((id, known)), roots, add).await? {
             Ok(added) => Ok(Some(self.added(slot, id, added))),
             Err((Refused::Moved, _)) => Ok(None),
+            Err((Refused::Conflict, repeated)) if spec.work == Work::Resident => {
+                let message = format!("the key {:?} has a resident already: notify it, or stop it first", new.name);
+                Err(Error::conflict(message).with_maybe_applied(repeated))
+            }
             Err((refused, repeated)) => Err(error(&refused).with_maybe_applied(repeated)),
         }
     }

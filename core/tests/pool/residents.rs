@@ -70,7 +70,9 @@ async fn a_resident_hears_all_in_order_whoever_runs_it() {
         assert!(pool.notify("k", "1").await.is_err_and(|error| error.kind() == ErrorKind::NotFound));
         let resident = pool.dispatch("add", "k", "").await?;
         let again = pool.dispatch("add", "k", "").await;
-        assert!(again.is_err_and(|error| error.kind() == ErrorKind::Conflict), "one for a key");
+        let again = again.expect_err("one for a key");
+        assert_eq!(again.kind(), ErrorKind::Conflict);
+        assert!(again.to_string().contains(r#"the key "k" has a resident already"#), "{again}");
         for number in 1..=20 {
             pool.notify("k", number.to_string()).await?;
         }
