@@ -57,10 +57,16 @@ bullmq() {
     npm install --prefix target/peers --no-audit --no-fund --loglevel=error bullmq@5
 }
 
+arq() {
+    if [ -d target/peers/python/arq ]; then return; fi
+    say "arq: installing into target/peers/python"
+    python3 -m pip install --quiet --target target/peers/python 'arq<1'
+}
+
 # Without a word for a part all are measured.
 parts=$(printf '%s\n' "$@" | grep -x 'maps\|streams\|pools\|rings\|calls' || echo "maps streams pools rings calls")
 case " $* " in *" tables "*) parts= ;; esac
 if [[ $parts == *streams* ]]; then nats; fi
-if [[ $parts == *pools* ]]; then bullmq; fi
+if [[ $parts == *pools* ]]; then bullmq && arq; fi
 if [[ $parts == *calls* ]]; then clients; fi
 exec cargo run --profile dist -p ponos-benches -- "$@"

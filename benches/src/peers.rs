@@ -29,7 +29,7 @@ pub fn all(root: &Path, work: Work) -> Vec<Peer> {
     let beside = match work {
         Work::Maps | Work::Calls => vec![pulse(&root, work), raw_redis(&root, work)],
         Work::Streams => vec![pulse(&root, work), raw_redis(&root, work), nats(&root)],
-        Work::Pools => vec![pulse(&root, work), asynq(&root), bullmq(&root)],
+        Work::Pools => vec![pulse(&root, work), asynq(&root), bullmq(&root), arq(&root)],
         Work::Rings => vec![raw_redis(&root, work), olric(&root)],
     };
     beside.into_iter().chain(bindings(&root, work)).collect()
@@ -77,6 +77,13 @@ fn bullmq(root: &Path) -> Peer {
     copy(&program, &folder.join("bullmq.mjs"));
     let peer = Peer::new("bullmq", Path::new("node"), &folder, &["bullmq.mjs", "{port}"]);
     Peer { needs: (folder.join("node_modules/bullmq"), "tools/bench.sh"), ..peer }
+}
+
+fn arq(root: &Path) -> Peer {
+    let folder = root.join("target/peers/python");
+    copy(&root.join("benches/peers/arq_tasks.py"), &folder.join("arq_tasks.py"));
+    let peer = Peer::new("arq", Path::new("python3"), &folder, &["arq_tasks.py", "{port}"]);
+    Peer { needs: (folder.join("arq"), "tools/bench.sh"), ..peer }
 }
 
 /// The bindings that have a program for this work.
