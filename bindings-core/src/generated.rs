@@ -1,6 +1,6 @@
 //! @generated from `api/` by `make generate`: the operations by name, and their options.
 
-use ponos::model::op::Op;
+use ponos::model::map::op::Op;
 use ponos::{Condition, Error, Result};
 
 use crate::api;

@@ -1,6 +1,6 @@
 //! What readers and sinks give, and the tickets by which it is answered.
 
-use ponos::model::record::Record;
+use ponos::model::stream::record::Record;
 use ponos::stream::{Event, Ticket};
 use ponos::{Bytes, Delivery, EventId};
 

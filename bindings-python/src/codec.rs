@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use ponos::model::items;
+use ponos::model::map::items;
 use ponos::{Bytes, Entry, Shape};
 use ponos_bindings_core::args::Word as _;
 use ponos_bindings_core::decoded::Decoded;

@@ -345,7 +345,7 @@ impl Ponos {
     }
 
     /// Returns a scope: a set of maps and streams that can be changed together in one atomic step, see
-    /// [`StepBuilder`](crate::stream::StepBuilder). On Redis they are in one hash slot. A map or stream that
+    /// [`StepBuilder`](crate::StepBuilder). On Redis they are in one hash slot. A map or stream that
     /// is opened by [`Ponos::map`] or [`Ponos::stream`] is in the scope with its own name.
     ///
     /// *Errors*: a bad name is refused when a map or stream of the scope is opened.

@@ -41,6 +41,7 @@ pub mod ring;
 mod rt;
 #[cfg(feature = "simulation")]
 pub mod simulation;
+mod step;
 pub mod stream;
 mod time;
 mod url;
@@ -58,11 +59,12 @@ pub use map::{
     Codec, Counted, DeleteOptions, Edited, From, IncrFloatOptions, IncrOptions, Map, MapOptions, SetOptions,
     Snapshot, Status, Text, TxnBuilder, TxnDone, TypedMap, WatchOptions, Watcher, Written,
 };
-pub use model::event::{Event, Reason};
-pub use model::filter::Filter;
-pub use model::op::{Condition, Op};
-pub use model::txn::Txn;
-pub use model::value::{Entry, Key, Position, Shape};
+pub use model::map::event::{Event, Reason};
+pub use model::map::filter::Filter;
+pub use model::map::op::{Condition, Op};
+pub use model::map::txn::Txn;
+pub use model::map::value::{Entry, Key, Position, Shape};
 pub use pool::{Pool, PoolOptions};
-pub use stream::{Delivery, EventId, Item, Reader, Serving, Sink, StepBuilder, Stream, StreamOptions};
+pub use step::StepBuilder;
+pub use stream::{Delivery, EventId, Item, Reader, Serving, Sink, Stream, StreamOptions};
 pub use url::{Blocking, Callers, EngineUrl, OpenOptions, RedisUrl, Settings, TlsFiles};

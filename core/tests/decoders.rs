@@ -1,7 +1,8 @@
 //! Properties of what reads bytes and text from outside: frames of items, numbers, and the URL of an engine.
 
 use bytes::Bytes;
-use ponos::model::{items, number};
+use ponos::model::map::items;
+use ponos::model::number;
 use ponos::{ErrorKind, Settings};
 use proptest::collection::vec;
 use proptest::prelude::*;

@@ -4,7 +4,7 @@ use std::ops::Bound;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos::model::value::Deadline;
+use ponos::model::map::value::Deadline;
 use ponos::{
     Bytes, Condition, Counted, Edited, Entry, Error, Event, Key, Position, Result, Shape, Snapshot, TxnDone,
     Written,

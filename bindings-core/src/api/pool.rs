@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ponos::border::{FetchedJobs, HostedJob, HostedWorker};
-use ponos::model::value::Deadline;
+use ponos::model::map::value::Deadline;
 use ponos::pool::{CatchUp, Count, Done, Limit, Moves, Overlap, Rate, TaskState, When, While, Whose};
 use ponos::{Error, ErrorKind, Result};
 

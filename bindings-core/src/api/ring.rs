@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos::model::value::Deadline;
+use ponos::model::map::value::Deadline;
 use ponos::ring::{Condition, Level, Owners, RingEvent, RingStatus, Version};
 use ponos::{Bytes, Error, Result, Shape};
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ponos::model::op::Op;
+use ponos::model::map::op::Op;
 use ponos::{Condition, Error, Result, Shape};
 
 use super::{CompareOptions, DeleteOptions, IncrFloatOptions, IncrOptions, SetOptions};

@@ -1,7 +1,7 @@
 //! The parts of transactions and steps.
 
-use ponos::model::op::Op;
-use ponos::model::value::Key;
+use ponos::model::map::op::Op;
+use ponos::model::map::value::Key;
 use ponos::{Bytes, Condition, Error, Result};
 
 use super::Needed;

@@ -3,7 +3,7 @@
 use std::slice;
 
 use ponos::model::op_id::OpId;
-use ponos::model::record::{Draft, Record};
+use ponos::model::stream::record::{Draft, Record};
 use ponos::{Bytes, Error, EventId, Result};
 
 use super::events;

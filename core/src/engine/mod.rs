@@ -5,7 +5,7 @@
 //! feature) checks the rules below.
 //!
 //! # Rules
-//! 1. **Atomic.** [`MapEngine::write`] decides a write as [`txn::eval`](crate::model::txn::eval) does, on the
+//! 1. **Atomic.** [`MapEngine::write`] decides a write as [`txn::eval`](crate::model::map::txn::eval) does, on the
 //!    state that all accepted writes before it have left, and applies all of it or nothing.
 //! 2. **Numbered.** An accepted write that changes something gets the next revision of its generation,
 //!    beginning with 1. A write that changes nothing, or is refused, gets none.
@@ -31,17 +31,18 @@ use bytes::Bytes;
 use tokio::sync::oneshot;
 
 use crate::error::{Error, Result};
-use crate::model::change::Batch;
-use crate::model::op::Refusal;
+use crate::model::map::change::Batch;
+use crate::model::map::op::Refusal;
+use crate::model::map::txn::Write;
+use crate::model::map::value::{Entry, Key, Position};
 use crate::model::op_id::OpId;
-use crate::model::txn::Write;
-use crate::model::value::{Entry, Key, Position};
 
 pub use self::status::ClientStatus;
-pub use crate::model::replica::Source;
+pub use crate::model::map::replica::Source;
 use pool::{PoolEngine, PoolId, PoolSink};
 use reply::Address;
-use stream::{Outcome, Step, StreamEngine, StreamId, StreamSink};
+use step::{Outcome, Step};
+use stream::{StreamEngine, StreamId, StreamSink};
 
 pub mod memory;
 pub mod pool;
@@ -49,6 +50,7 @@ pub mod pool;
 pub mod redis;
 pub mod reply;
 mod status;
+pub mod step;
 pub mod stream;
 #[cfg(feature = "testkit")]
 pub mod testkit;

@@ -1,33 +1,29 @@
-//! What an engine does for streams, and for what is done to several objects of a scope in one step.
+//! What an engine does for streams.
 //!
 //! # Rules
-//! 1. **Published once and in order.** [`StreamEngine::publish`] does what [`Log::publish`](crate::model::log::Log)
+//! 1. **Published once and in order.** [`StreamEngine::publish`] does what [`Log::publish`](crate::model::stream::log::Log)
 //!    does; the numbers of a life of a stream are contiguous from 1.
 //! 2. **Notified.** After a publish every [`StreamSink`] of the stream that [listens](StreamEngine::listen) is notified, with
 //!    the events or without. An engine whose messages may get lost looks by itself, about once a second, and passes on what
 //!    it finds, also to sinks that do not listen.
 //! 3. **Kept.** [`StreamEngine::read`] gives events from a number on, beginning with the first that is still there.
 //!    Numbers between two events that it gives are never missing.
-//! 4. **Groups are as the model has them.** [`GroupEngine::apply`] decides as [`Group::apply`](crate::model::group)
+//! 4. **Groups are as the model has them.** [`GroupEngine::apply`] decides as [`Group::apply`](crate::model::stream::group)
 //!    does, on the state that everything before it has left. A membership lasts until the consumer leaves, or until a
 //!    while after its [`GroupEngine`] is dropped or its process is gone; the engine renews it meanwhile.
-//! 5. **A step is whole.** [`super::Engine::step`] does all of a [`Step`] or nothing.
-//! 6. **Groups and what they have not settled end with the life of their stream.**
-//! 7. **History has a name.** An [`EventId`] names one event for ever. An engine that may have lost events begins a new
+//! 5. **Groups and what they have not settled end with the life of their stream.**
+//! 6. **History has a name.** An [`EventId`] names one event for ever. An engine that may have lost events begins a new
 //!    generation before it takes new ones, and says by [`StreamEngine::lineage`] what is left of an older one.
 
 use std::sync::Arc;
-use std::time::Duration;
 
-use super::{Engine, MapId, Reply, Request, Verdict};
+use super::Reply;
 use crate::error::{Error, Result};
-use crate::model::group::{self, Answer, ConsumerId, Group};
-use crate::model::lineage::Lineage;
-use crate::model::log::{self, Publish, Retention};
-use crate::model::op::Refusal;
-use crate::model::pool::cells::{self, Write};
-use crate::model::record::{Batch, EventId};
-use crate::model::settings::{Settings, Start};
+use crate::model::stream::group::{self, Answer, ConsumerId, Group};
+use crate::model::stream::lineage::Lineage;
+use crate::model::stream::log::{self, Publish, Retention};
+use crate::model::stream::record::{Batch, EventId};
+use crate::model::stream::settings::{Settings, Start};
 
 /// Names one stream of an engine, and what it must be.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -176,71 +172,5 @@ pub trait GroupEngine: Send + Sync {
 impl std::fmt::Debug for dyn GroupEngine {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(out, "GroupEngine(consumer {:x})", self.consumer())
-    }
-}
-
-/// A consumer's request to its group, as part of a [`Step`].
-#[derive(Clone, Debug)]
-pub struct Settlement {
-    /// The name of the stream.
-    pub stream: String,
-    /// The name of the group.
-    pub group: String,
-    /// The consumer that asks.
-    pub consumer: ConsumerId,
-    /// For what; the step is done only if all of it is.
-    pub request: group::Request,
-}
-
-/// What is done to objects of one scope: all of it, or nothing.
-#[derive(Clone, Debug, Default)]
-pub struct Step {
-    /// The scope.
-    pub scope: String,
-    /// What is settled.
-    pub settle: Option<Settlement>,
-    /// The name of a pool, and what the owner of one of its slots writes there.
-    pub pool: Option<(String, Write)>,
-    /// What is written, at most once to each map. Transactions, whose conditions are those of the step.
-    pub maps: Vec<(MapId, Request)>,
-    /// What is published, at most once to each stream.
-    pub publishes: Vec<(StreamId, Publish, Retention)>,
-}
-
-/// What became of a [`Step`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
-    /// All is done: what each map and each stream says to it.
-    Done {
-        /// In the order of the step.
-        maps: Vec<Verdict>,
-        /// In the order of the step.
-        publishes: Vec<log::Verdict>,
-    },
-    /// The conditions on a map do not hold.
-    Unmatched,
-    /// A map refuses an operation.
-    MapRefuses(Refusal),
-    /// A stream refuses an event.
-    StreamRefuses(log::Refusal),
-    /// The step was sent again, and what became of it the first time is not known any more.
-    Unknown,
-    /// The group refuses the settlement.
-    GroupRefuses(Answer),
-    /// The pool refuses the write.
-    PoolRefuses(cells::Verdict),
-}
-
-/// Where a step is done.
-#[derive(Clone)]
-pub(crate) struct Home {
-    pub(crate) engine: Arc<dyn Engine>,
-    pub(crate) scope: String,
-    pub(crate) timeout: Duration,
-}
-
-impl std::fmt::Debug for Home {
-    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "Home({:?})", self.scope)
     }
 }

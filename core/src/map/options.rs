@@ -5,10 +5,10 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use crate::error::{Error, Result};
-use crate::model::filter::Filter;
+use crate::model::map::filter::Filter;
+use crate::model::map::op::Condition;
+use crate::model::map::value::Position;
 use crate::model::name;
-use crate::model::op::Condition;
-use crate::model::value::Position;
 
 /// How to open a map.
 #[derive(Clone, Debug, PartialEq, Eq)]

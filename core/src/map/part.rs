@@ -5,12 +5,12 @@ use std::sync::Arc;
 use super::shared::refused;
 use super::write::TxnBuilder;
 use super::{Map, Shared};
-use crate::engine::stream::Home;
+use crate::engine::step::Home;
 use crate::engine::{MapId, Request, Verdict};
 use crate::error::{Error, Result};
-use crate::model::op::Refusal;
-use crate::model::txn::Write;
-use crate::model::value::Position;
+use crate::model::map::op::Refusal;
+use crate::model::map::txn::Write;
+use crate::model::map::value::Position;
 use crate::rt::Pass;
 use crate::time::Instant;
 

@@ -15,10 +15,10 @@ use super::watch::Watcher;
 use crate::engine::{Log, MapEngine};
 use crate::error::Result;
 use crate::limits;
-use crate::model::event::{Event, Reason};
-use crate::model::filter::Filter;
-use crate::model::history::History;
-use crate::model::value::{Entry, Key, Position};
+use crate::model::map::event::{Event, Reason};
+use crate::model::map::filter::Filter;
+use crate::model::map::history::History;
+use crate::model::map::value::{Entry, Key, Position};
 use crate::time::{self, Instant};
 
 /// How many keys are sorted where a watcher begins; more take longer than its caller should wait.

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::model::entries::Entries;
-use crate::model::value::{Entry, Key, Position};
+use crate::model::map::entries::Entries;
+use crate::model::map::value::{Entry, Key, Position};
 
 /// What a replica shows: swapped as a whole, so a batch or a transaction becomes visible at once.
 #[derive(Clone, Debug, Default)]

@@ -6,13 +6,13 @@ use std::time::Duration;
 use super::local::{Cause, LocalMap, Need, Status};
 use crate::engine::{Engine, Log, MapEngine, MapId, Page, Request, Scanned, Sink, Source, Tip};
 use crate::error::{Error, Result};
-use crate::model::change::Batch;
-use crate::model::join::Join;
-use crate::model::op::Op;
+use crate::model::map::change::Batch;
+use crate::model::map::join::Join;
+use crate::model::map::op::Op;
+use crate::model::map::replica::{Snapshot, Standing};
+use crate::model::map::txn::{Txn, Write};
+use crate::model::map::value::Position;
 use crate::model::op_id::OpId;
-use crate::model::replica::{Snapshot, Standing};
-use crate::model::txn::{Txn, Write};
-use crate::model::value::Position;
 use crate::time::{self, Instant};
 
 /// How often the newest position is compared, so that a lost last message is noticed.

@@ -9,7 +9,7 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use super::{Map, MapOptions, SetOptions, Written};
 use crate::error::{Error, Result};
-use crate::model::value::Key;
+use crate::model::map::value::Key;
 
 /// Converts values to bytes and back.
 ///

@@ -8,7 +8,7 @@ use futures_core::Stream;
 
 use super::channel::Channel;
 use super::local::LocalMap;
-use crate::model::event::Event;
+use crate::model::map::event::Event;
 
 /// The changes of a map, in order and without gaps.
 ///

@@ -11,11 +11,11 @@ use super::options::{DeleteOptions, IncrFloatOptions, IncrOptions, SetOptions};
 use super::shared::Done;
 use crate::error::{Error, Result};
 use crate::limits;
-use crate::model::items;
+use crate::model::map::items;
+use crate::model::map::op::{Condition, Op};
+use crate::model::map::txn::{Txn, Write};
+use crate::model::map::value::{Entry, Key, Shape};
 use crate::model::number;
-use crate::model::op::{Condition, Op};
-use crate::model::txn::{Txn, Write};
-use crate::model::value::{Entry, Key, Shape};
 use crate::time;
 
 /// The longest time to live: 100 years.

@@ -7,7 +7,8 @@
 
 use std::collections::BTreeMap;
 
-use super::group::ConsumerId;
+/// A member of a group.
+pub type MemberId = u64;
 
 /// How long a member without heartbeats is still taken for alive, in milliseconds.
 pub const LEASE: u64 = 5_000;
@@ -15,14 +16,14 @@ pub const LEASE: u64 = 5_000;
 /// The counts that a watcher has seen, and since when each has been the same, in milliseconds of its own clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Watch {
-    seen: BTreeMap<ConsumerId, (u64, u64)>,
+    seen: BTreeMap<MemberId, (u64, u64)>,
 }
 
 impl Watch {
     /// Takes in the counts of members at `now`; those that are not among them are forgotten.
-    pub fn observe(&mut self, counts: impl IntoIterator<Item = (ConsumerId, u64)>, now: u64) {
+    pub fn observe(&mut self, counts: impl IntoIterator<Item = (MemberId, u64)>, now: u64) {
         let before = std::mem::take(&mut self.seen);
-        let since = |(member, count): (ConsumerId, u64)| {
+        let since = |(member, count): (MemberId, u64)| {
             let known = before.get(&member).filter(|(known, _)| *known == count);
             (member, (count, known.map_or(now, |(_, since)| *since)))
         };
@@ -35,7 +36,7 @@ impl Watch {
     }
 
     /// Those whose count has stood still for `lease`, each with that count.
-    pub fn dead(&self, lease: u64, now: u64) -> impl Iterator<Item = (ConsumerId, u64)> {
+    pub fn dead(&self, lease: u64, now: u64) -> impl Iterator<Item = (MemberId, u64)> {
         let stands = move |since: u64| now.saturating_sub(since) >= lease;
         self.seen.iter().filter(move |(_, (_, since))| stands(*since)).map(|(id, (count, _))| (*id, *count))
     }
@@ -45,7 +46,7 @@ impl Watch {
 mod tests {
     use super::*;
 
-    fn dead(watch: &Watch, now: u64) -> Vec<(ConsumerId, u64)> {
+    fn dead(watch: &Watch, now: u64) -> Vec<(MemberId, u64)> {
         watch.dead(5_000, now).collect()
     }
 

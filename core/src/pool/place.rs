@@ -148,7 +148,8 @@ impl Pool {
             Ok(added) => Ok(Some(self.added(slot, id, added))),
             Err((Refused::Moved, _)) => Ok(None),
             Err((Refused::Conflict, repeated)) if spec.work == Work::Resident => {
-                let message = format!("the key {:?} has a resident already: notify it, or stop it first", new.name);
+                let message =
+                    format!("the key {:?} has a resident already: notify it, or stop it first", new.name);
                 Err(Error::conflict(message).with_maybe_applied(repeated))
             }
             Err((refused, repeated)) => Err(error(&refused).with_maybe_applied(repeated)),

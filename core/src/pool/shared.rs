@@ -10,7 +10,7 @@ use tokio::sync::{Notify, watch};
 use super::board;
 use super::options::{GROUP, PoolOptions};
 use crate::engine::pool::{PoolEngine, PoolId, PoolSink, Topic};
-use crate::engine::stream::Home;
+use crate::engine::step::Home;
 use crate::engine::{Engine, Reply};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::pool::backlog::Change;

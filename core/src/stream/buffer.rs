@@ -13,8 +13,8 @@ use tokio::sync::{Notify, oneshot, watch};
 use super::event::{Event, Item};
 use crate::engine::stream::GroupEngine;
 use crate::error::{Error, ErrorKind, Result};
-use crate::model::consumer::{Answered, BatchId, Consumer, Handed, Rules};
-use crate::model::group::{ConsumerId, Place};
+use crate::model::stream::consumer::{Answered, BatchId, Consumer, Handed, Rules};
+use crate::model::stream::group::{ConsumerId, Place};
 use crate::time::{self, Instant};
 
 /// What is to become of an event.

@@ -4,8 +4,8 @@ use std::fmt;
 
 use bytes::Bytes;
 
-use crate::model::cursor::Gap;
-use crate::model::record::{EventId, Record};
+use crate::model::stream::cursor::Gap;
+use crate::model::stream::record::{EventId, Record};
 
 /// An event of a stream. A clone shares its content.
 #[derive(Clone, PartialEq, Eq)]

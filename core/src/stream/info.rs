@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use super::Stream;
 use crate::error::{Error, Result};
-use crate::model::group::Group;
 use crate::model::lease;
-use crate::model::record::EventId;
+use crate::model::stream::group::Group;
+use crate::model::stream::record::EventId;
 use crate::time;
 
 /// The state of a stream.

@@ -11,8 +11,8 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 
 use crate::engine::stream::StreamSink;
-use crate::model::cursor::{Cursor, Step};
-use crate::model::record::{Batch, EventId};
+use crate::model::stream::cursor::{Cursor, Step};
+use crate::model::stream::record::{Batch, EventId};
 
 /// How many bytes of events are kept for readers and sinks that are a moment behind.
 const KEPT: usize = 1 << 20;

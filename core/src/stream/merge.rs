@@ -11,7 +11,7 @@ use super::options::{LONGEST, ReaderOptions, millis};
 use super::pull::{Pull, Pulled};
 use super::{Reader, Stream};
 use crate::error::{Error, Result};
-use crate::model::merge::Merge;
+use crate::model::stream::merge::Merge;
 use crate::time;
 
 /// An item of one of several streams.

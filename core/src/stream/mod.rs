@@ -21,6 +21,7 @@ mod info;
 mod local;
 mod merge;
 mod options;
+mod part;
 mod publish;
 mod pull;
 mod reader;
@@ -28,14 +29,13 @@ mod reply;
 pub(crate) mod serve;
 mod shared;
 mod sink;
-mod step;
 mod task;
 
 pub use crate::model::call::CancelLevel;
-pub use crate::model::cursor::Gap;
-pub use crate::model::log::{Retention, WhenBehind};
-pub use crate::model::record::EventId;
-pub use crate::model::settings::{Order, Start};
+pub use crate::model::stream::cursor::Gap;
+pub use crate::model::stream::log::{Retention, WhenBehind};
+pub use crate::model::stream::record::EventId;
+pub use crate::model::stream::settings::{Order, Start};
 pub use event::{Event, Item};
 pub use info::{GroupInfo, StreamInfo};
 pub use merge::{MAX_WAIT, Merged, MergedReader, merge};
@@ -45,9 +45,9 @@ pub use reader::Reader;
 pub use reply::REPLY_TO;
 pub use serve::{Cancellation, ServeCounts, ServeOptions, Serving};
 pub use sink::{Answer, Delivery, Sink, Ticket};
-pub(crate) use step::Companion;
-pub use step::StepBuilder;
 
+pub(crate) use part::{Ack, Part};
+pub(crate) use publish::refused;
 pub(crate) use serve::caught;
 pub(crate) use shared::Shared;
 

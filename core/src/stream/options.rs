@@ -5,12 +5,12 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use crate::error::{Error, Result};
-use crate::model::group::LaneId;
-use crate::model::log::{Retention, WhenBehind};
 use crate::model::name;
-use crate::model::record::{MAX_HEADER, MAX_HEADERS, MAX_KEY};
-use crate::model::settings::{Order, Settings, Start};
-use crate::model::topic::Topics;
+use crate::model::stream::group::LaneId;
+use crate::model::stream::log::{Retention, WhenBehind};
+use crate::model::stream::record::{MAX_HEADER, MAX_HEADERS, MAX_KEY};
+use crate::model::stream::settings::{Order, Settings, Start};
+use crate::model::stream::topic::Topics;
 
 /// How a stream is opened.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -10,11 +10,11 @@ use super::options::{PublishOptions, millis};
 use super::reply::REPLY_TO;
 use crate::error::{Error, ErrorKind, Result};
 use crate::limits::{self, PARTS};
-use crate::model::lineage::Lineage;
-use crate::model::log::{Fate, Item, Publish, Refusal, Verdict};
 use crate::model::op_id::OpId;
-use crate::model::record::{Draft, EventId, Record};
-use crate::model::topic;
+use crate::model::stream::lineage::Lineage;
+use crate::model::stream::log::{Fate, Item, Publish, Refusal, Verdict};
+use crate::model::stream::record::{Draft, EventId, Record};
+use crate::model::stream::topic;
 use crate::retry::Attempts;
 use crate::rt::span;
 use crate::time;
@@ -210,7 +210,7 @@ fn published(generation: u64, fate: Fate, lineage: &Lineage) -> Published {
 }
 
 /// The error for a refused request.
-pub(super) fn refused(refusal: Refusal) -> Error {
+pub(crate) fn refused(refusal: Refusal) -> Error {
     match refusal {
         Refusal::LastDiffers => Error::conflict("the last event of the stream is another one"),
         Refusal::Missing => Error::not_found("the stream does not exist, and this publish wants it to"),

@@ -13,10 +13,10 @@ use super::options::ReaderOptions;
 use super::pull::Pulled;
 use super::shared::Shared;
 use crate::error::{Error, ErrorKind, Result};
-use crate::model::cursor::{Cursor, Gap, Step, Turn};
-use crate::model::record::{Batch, EventId};
-use crate::model::settings::Start;
-use crate::model::topic::Topics;
+use crate::model::stream::cursor::{Cursor, Gap, Step, Turn};
+use crate::model::stream::record::{Batch, EventId};
+use crate::model::stream::settings::Start;
+use crate::model::stream::topic::Topics;
 use crate::time::{self, Instant};
 
 /// How many events are read from the engine in one step.

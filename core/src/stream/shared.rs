@@ -10,11 +10,12 @@ use super::buffer::DeliveryBuffer;
 use super::local::LocalStream;
 use super::options::StreamOptions;
 use crate::engine::Engine;
-use crate::engine::stream::{Home, StreamEngine, StreamId, StreamSink, Tail};
+use crate::engine::step::Home;
+use crate::engine::stream::{StreamEngine, StreamId, StreamSink, Tail};
 use crate::error::{Error, Result};
-use crate::model::lineage::Lineage;
 use crate::model::op_id::OpId;
-use crate::model::record::EventId;
+use crate::model::stream::lineage::Lineage;
+use crate::model::stream::record::EventId;
 use crate::rt::{Gate, Pass, Tasks};
 use crate::time::{self, Instant};
 

@@ -10,17 +10,17 @@ use super::Stream;
 use super::buffer::{AckKind, Delivered, DeliveryBuffer};
 use super::event::{Event, Item};
 use super::options::{SinkOptions, millis};
+use super::part::Ack;
 use super::pull::{Pull, Pulled};
 use super::shared::Shared;
-use super::step::StepBuilder;
 use super::task::Task;
 use crate::engine::stream::{GroupEngine, Joined, other_settings};
 use crate::error::{Error, ErrorKind, Result};
-use crate::model::consumer::Rules;
-use crate::model::group::{ConsumerId, Place};
 use crate::model::name;
-use crate::model::record::EventId;
-use crate::model::settings::{Settings, Start};
+use crate::model::stream::consumer::Rules;
+use crate::model::stream::group::{ConsumerId, Place};
+use crate::model::stream::record::EventId;
+use crate::model::stream::settings::{Settings, Start};
 use crate::time;
 
 /// A consumer of a group. It is cheap to clone, so that several tasks can take events from it.
@@ -348,7 +348,7 @@ impl Delivery {
         self.ticket
     }
 
-    pub(super) fn answer(&self) -> Answer<'_> {
+    pub(crate) fn answer(&self) -> Answer<'_> {
         Answer { ticket: self.ticket, inner: &self.inner }
     }
 
@@ -381,11 +381,6 @@ impl Delivery {
     pub fn progress(&self) -> Result<()> {
         self.answer().progress()
     }
-
-    /// See [`Answer::ack_with`].
-    pub async fn ack_with(&self, step: StepBuilder) -> Result<()> {
-        self.answer().ack_with(step).await
-    }
 }
 
 /// Acknowledges an event, or gives it back. *Errors* of all methods: `Fenced` if the event does not belong to
@@ -403,7 +398,7 @@ impl std::fmt::Debug for Answer<'_> {
     }
 }
 
-impl Answer<'_> {
+impl<'a> Answer<'a> {
     /// Acknowledges the event. When this returns, it is not delivered again.
     ///
     /// *Cost*: a round trip; concurrent calls share it.
@@ -441,15 +436,11 @@ impl Answer<'_> {
         done.map_err(|error| error.at("sink.progress", &self.inner.group))
     }
 
-    /// Acknowledges the event and does the writes of `step`, in one atomic step: both happen, or neither.
-    ///
-    /// *Errors*: `Conflict` if a condition of the step does not hold; then nothing has changed, and the event
-    /// can still be answered in another way. Otherwise the errors of its parts. *Cost*: one round trip.
-    pub async fn ack_with(self, step: StepBuilder) -> Result<()> {
+    /// The event, as the part of a step.
+    pub(crate) fn part(self) -> Ack<'a> {
         let Inner { shared, buffer, group, .. } = self.inner;
         let Ticket { membership, consumer, place } = self.ticket;
-        let done = step.settle(shared, buffer, group, (membership, consumer), place);
-        done.await.map_err(|error| error.at("sink.ack_with", group))
+        Ack { shared, buffer, group, membership, consumer, place }
     }
 }
 

@@ -17,9 +17,9 @@ use super::local::Known;
 use super::shared::Shared;
 use crate::engine::stream::GroupEngine;
 use crate::error::Result;
-use crate::model::cursor::{self as history, Cursor};
-use crate::model::group::{Answer, LaneId, Place, Request, Taking, Waiting};
-use crate::model::settings::{Settings, Start};
+use crate::model::stream::cursor::{self as history, Cursor};
+use crate::model::stream::group::{Answer, LaneId, Place, Request, Taking, Waiting};
+use crate::model::stream::settings::{Settings, Start};
 use crate::time::{self, Instant};
 
 mod ack;

@@ -7,7 +7,8 @@
 
 use std::time::{Duration, Instant};
 
-use ponos::stream::{Item, Order, ReaderOptions, SinkOptions, Start, StepBuilder};
+use ponos::StepBuilder;
+use ponos::stream::{Item, Order, ReaderOptions, SinkOptions, Start};
 use ponos::{ErrorKind, Ponos, Result, Status, StreamOptions};
 use ponos_test_support::{Proxy, RedisServer, soon, until};
 

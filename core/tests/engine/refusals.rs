@@ -1,7 +1,8 @@
 //! What is refused at the first call, on every engine: the error says what is wrong, with the limit, and nothing is written.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
-use ponos::stream::{Message, PublishOptions, SinkOptions, Start, StepBuilder, WhenBehind};
+use ponos::StepBuilder;
+use ponos::stream::{Message, PublishOptions, SinkOptions, Start, WhenBehind};
 use ponos::{Error, ErrorKind, MapOptions, Ponos, Result, StreamOptions};
 use ponos_test_support::{RedisServer, soon};
 

@@ -15,15 +15,15 @@ use bytes::Bytes;
 use ponos::engine::redis::Redis;
 use ponos::engine::stream::{StreamId, StreamSink};
 use ponos::engine::{Engine, MapEngine, MapId, Request, Sink, Source, Verdict};
-use ponos::model::change::Batch;
-use ponos::model::entries::Entries;
-use ponos::model::group::{self, Answer, Taking};
-use ponos::model::op::{Condition, Context, Op};
+use ponos::model::map::change::Batch;
+use ponos::model::map::entries::Entries;
+use ponos::model::map::op::{Condition, Context, Op};
+use ponos::model::map::txn::{self, Txn, Write};
+use ponos::model::map::value::{Key, Position, Shape};
 use ponos::model::op_id::OpId;
-use ponos::model::record::{self, EventId};
-use ponos::model::settings::Start;
-use ponos::model::txn::{self, Txn, Write};
-use ponos::model::value::{Key, Position, Shape};
+use ponos::model::stream::group::{self, Answer, Taking};
+use ponos::model::stream::record::{self, EventId};
+use ponos::model::stream::settings::Start;
 use ponos::{EngineUrl, Result, Settings};
 use ponos_test_support::RedisServer;
 
@@ -122,9 +122,9 @@ async fn nobody_takes_events_that_the_server_has_lost() -> Result<()> {
         let engine = connect(&server).await?;
         let link = engine.stream(id.clone(), Arc::downgrade(&sink)).await?;
         let member = link
-            .join("g".into(), ponos::model::settings::Settings::default(), Start::First)
+            .join("g".into(), ponos::model::stream::settings::Settings::default(), Start::First)
             .await?
-            .member("g", &ponos::model::settings::Settings::default())?;
+            .member("g", &ponos::model::stream::settings::Settings::default())?;
         let taking = Taking { to, fresh: vec![(1, to)], ..Taking::default() };
         let answer = member.apply(group::Request::Take(vec![taking])).await?;
         assert_eq!(answer == Answer::Done, taken, "{answer:?} to who has heard of {heard}");

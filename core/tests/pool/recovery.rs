@@ -4,8 +4,8 @@
 use std::future::pending;
 use std::time::Duration;
 
+use ponos::StepBuilder;
 use ponos::pool::{Handlers, Job, Pool, PoolOptions, TaskOptions};
-use ponos::stream::StepBuilder;
 use ponos::{Error, Map, Ponos, Result};
 use ponos_test_support::{Proxy, RedisServer, soon, until};
 use tokio::task::{JoinSet, LocalSet};

@@ -3,8 +3,9 @@
 
 use std::time::Duration;
 
+use ponos::StepBuilder;
 use ponos::pool::{Handlers, Job, Pool, PoolOptions, Resident, TaskOptions};
-use ponos::stream::{Message, StepBuilder};
+use ponos::stream::Message;
 use ponos::{Condition, ErrorKind, Map, Ponos, Result};
 use ponos_test_support::{Proxy, RedisServer, Victim, soon, until};
 

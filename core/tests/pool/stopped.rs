@@ -11,8 +11,9 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use ponos::StepBuilder;
 use ponos::pool::{Handlers, Job, Pool, PoolOptions, Resident, TaskOptions, Turn, WorkOptions};
-use ponos::stream::{Cancellation, Delivery, Item, Message, SinkOptions, Start, StepBuilder, Stream};
+use ponos::stream::{Cancellation, Delivery, Item, Message, SinkOptions, Start, Stream};
 use ponos::{Error, Map, Ponos, Result};
 use ponos_test_support::{Proxy, RedisServer, Victim, soon, until};
 use tokio::sync::watch;

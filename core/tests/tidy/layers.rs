@@ -11,6 +11,7 @@ const LAYERS: &[&[&str]] = &[
     &["time", "rt", "retry", "metrics"],
     &["engine", "wire", "discovery"],
     &["map", "stream"],
+    &["step"],
     &["pool", "ring"],
     &["border", "client"],
     &["simulation"],
@@ -131,7 +132,7 @@ fn name(text: &str) -> &str {
 
 #[test]
 fn a_use_of_a_higher_layer_is_found() {
-    let text = "use crate::{error::Error, model::op, pool};\nuse super::super::client::Ponos;\n\
+    let text = "use crate::{error::Error, model::map::op, pool};\nuse super::super::client::Ponos;\n\
                 use crate::Thing;\n#[cfg(test)]\nuse crate::ring;\n// crate::ring\nfn f(_: crate::map::Map) {}";
     let source = Source { path: "core/src/map/task.rs".into(), text: text.into() };
     let found = upward(&source);

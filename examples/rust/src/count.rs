@@ -2,7 +2,7 @@
 //! once, whatever happens to the consumer.
 
 use ponos::stream::{Delivery, Item, Sink, SinkOptions, Start};
-use ponos::{Codec, Error, ErrorKind, Json, Map, Result, StepBuilder};
+use ponos::{Codec, Error, ErrorKind, Json, Map, Result};
 use tokio::task::JoinSet;
 
 use crate::departures::Departures;
@@ -48,7 +48,7 @@ async fn count(event: &Delivery, totals: &Map) -> Result<bool> {
     let key = |what: &str| format!("{}/{what}", flight.origin);
     let txn = totals.txn().incr(&key("flights"), 1).incr(&key("delay"), flight.delay);
     let txn = if flight.late() { txn.incr(&key("late"), 1) } else { txn };
-    match event.ack_with(StepBuilder::new().map(txn)).await {
+    match event.ack_with(txn).await {
         // Who was silent for too long has lost the flight to another consumer.
         Err(error) if error.kind() == ErrorKind::Fenced => Ok(false),
         counted => counted.map(|()| true),

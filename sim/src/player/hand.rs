@@ -3,7 +3,8 @@
 
 use std::time::Duration;
 
-use ponos::stream::{Message, PublishOptions, Published, StepBuilder};
+use ponos::StepBuilder;
+use ponos::stream::{Message, PublishOptions, Published};
 use ponos::{Condition, Error, ErrorKind, Map, Result, SetOptions, Written};
 use tokio::time::sleep_until;
 

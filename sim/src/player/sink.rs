@@ -4,7 +4,8 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use ponos::stream::{Delivery, Item, Order, Sink, SinkOptions, Start, StepBuilder};
+use ponos::StepBuilder;
+use ponos::stream::{Delivery, Item, Order, Sink, SinkOptions, Start};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use ponos::Map;
+use ponos::StepBuilder;
 use ponos::pool::{Handlers, Job, Resident, WorkOptions};
-use ponos::stream::StepBuilder;
 use tokio::time::{sleep, timeout};
 
 use super::{PATIENCE, Player, Stage, chance_for};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use ponos::model::op::{self, Condition};
+use ponos::model::map::op::{self, Condition};
 use ponos::model::ring::PeerId;
 use ponos::model::ring::change::Change;
 use ponos::model::ring::page::{Page, Wanted};

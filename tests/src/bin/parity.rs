@@ -61,6 +61,8 @@ fn names(language: Language, root: &Path) -> Result<BTreeSet<String>, String> {
                 "ring/mod",
                 "ring/multistore",
                 "ring/store",
+                "step/ack",
+                "step/mod",
                 "stream/info",
                 "stream/merge",
                 "stream/mod",
@@ -69,7 +71,6 @@ fn names(language: Language, root: &Path) -> Result<BTreeSet<String>, String> {
                 "stream/reply",
                 "stream/serve",
                 "stream/sink",
-                "stream/step",
             ];
             let texts =
                 files.map(|file| std::fs::read_to_string(root.join("core/src").join(format!("{file}.rs"))));

@@ -6,8 +6,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use ponos::StepBuilder;
 use ponos::stream::{
-    Delivery, Item, Message, Order, PublishOptions, ReaderOptions, Sink, SinkOptions, Start, StepBuilder,
+    Delivery, Item, Message, Order, PublishOptions, ReaderOptions, Sink, SinkOptions, Start,
 };
 use ponos::{Error, ErrorKind, Map, Ponos, Result, Stream};
 use tokio::task::JoinHandle;

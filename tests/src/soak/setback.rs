@@ -6,7 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use ponos::stream::{Item, PublishOptions, ReaderOptions, SinkOptions, Start, StepBuilder};
+use ponos::StepBuilder;
+use ponos::stream::{Item, PublishOptions, ReaderOptions, SinkOptions, Start};
 use ponos::{Event, Map, Ponos, Reason, Result, Stream};
 use ponos_test_support::{Chance, SavedServer};
 use tokio::sync::Barrier;

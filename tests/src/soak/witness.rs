@@ -80,6 +80,6 @@ pub fn items(value: &Bytes, shape: Shape) -> Vec<String> {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     match shape {
         Shape::Plain => vec![text(value)],
-        _ => ponos::model::items::split(value).map(|item| text(&item)).collect(),
+        _ => ponos::model::map::items::split(value).map(|item| text(&item)).collect(),
     }
 }

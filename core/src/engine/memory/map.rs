@@ -9,12 +9,12 @@ use smallvec::smallvec;
 
 use crate::engine::{Log, MapEngine, MapId, Page, Reply, Request, Sink, Source, Tip, Verdict};
 use crate::error::{Error, Result};
-use crate::model::change::{Batch, Change};
-use crate::model::entries::Entries;
-use crate::model::op::Context;
+use crate::model::map::change::{Batch, Change};
+use crate::model::map::entries::Entries;
+use crate::model::map::op::Context;
+use crate::model::map::txn::{self, Decision, Write};
+use crate::model::map::value::{Entry, Key, Position};
 use crate::model::op_id::OpId;
-use crate::model::txn::{self, Decision, Write};
-use crate::model::value::{Entry, Key, Position};
 use crate::{rt, time};
 
 /// What the process holds of one map.

@@ -21,7 +21,8 @@ use tokio::sync::oneshot;
 
 use super::pool::{PoolEngine, PoolId, PoolSink};
 use super::reply::{Address, Mailbox};
-use super::stream::{Outcome, Step, StreamEngine, StreamId, StreamSink};
+use super::step::{Outcome, Step};
+use super::stream::{StreamEngine, StreamId, StreamSink};
 use super::{Engine, MapEngine, MapId, Reply, Sink};
 use crate::error::{Error, Result};
 use crate::time;

@@ -8,12 +8,12 @@ use super::map::{MapState, Prepared};
 use super::stream::StreamState;
 use super::{Memory, Objects, Store};
 use crate::engine::Verdict;
-use crate::engine::stream::{Outcome, Step};
+use crate::engine::step::{Outcome, Step};
 use crate::error::Result;
-use crate::model::group::Answer;
-use crate::model::log;
-use crate::model::op::Context;
+use crate::model::map::op::Context;
 use crate::model::pool::cells;
+use crate::model::stream::group::Answer;
+use crate::model::stream::log;
 use crate::time;
 
 /// The objects of a step by their names, locked.

@@ -9,11 +9,11 @@ use parking_lot::Mutex;
 use crate::engine::Reply;
 use crate::engine::stream::{GroupEngine, Joined, StreamEngine, StreamId, StreamSink, Tail};
 use crate::error::{Error, Result};
-use crate::model::group::{Answer, ConsumerId, Group, Request};
-use crate::model::lineage::Lineage;
-use crate::model::log::{Log, Publish, Retention, Verdict};
-use crate::model::record::{Batch, EventId};
-use crate::model::settings::{Settings, Start};
+use crate::model::stream::group::{Answer, ConsumerId, Group, Request};
+use crate::model::stream::lineage::Lineage;
+use crate::model::stream::log::{Log, Publish, Retention, Verdict};
+use crate::model::stream::record::{Batch, EventId};
+use crate::model::stream::settings::{Settings, Start};
 use crate::time;
 
 /// What the process holds of one stream.

@@ -1,8 +1,8 @@
 //! Numbers that the scripts and the engine both go by. They are written here, and put into the scripts by name.
 
-use crate::model::log;
-use crate::model::op::Refusal;
-use crate::model::value::Shape;
+use crate::model::map::op::Refusal;
+use crate::model::map::value::Shape;
+use crate::model::stream::log;
 
 /// The status of a retried write whose fate the log cannot tell.
 pub(super) const UNKNOWN: i64 = -100;

@@ -23,6 +23,7 @@ mod pool;
 mod resp;
 mod room;
 mod script;
+mod step;
 mod stream;
 
 #[cfg(test)]
@@ -39,9 +40,10 @@ use super::pool::{PoolEngine, PoolId, PoolSink};
 use super::{Engine, MapEngine, MapId, Reply, Sink};
 use crate::engine::ClientStatus;
 use crate::engine::reply::{Address, Mailbox};
-use crate::engine::stream::{Outcome, Step, StreamEngine, StreamId, StreamSink};
+use crate::engine::step::{Outcome, Step};
+use crate::engine::stream::{StreamEngine, StreamId, StreamSink};
 use crate::error::{Error, Result};
-use crate::model::group::ConsumerId;
+use crate::model::stream::group::ConsumerId;
 use crate::time;
 use crate::url::{RedisUrl, Settings};
 use batcher::Batcher;

@@ -4,10 +4,10 @@ use bytes::Bytes;
 
 use super::{Bench, Case, Verdict};
 use crate::error::{ErrorKind, Result};
-use crate::model::change::Effect;
-use crate::model::op::{Condition, Op, Refusal};
-use crate::model::txn::{Txn, Write};
-use crate::model::value::Shape;
+use crate::model::map::change::Effect;
+use crate::model::map::op::{Condition, Op, Refusal};
+use crate::model::map::txn::{Txn, Write};
+use crate::model::map::value::Shape;
 
 /// Every case with its name.
 pub(super) const ALL: &[Case] = &[
@@ -81,9 +81,9 @@ async fn numbered(bench: &Bench<'_>) -> Result<()> {
 }
 
 /// The position of a revision in the map's present generation.
-async fn at(map: &super::Opened, revision: u64) -> Result<crate::model::value::Position> {
+async fn at(map: &super::Opened, revision: u64) -> Result<crate::model::map::value::Position> {
     let generation = map.link.tip().await?.map_or(0, |tip| tip.position.generation);
-    Ok(crate::model::value::Position { generation, revision })
+    Ok(crate::model::map::value::Position { generation, revision })
 }
 
 async fn told(bench: &Bench<'_>) -> Result<()> {
@@ -123,7 +123,7 @@ async fn kept(bench: &Bench<'_>) -> Result<()> {
     for number in 1..10 {
         last = map.applied("k", set(&number.to_string())).await?;
     }
-    let from = crate::model::value::Position { revision: 4, ..last };
+    let from = crate::model::map::value::Position { revision: 4, ..last };
     let mut page = map.link.log(from).await?;
     let mut batches = std::mem::take(&mut page.batches);
     while let Some(next) = page.next {
@@ -138,7 +138,7 @@ async fn kept(bench: &Bench<'_>) -> Result<()> {
     );
     assert!(changes.iter().all(|change| change.id.writer == map.writer && change.id.seq == change.revision));
     assert!(matches!(&changes[0].effects[..], [Effect::Put { value, .. }] if *value == "3"));
-    let beyond = crate::model::value::Position { revision: 11, ..last };
+    let beyond = crate::model::map::value::Position { revision: 11, ..last };
     assert!(map.link.log(beyond).await?.batches.is_empty());
     Ok(())
 }

@@ -16,11 +16,11 @@ use parking_lot::Mutex;
 
 use super::{Engine, MapEngine, MapId, Request, Sink, Source, Verdict};
 use crate::error::Result;
-use crate::model::change::Batch;
-use crate::model::op::Op;
+use crate::model::map::change::Batch;
+use crate::model::map::op::Op;
+use crate::model::map::txn::Write;
+use crate::model::map::value::{Key, Position};
 use crate::model::op_id::OpId;
-use crate::model::txn::Write;
-use crate::model::value::{Key, Position};
 
 /// A case: its name, and what it does.
 type Case = (&'static str, for<'a> fn(&'a Bench<'a>) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>);

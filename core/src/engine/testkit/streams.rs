@@ -6,19 +6,18 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 
 use super::{Bench, Case};
-use crate::engine::stream::{
-    GroupEngine, Joined, Outcome, Settlement, Step, StreamEngine, StreamId, StreamSink, Tail,
-};
+use crate::engine::step::{Outcome, Settlement, Step};
+use crate::engine::stream::{GroupEngine, Joined, StreamEngine, StreamId, StreamSink, Tail};
 use crate::engine::{MapId, Request as MapRequest, Verdict as MapVerdict};
 use crate::error::{ErrorKind, Result};
-use crate::model::group::{Answer, Group, LaneId, Request, Run, Settling, Taking};
 use crate::model::hash;
-use crate::model::log::{Item, Log, Publish, Refusal, Retention, Verdict, WhenBehind};
-use crate::model::op::{Condition, Op};
+use crate::model::map::op::{Condition, Op};
+use crate::model::map::txn::{Txn, Write};
 use crate::model::op_id::OpId;
-use crate::model::record::{Batch, Draft, EventId, Record};
-use crate::model::settings::{Order, Settings, Start};
-use crate::model::txn::{Txn, Write};
+use crate::model::stream::group::{Answer, Group, LaneId, Request, Run, Settling, Taking};
+use crate::model::stream::log::{Item, Log, Publish, Refusal, Retention, Verdict, WhenBehind};
+use crate::model::stream::record::{Batch, Draft, EventId, Record};
+use crate::model::stream::settings::{Order, Settings, Start};
 
 /// Every case with its name.
 pub(super) const ALL: &[Case] = &[
@@ -401,7 +400,7 @@ async fn steps(bench: &Bench<'_>) -> Result<()> {
     assert_eq!(again, Outcome::GroupRefuses(Answer::Lost(vec![(0, 1)])));
     let far = Op::Incr { by: 5, min: 0, max: 2 };
     let refused = bench.engine.step(step(2, far, plain([102]))).await?;
-    assert_eq!(refused, Outcome::MapRefuses(crate::model::op::Refusal::OutOfBounds));
+    assert_eq!(refused, Outcome::MapRefuses(crate::model::map::op::Refusal::OutOfBounds));
     let expects = Publish { expect_last: Some(9), ..plain([103]) };
     let refused = bench.engine.step(step(2, incr(), expects)).await?;
     assert_eq!(refused, Outcome::StreamRefuses(Refusal::LastDiffers));

@@ -4,11 +4,11 @@
 
 use bytes::Bytes;
 
-use super::super::change::Effect;
-use super::super::op::{self, Context, Outcome, Refusal};
-use super::super::value::{Deadline, Entry, Key, Shape};
 use super::record::Record;
 use super::stamp::{Stamp, Version};
+use crate::model::map::change::Effect;
+use crate::model::map::op::{self, Context, Outcome, Refusal};
+use crate::model::map::value::{Deadline, Entry, Key, Shape};
 
 /// A change that depends on the record that is there.
 #[derive(Clone, Debug, PartialEq)]
@@ -58,7 +58,7 @@ impl Change {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::op::Condition;
+    use crate::model::map::op::Condition;
 
     const VERSION: Version = Version { stamp: Stamp::at(5), by: 1, change: 0 };
 

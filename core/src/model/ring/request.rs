@@ -17,7 +17,6 @@ use bytes::Bytes;
 
 use self::changing::{Changing, Step};
 use self::direct::Direct;
-use super::super::op::{self, Refusal};
 use super::agreement::Attempt;
 use super::change::Change;
 use super::message::{Body, Round};
@@ -28,6 +27,7 @@ use super::siblings::Edit;
 use super::stamp::Version;
 use super::view::View;
 use super::{PartitionId, PeerId};
+use crate::model::map::op::{self, Refusal};
 
 /// What a caller wants.
 #[derive(Clone, Debug, PartialEq)]

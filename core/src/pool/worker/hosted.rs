@@ -20,7 +20,7 @@ use super::{Done, Handlers, Job, Letter, Worker};
 use crate::error::{Error, Result};
 use crate::model::call::{CancelLevel, Wait};
 use crate::pool::{Pool, WorkOptions};
-use crate::stream::StepBuilder;
+use crate::step::StepBuilder;
 use crate::time;
 
 /// How often a language with running handlers is asked for a sign of life.

@@ -16,7 +16,8 @@ use crate::model::pool::store::Store;
 use crate::model::pool::{JobId, Refused};
 use crate::pool::BatchCounts;
 use crate::pool::shared::error;
-use crate::stream::{Cancellation, StepBuilder};
+use crate::step::StepBuilder;
+use crate::stream::Cancellation;
 use crate::time;
 
 /// How a handler ends without an error.
@@ -229,12 +230,11 @@ impl Job {
     /// # let runtime = tokio::runtime::Runtime::new()?;
     /// # runtime.block_on(async {
     /// use ponos::pool::{Handlers, Job};
-    /// use ponos::stream::StepBuilder;
     /// let shop = ponos::Ponos::open("memory://").await?.scope("shop");
     /// let (stock, pool) = (shop.map("stock").await?, shop.pool("orders").await?);
     /// let sold = stock.clone();
     /// let sell = move |job: Job| {
-    ///     let step = StepBuilder::new().map(sold.txn().incr("pen", -1));
+    ///     let step = sold.txn().incr("pen", -1);
     ///     async move { job.done_with(step, "sold").await }
     /// };
     /// let _worker = pool.work(Handlers::new().on("sell", sell)).await?;
@@ -242,9 +242,9 @@ impl Job {
     /// assert_eq!(stock.get("pen").as_deref(), Some(&b"-1"[..]));
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
-    pub async fn done_with(&self, step: StepBuilder, result: impl Into<Bytes>) -> Result<()> {
+    pub async fn done_with(&self, step: impl Into<StepBuilder>, result: impl Into<Bytes>) -> Result<()> {
         let outcome = Outcome::Done(result.into().to_vec());
-        let done = self.write_with(Some(step), move |store, fence, run, now| {
+        let done = self.write_with(Some(step.into()), move |store, fence, run, now| {
             if store.has_ended(fence.slot, run) {
                 return Err(Refused::Conflict);
             }

@@ -9,7 +9,7 @@ use super::job::Job;
 use super::resident::{Letter, Resident, Turn};
 use crate::error::{Error, Result};
 use crate::model::pool::job::Work;
-use crate::stream::StepBuilder;
+use crate::step::StepBuilder;
 
 /// What a resident gets, and what it says to that.
 #[derive(Debug)]

@@ -19,7 +19,7 @@ use tokio::sync::{Notify, Semaphore, oneshot, watch};
 use super::Handlers;
 use super::run::Run;
 use crate::engine::pool::{PoolEngine, PoolSink, Topic};
-use crate::engine::stream::Home;
+use crate::engine::step::Home;
 use crate::engine::{ClientStatus, Engine};
 use crate::error::{Error, Result};
 use crate::model::pool::cells::Board;

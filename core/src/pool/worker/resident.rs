@@ -9,7 +9,7 @@ use crate::model::pool::Refused;
 use crate::model::pool::resident::{self, Reply};
 use crate::model::pool::store::inbox_cell;
 use crate::pool::resident::answer;
-use crate::stream::StepBuilder;
+use crate::step::StepBuilder;
 
 /// A run of a resident in a handler.
 #[derive(Debug)]
@@ -137,8 +137,8 @@ impl Resident {
     /// *Errors*: as [`Resident::done`]; `Conflict` if a condition of the step does not hold; otherwise those of
     /// [`StepBuilder::commit`]. Then nothing was stored, and the next turn has the same messages again.
     /// *Consistency*: as [`StepBuilder::commit`]. *Cost*: one round trip.
-    pub async fn done_with(&mut self, turn: Turn, step: StepBuilder) -> Result<()> {
-        let done = self.accept(turn, Some(step)).await;
+    pub async fn done_with(&mut self, turn: Turn, step: impl Into<StepBuilder>) -> Result<()> {
+        let done = self.accept(turn, Some(step.into())).await;
         done.map_err(|error| error.at("resident.done_with", self.job.kind()))
     }
 

@@ -20,7 +20,7 @@ use crate::model::pool::replica::{Care, Heard};
 use crate::model::pool::store::{Store, job_cell, schedule_cell};
 use crate::model::pool::{JobId, Refused, SlotId};
 use crate::pool::zones;
-use crate::stream::{Companion, StepBuilder};
+use crate::step::{Companion, StepBuilder};
 use crate::time;
 
 /// What is kept of a slot's jobs that have ended.

@@ -3,14 +3,15 @@
 use std::collections::BTreeMap;
 
 use super::{Task, Turn};
-use crate::engine::stream::{Outcome, Settlement, Step, StreamId};
+use crate::engine::step::{Outcome, Settlement, Step};
+use crate::engine::stream::StreamId;
 use crate::error::{Error, Result};
-use crate::model::consumer::{self, Handed};
-use crate::model::group::{Answer, LaneId, Request, Run, Settling};
 use crate::model::hash;
-use crate::model::log::{Item, Publish, Retention};
-use crate::model::record::{Draft, Record};
-use crate::model::settings::Order;
+use crate::model::stream::consumer::{self, Handed};
+use crate::model::stream::group::{Answer, LaneId, Request, Run, Settling};
+use crate::model::stream::log::{Item, Publish, Retention};
+use crate::model::stream::record::{Draft, Record};
+use crate::model::stream::settings::Order;
 use crate::stream::buffer::{AckKind, PendingAck, too_late};
 use crate::stream::event::Event;
 use crate::stream::options::OURS;

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use super::ack::{key, runs};
 use super::{Lane, Task, Turn};
 use crate::error::Result;
-use crate::model::group::{Answer, Group, LaneId, Place, Request, Settling};
 use crate::model::hash;
-use crate::model::ranges::Ranges;
+use crate::model::stream::group::{Answer, Group, LaneId, Place, Request, Settling};
+use crate::model::stream::ranges::Ranges;
 use crate::time;
 
 impl Task {

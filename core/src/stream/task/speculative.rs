@@ -15,10 +15,10 @@ use std::time::Duration;
 use super::claim::Claim;
 use super::{Task, Turn};
 use crate::error::Result;
-use crate::model::cursor::Cursor;
-use crate::model::group::{Answer, Place, Request, Taking};
 use crate::model::lease::LEASE;
-use crate::model::record::EventId;
+use crate::model::stream::cursor::Cursor;
+use crate::model::stream::group::{Answer, Place, Request, Taking};
+use crate::model::stream::record::EventId;
 use crate::time::{self, Instant};
 
 /// How old an event may be that is handed out before the group has given it, in milliseconds.

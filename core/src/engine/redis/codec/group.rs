@@ -10,8 +10,8 @@ use bytes::{BufMut, Bytes};
 
 use super::message::{corrupt, u32_at, u64_at};
 use crate::error::Result;
-use crate::model::group::{ConsumerId, Group, Lane, LaneId, Member, Part, Waiting};
-use crate::model::ranges::{Held, Ranges};
+use crate::model::stream::group::{ConsumerId, Group, Lane, LaneId, Member, Part, Waiting};
+use crate::model::stream::ranges::{Held, Ranges};
 
 /// The version of a part; none if it is not there.
 pub(in crate::engine::redis) type Version = Option<[u8; 8]>;
@@ -200,7 +200,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::model::group::{Answer, Request, Settling, Taking};
+    use crate::model::stream::group::{Answer, Request, Settling, Taking};
 
     fn group() -> Group {
         let mut group = Group::new(5, Some(2));

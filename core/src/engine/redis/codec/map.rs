@@ -11,13 +11,13 @@ use crate::engine::redis::constants::LONG;
 use crate::engine::redis::resp;
 use crate::engine::{Request, Tip};
 use crate::error::{Error, Result};
-use crate::model::change::{Batch, Change, Changes, Effect, Effects};
-use crate::model::items;
+use crate::model::map::change::{Batch, Change, Changes, Effect, Effects};
+use crate::model::map::items;
+use crate::model::map::op::{Condition, Op};
+use crate::model::map::txn::{Txn, Write};
+use crate::model::map::value::{Deadline, Entry, Key, Position, Shape};
 use crate::model::number;
-use crate::model::op::{Condition, Op};
 use crate::model::op_id::OpId;
-use crate::model::txn::{Txn, Write};
-use crate::model::value::{Deadline, Entry, Key, Position, Shape};
 
 /// Adds a write to the arguments of `write.lua`.
 pub(in crate::engine::redis) fn encode_request(request: &Request, args: &mut Args) {

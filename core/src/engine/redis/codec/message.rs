@@ -12,8 +12,8 @@ use bytes::Bytes;
 
 use crate::engine::stream::{StreamSink, Tail};
 use crate::error::{Error, Result};
-use crate::model::lineage::Lineage;
-use crate::model::record::{Batch, EventId, Record};
+use crate::model::stream::lineage::Lineage;
+use crate::model::stream::record::{Batch, EventId, Record};
 
 /// The bytes of a batch before its events.
 const HEAD: usize = 37;
@@ -142,7 +142,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::model::record::Draft;
+    use crate::model::stream::record::Draft;
 
     fn packed(count: usize) -> Bytes {
         let mut out = vec![b'e'];

@@ -15,8 +15,8 @@ use crate::engine::redis::resp::{self, Value};
 use crate::engine::redis::script::RENEW;
 use crate::engine::{Log, MapEngine, Page, Reply, Request, Tip, Verdict};
 use crate::error::Result;
-use crate::model::change::Batch;
-use crate::model::value::{Entry, Key, Position};
+use crate::model::map::change::Batch;
+use crate::model::map::value::{Entry, Key, Position};
 
 use super::answers::unexpected_reply;
 use super::paging::Paging;

@@ -13,13 +13,13 @@ use crate::engine::redis::constants::UNKNOWN;
 use crate::engine::redis::names::MapKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{DESTROY, FREE, SET, Script, WRITE};
-use crate::engine::stream::Outcome;
+use crate::engine::step::Outcome;
 use crate::engine::{Request, Sink, Source, Verdict};
 use crate::error::{Error, Result};
-use crate::model::change::{Batch, Change, Changes, Effect};
-use crate::model::op::{Op, Refusal};
-use crate::model::txn::Write;
-use crate::model::value::{Position, Shape};
+use crate::model::map::change::{Batch, Change, Changes, Effect};
+use crate::model::map::op::{Op, Refusal};
+use crate::model::map::txn::Write;
+use crate::model::map::value::{Position, Shape};
 
 /// The most bytes that the log of one map may take, going by its mean entry.
 const LOG_BYTES: usize = 64 << 20;

@@ -21,20 +21,20 @@ use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::GROUP;
 use crate::engine::stream::{GroupEngine, StreamSink};
 use crate::error::Result;
-use crate::model::group::{Answer, ConsumerId, Group, Part, Request};
+use crate::model::stream::group::{Answer, ConsumerId, Group, Part, Request};
 use crate::time;
 
 /// A consumer of a group.
 pub(in crate::engine::redis) struct RedisGroup {
     link: Arc<Link>,
     heartbeat: Arc<Heartbeat>,
-    pub(super) keys: GroupKeys,
+    pub(in crate::engine::redis) keys: GroupKeys,
     name: String,
     consumer: ConsumerId,
     generation: u64,
     owned: bool,
     /// What is known of the group; one change at a time.
-    pub(super) state: Mutex<Option<VersionedGroup>>,
+    pub(in crate::engine::redis) state: Mutex<Option<VersionedGroup>>,
     /// What its membership is renewed under.
     number: u64,
     lease: Arc<Lease>,
@@ -43,16 +43,16 @@ pub(in crate::engine::redis) struct RedisGroup {
 }
 
 /// A change of a group that the model has decided and the server has not made yet.
-pub(super) struct Change {
-    pub(super) answer: Answer,
+pub(in crate::engine::redis) struct Change {
+    pub(in crate::engine::redis) answer: Answer,
     group: Group,
     parts: Vec<Part>,
     version: [u8; 8],
-    pub(super) args: Args,
+    pub(in crate::engine::redis) args: Args,
 }
 
 /// What the server says to a change.
-pub(super) enum Said {
+pub(in crate::engine::redis) enum Said {
     Done,
     /// The group is gone.
     Gone,
@@ -84,13 +84,13 @@ impl RedisGroup {
     }
 
     /// Reads the group again; `None` if it is gone.
-    pub(super) async fn read(&self) -> Result<Option<VersionedGroup>> {
+    pub(in crate::engine::redis) async fn read(&self) -> Result<Option<VersionedGroup>> {
         let state = read_group(&self.link, &self.keys, self.owned, Some(self.generation)).await?;
         Ok(state.map(|(state, _)| state))
     }
 
     /// What the model decides on `known`.
-    pub(super) fn decide(&self, known: &VersionedGroup, request: &Request) -> Change {
+    pub(in crate::engine::redis) fn decide(&self, known: &VersionedGroup, request: &Request) -> Change {
         let parts = known.group.touches(self.consumer, request);
         let mut group = known.group.clone();
         let answer = group.apply(self.consumer, request, self.link.now());
@@ -128,7 +128,7 @@ impl RedisGroup {
     }
 
     /// What the server's answer to a change means.
-    pub(super) fn said(&self, answer: &Value) -> Result<Said> {
+    pub(in crate::engine::redis) fn said(&self, answer: &Value) -> Result<Said> {
         let Value::Array(answer) = answer else { return Err(unexpected_reply()) };
         Ok(match &answer[..] {
             [Value::Int(1)] => Said::Done,
@@ -143,7 +143,11 @@ impl RedisGroup {
     }
 
     /// The server has made a change.
-    pub(super) fn made(&self, known: &mut Option<VersionedGroup>, change: Change) -> Answer {
+    pub(in crate::engine::redis) fn made(
+        &self,
+        known: &mut Option<VersionedGroup>,
+        change: Change,
+    ) -> Answer {
         if let Some(known) = known {
             known.wrote(change.group, &change.parts, change.version);
         }

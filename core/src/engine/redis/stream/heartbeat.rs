@@ -19,9 +19,9 @@ use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::HEARTBEAT;
 use crate::engine::stream::StreamSink;
 use crate::error::Result;
-use crate::model::group::ConsumerId;
 use crate::model::lease::{self, Watch};
-use crate::model::record::EventId;
+use crate::model::stream::group::ConsumerId;
+use crate::model::stream::record::EventId;
 use crate::time::{self, Instant};
 
 /// How often.

@@ -5,13 +5,12 @@
 //! duplicates, and numbers that were removed. A group is a hash of parts with versions, and a sorted set of its
 //! consumers by the end of their time.
 //!
-//! `publishes` makes shared calls of what is published, `group` changes groups, `step` does several things at once,
+//! `publishes` makes shared calls of what is published, `group` changes groups,
 //! `heartbeat` keeps consumers alive and finds what was lost; `../codec` reads and writes bytes.
 
-mod group;
+pub(super) mod group;
 pub(super) mod heartbeat;
 pub(super) mod publishes;
-mod step;
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
@@ -35,11 +34,11 @@ use crate::engine::redis::codec::answer::{number, pairs, scores};
 use crate::engine::redis::codec::group::VersionedGroup;
 use crate::engine::stream::{Joined, StreamEngine, StreamId, StreamSink, Tail};
 use crate::error::{Error, Result};
-use crate::model::group::{ConsumerId, Group};
-use crate::model::lineage::Lineage;
-use crate::model::log::{Publish, Retention, Verdict};
-use crate::model::record::{Batch, EventId, Record};
-use crate::model::settings::{Settings, Start};
+use crate::model::stream::group::{ConsumerId, Group};
+use crate::model::stream::lineage::Lineage;
+use crate::model::stream::log::{Publish, Retention, Verdict};
+use crate::model::stream::record::{Batch, EventId, Record};
+use crate::model::stream::settings::{Settings, Start};
 use crate::time;
 pub(super) use group::RedisGroup;
 use group::read_group;

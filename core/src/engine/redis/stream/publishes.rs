@@ -12,8 +12,8 @@ use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{APPEND, PUBLISH, Script};
 use crate::engine::stream::StreamSink;
 use crate::error::Result;
-use crate::model::log::{Fate, Item, Publish, Refusal, Retention, Verdict};
-use crate::model::record::EventId;
+use crate::model::stream::log::{Fate, Item, Publish, Refusal, Retention, Verdict};
+use crate::model::stream::record::EventId;
 
 /// What is published to one stream.
 pub(in crate::engine::redis) struct Publishes {
@@ -47,7 +47,7 @@ impl Publishes {
 }
 
 /// The first arguments of all calls: the channel and the codec.
-pub(super) fn names(keys: &StreamKeys, codec: &str) -> Args {
+pub(in crate::engine::redis) fn names(keys: &StreamKeys, codec: &str) -> Args {
     let mut args = Args::default();
     args.push(&keys.channel);
     args.push(codec);
@@ -55,7 +55,7 @@ pub(super) fn names(keys: &StreamKeys, codec: &str) -> Args {
 }
 
 /// These, and the others that all calls have: what is kept, the server's run, the last event that is known here, the time.
-pub(super) fn head(mut names: Args, keep: &Retention, link: &Link, heard: EventId) -> Args {
+pub(in crate::engine::redis) fn head(mut names: Args, keep: &Retention, link: &Link, heard: EventId) -> Args {
     for number in [keep.max_len, keep.max_bytes, keep.max_age] {
         names.push_number(number);
     }
@@ -137,7 +137,7 @@ fn pack_plain(requests: &[&(Publish, Retention)], args: &mut Args) {
 }
 
 /// Adds a request to the arguments of `publish.lua`.
-pub(super) fn pack_request(request: &Publish, args: &mut Args) {
+pub(in crate::engine::redis) fn pack_request(request: &Publish, args: &mut Args) {
     let flag = |set: bool, flag: u8| if set { flag } else { 0 };
     let flags = flag(request.expect_last.is_some(), EXPECTS)
         | flag(request.if_exists, EXISTS)
@@ -180,7 +180,7 @@ fn plain_verdicts(
 }
 
 /// The verdict on one request.
-pub(super) fn verdict(generation: u64, status: &Value) -> Option<Verdict> {
+pub(in crate::engine::redis) fn verdict(generation: u64, status: &Value) -> Option<Verdict> {
     let fate = |fate: &Value| match fate {
         Value::Int(0) => Some(Fate::Delayed),
         Value::Int(seq @ 1..) => Some(Fate::Appended(u64::try_from(*seq).ok()?)),

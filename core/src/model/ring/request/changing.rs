@@ -1,10 +1,10 @@
 //! A change under way: what its request does next when it has heard a majority of the owners.
 
-use super::super::super::op::Refusal;
 use super::super::agreement::{Attempt, ChangeId, Proposal};
 use super::super::change::Change;
 use super::super::record::Record;
 use super::super::stamp::{Stamp, Version};
+use crate::model::map::op::Refusal;
 
 /// What is known of a change so far.
 #[derive(Clone, Debug, Default)]

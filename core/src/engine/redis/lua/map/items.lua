@@ -1,4 +1,4 @@
--- Lists and sets: items behind their lengths; the same rules as model/items.rs.
+-- Lists and sets: items behind their lengths; the same rules as model/map/items.rs.
 
 -- Calls `visit(item, frame)` for each item until it returns true.
 local function each_item(framed, visit)

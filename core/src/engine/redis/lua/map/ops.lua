@@ -1,4 +1,4 @@
--- What each plain operation means; the same decisions as `eval` in model/op.rs, which the tests compare with it.
+-- What each plain operation means; the same decisions as `eval` in model/map/op.rs, which the tests compare with it.
 -- Each takes its arguments from ARGV at `at` and returns a status and where the next operation begins:
 -- 1 applied, 0 unchanged, below 0 the refusal.
 

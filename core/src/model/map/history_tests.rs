@@ -3,9 +3,9 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::model::op::{Condition, Context, Op};
+use crate::model::map::op::{Condition, Context, Op};
+use crate::model::map::txn::{self, Write};
 use crate::model::op_id::OpId;
-use crate::model::txn::{self, Write};
 
 fn item() -> impl Strategy<Value = Bytes> {
     "[a-c]{1,2}".prop_map(Bytes::from)

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use super::group::{RedisGroup, Said};
-use super::publishes;
+use super::stream::group::{RedisGroup, Said};
+use super::stream::publishes;
 use crate::engine::pool::PoolId;
 use crate::engine::redis::Redis;
 use crate::engine::redis::answers::unexpected_reply;
@@ -13,11 +13,11 @@ use crate::engine::redis::map::writes;
 use crate::engine::redis::pool::writes as pool;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::STEP;
-use crate::engine::stream::{Outcome, Step};
+use crate::engine::step::{Outcome, Step};
 use crate::error::Result;
-use crate::model::group::{Answer, Request};
-use crate::model::log::{Refusal, Verdict};
-use crate::model::record::EventId;
+use crate::model::stream::group::{Answer, Request};
+use crate::model::stream::log::{Refusal, Verdict};
+use crate::model::stream::record::EventId;
 
 /// The parts of a call: their keys, and their arguments one behind the other.
 #[derive(Default)]
@@ -40,7 +40,7 @@ impl Parts {
 
 impl Redis {
     /// Does a step, or nothing of it.
-    pub(in crate::engine::redis) async fn do_step(&self, step: &Step) -> Result<Outcome> {
+    pub(super) async fn do_step(&self, step: &Step) -> Result<Outcome> {
         let Some(settle) = &step.settle else {
             let mut parts = Parts::default();
             self.add_objects(step, &mut parts);

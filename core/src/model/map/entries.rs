@@ -8,8 +8,8 @@ use imbl::shared_ptr::DefaultSharedPtr;
 use super::append_buffer::AppendBuffer;
 use super::change::Effect;
 use super::items;
-use super::op_id::OpId;
 use super::value::{Entry, Key};
+use crate::model::op_id::OpId;
 
 /// All entries of a map. A clone is O(1) and shares what does not change.
 #[derive(Debug, Default)]

@@ -1,37 +1,41 @@
-//! Steps: writes to maps and events for streams of one scope, all done or none; an event may be acknowledged with it.
+//! Steps: writes to maps and events for streams of one scope, all done or none.
+//!
+//! A step is committed alone, or together with the acknowledgement of an event (`ack`) or the end of a task (`companion`).
 
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
+mod ack;
+mod companion;
 
-use super::buffer::{DeliveryBuffer, too_late};
-use super::publish::{Message, refused};
-use super::{Shared, Stream};
+use std::sync::Arc;
+
+pub(crate) use self::companion::Companion;
 use crate::engine::Verdict as MapVerdict;
-use crate::engine::stream::{Home, Outcome, Settlement, Step};
-use crate::error::{Error, ErrorKind, Result};
+use crate::engine::step::{Home, Outcome, Settlement, Step};
+use crate::error::{Error, Result};
 use crate::limits;
-use crate::map::{Part, TxnBuilder};
-use crate::model::group::{Answer, Place, Request, Settling};
-use crate::model::log::{Publish, Refusal};
-use crate::model::pool::cells::{Verdict, Write};
-use crate::model::record::EventId;
-use crate::model::value::Position;
+use crate::map::{self, TxnBuilder};
+use crate::model::map::value::Position;
+use crate::model::stream::group::Answer;
+use crate::model::stream::log::Refusal;
+use crate::model::stream::record::EventId;
 use crate::retry::Attempts;
 use crate::rt::Pass;
+use crate::stream::{self, Ack, Message, Stream, refused};
 use crate::time::{self, Instant};
 
 /// Writes to maps and new events for streams, in one atomic step: all or nothing. Nothing happens before
 /// [`StepBuilder::commit`], or before an event is acknowledged with the step
-/// ([`Answer::ack_with`](super::Answer::ack_with)).
+/// ([`Answer::ack_with`](stream::Answer::ack_with)).
 ///
 /// All maps and streams have to be in one scope: open them with [`Ponos::scope`](crate::Ponos::scope). A map
 /// or stream that is opened without a scope is in the scope with its own name.
+///
+/// A transaction on one map needs no builder: `event.ack_with(totals.txn().incr("orders", 1))`.
 #[derive(Debug, Default)]
 #[must_use = "a step does nothing before it is committed, or an event is acknowledged with it"]
 pub struct StepBuilder {
     home: Option<Home>,
-    maps: Vec<Part>,
-    streams: Vec<(Arc<Shared>, Publish)>,
+    maps: Vec<map::Part>,
+    streams: Vec<stream::Part>,
     wrong: Option<Error>,
 }
 
@@ -41,14 +45,9 @@ struct Before {
     streams: Vec<EventId>,
 }
 
-/// An event that a step is settling, in which membership. If the caller gives up, it may be answered otherwise.
-struct UnderWay<'a>(Option<(&'a DeliveryBuffer, u64, Place)>);
-
-impl Drop for UnderWay<'_> {
-    fn drop(&mut self) {
-        if let Some((buffer, membership, place)) = self.0 {
-            buffer.unreserve(membership, place, true);
-        }
+impl From<TxnBuilder> for StepBuilder {
+    fn from(txn: TxnBuilder) -> Self {
+        Self::new().map(txn)
     }
 }
 
@@ -74,11 +73,12 @@ impl StepBuilder {
 
     /// Adds events for a stream. Only once for each stream.
     pub fn publish(mut self, stream: &Stream, messages: impl IntoIterator<Item = Message>) -> Self {
-        let shared = &stream.shared;
-        let twice = self.streams.iter().any(|(other, _)| other.id == shared.id);
-        self.check(shared.home(), twice, &shared.id.name);
-        match stream.items(&messages.into_iter().collect::<Vec<_>>()) {
-            Ok(items) => self.streams.push((shared.clone(), Publish { items, ..Publish::default() })),
+        match stream::Part::new(stream, &messages.into_iter().collect::<Vec<_>>()) {
+            Ok(part) => {
+                let twice = self.streams.iter().any(|other| other.id() == part.id());
+                self.check(part.home(), twice, &part.id().name);
+                self.streams.push(part);
+            }
             Err(error) => self.refuse(error),
         }
         self
@@ -94,7 +94,8 @@ impl StepBuilder {
     /// ```
     /// # let runtime = tokio::runtime::Runtime::new()?;
     /// # runtime.block_on(async {
-    /// use ponos::stream::{Message, StepBuilder};
+    /// use ponos::StepBuilder;
+    /// use ponos::stream::Message;
     /// let shop = ponos::Ponos::open("memory://").await?.scope("shop");
     /// let (stock, events) = (shop.map("stock").await?, shop.stream("events").await?);
     /// let step = StepBuilder::new().map(stock.txn().incr("pen", -1));
@@ -107,7 +108,7 @@ impl StepBuilder {
             let home = self.home.clone().ok_or_else(|| Error::invalid("the step is empty"))?;
             match self.wrong.take() {
                 Some(wrong) => Err(wrong),
-                None => self.insist(&home, None).await,
+                None => self.run(&home, None).await,
             }
         };
         done.await.map_err(|error| error.at("step.commit", ""))
@@ -132,55 +133,20 @@ impl StepBuilder {
         self.wrong.get_or_insert(error);
     }
 
-    /// Acknowledges an event with the step.
-    pub(super) async fn settle(
-        mut self,
-        shared: &Shared,
-        buffer: &DeliveryBuffer,
-        group: &str,
-        membership: (u64, u64),
-        place: Place,
-    ) -> Result<()> {
-        self.check(shared.home(), false, &shared.id.name);
-        let (number, consumer) = membership;
-        if let Some(wrong) = self.wrong {
-            return Err(wrong);
-        }
-        buffer.reserve(number, place)?;
-        let was_given = buffer.is_given();
-        let mut under_way = UnderWay(Some((buffer, number, place)));
-        let part = Settling { lane: place.0, done: vec![(place.1, place.1)], ..Settling::default() };
-        let settlement = Settlement {
-            stream: shared.id.name.clone(),
-            group: group.to_owned(),
-            consumer,
-            request: Request::Settle { parts: vec![part], whole: true },
-        };
-        let done = self.insist(&shared.home(), Some((settlement, was_given))).await;
-        under_way.0 = None;
-        match &done {
-            Ok(()) => buffer.settled(number, place, true),
-            Err(error) if error.kind() == ErrorKind::Fenced => buffer.settled(number, place, false),
-            // It may come to be answered otherwise; if the step was done after all, the group will say so then.
-            Err(error) => buffer.unreserve(number, place, error.maybe_applied()),
-        }
-        done
-    }
-
     /// Keeps what has a part in the step open until it is done; what is closed would never show it.
     fn enter(&self) -> Result<Vec<Pass>> {
-        let maps = self.maps.iter().map(Part::enter);
-        maps.chain(self.streams.iter().map(|(shared, _)| shared.enter())).collect()
+        let maps = self.maps.iter().map(map::Part::enter);
+        maps.chain(self.streams.iter().map(stream::Part::enter)).collect()
     }
 
     /// Has the step done, once. With a settlement comes whether the group had given the event for sure.
-    async fn insist(&self, home: &Home, settle: Option<(Settlement, bool)>) -> Result<()> {
+    async fn run(&self, home: &Home, settle: Option<(Settlement, bool)>) -> Result<()> {
         let (settle, was_given) = settle.unzip();
         let _passes = self.enter()?;
         self.check_size()?;
         let before = Before {
-            maps: self.maps.iter().map(Part::position).collect(),
-            streams: self.streams.iter().map(|(shared, _)| shared.local.known().last).collect(),
+            maps: self.maps.iter().map(map::Part::position).collect(),
+            streams: self.streams.iter().map(stream::Part::position).collect(),
         };
         let deadline = time::now() + home.timeout;
         let mut attempts = Attempts::until(deadline);
@@ -193,13 +159,11 @@ impl StepBuilder {
     }
 
     fn check_size(&self) -> Result<()> {
-        let operations: usize = self.maps.iter().map(Part::len).sum();
-        let events: usize = self.streams.iter().map(|(_, request)| request.items.len()).sum();
+        let operations: usize = self.maps.iter().map(map::Part::len).sum();
+        let events: usize = self.streams.iter().map(stream::Part::len).sum();
         limits::check_parts("the step", operations + events)?;
         let maps = self.maps.iter().map(|part| (part.size(), part.max_value()));
-        let events = self.streams.iter().flat_map(|(shared, request)| {
-            request.items.iter().map(|item| (item.record.packed().len(), shared.max_value))
-        });
+        let events = self.streams.iter().map(|part| (part.size(), part.max_value()));
         let (bytes, most) =
             maps.chain(events).fold((0, 0), |(sum, most), (size, max)| (sum + size, most.max(max)));
         limits::check("the step", bytes, most)
@@ -209,11 +173,8 @@ impl StepBuilder {
     fn step(&self, home: &Home, settle: Option<Settlement>, retry: Option<&Before>) -> Step {
         let before = |at: usize| retry.and_then(|before| before.maps.get(at)).copied();
         let maps = self.maps.iter().enumerate().map(|(at, part)| part.request(before(at))).collect();
-        let publish = |(at, (shared, request)): (usize, &(Arc<Shared>, Publish))| {
-            let retry_after = retry.and_then(|before| before.streams.get(at)).copied();
-            (shared.id.clone(), Publish { retry_after, ..request.clone() }, shared.options.retention)
-        };
-        let publishes = self.streams.iter().enumerate().map(publish).collect();
+        let before = |at: usize| retry.and_then(|before| before.streams.get(at)).copied();
+        let publishes = self.streams.iter().enumerate().map(|(at, part)| part.request(before(at))).collect();
         Step { scope: home.scope.clone(), settle, pool: None, maps, publishes }
     }
 
@@ -243,91 +204,12 @@ impl StepBuilder {
     fn refusal(&self, outcome: Outcome) -> Error {
         let part = self.maps.first();
         match outcome {
-            Outcome::GroupRefuses(_) => too_late(),
+            Outcome::GroupRefuses(_) => Ack::refused(),
             Outcome::Unmatched => Error::conflict("a condition of the step does not hold"),
             Outcome::MapRefuses(refusal) if let Some(part) = part => part.refused(refusal),
             Outcome::StreamRefuses(refusal) => refused(refusal),
             Outcome::Unknown => refused(Refusal::Unknown),
             _ => Error::internal("an engine refuses what was not asked of it"),
-        }
-    }
-}
-
-/// A step that is done together with what a pool's worker writes.
-pub(crate) struct Companion {
-    step: StepBuilder,
-    home: Home,
-    pool: String,
-    /// Its maps and streams stay open until it is done.
-    _passes: Vec<Pass>,
-    tried: AtomicBool,
-    /// What came of it, once that is known: how far the maps have to be to show it, or why it was refused.
-    known: OnceLock<Result<Vec<MapVerdict>>>,
-}
-
-impl StepBuilder {
-    /// Makes it the companion of what is written to the pool of this name.
-    pub(crate) fn beside(mut self, home: Home, pool: &str) -> Result<Companion> {
-        self.check(home.clone(), false, pool);
-        if let Some(wrong) = self.wrong.take() {
-            return Err(wrong);
-        }
-        self.check_size()?;
-        let (pool, _passes) = (pool.to_owned(), self.enter()?);
-        Ok(Companion {
-            step: self,
-            home,
-            pool,
-            _passes,
-            tried: AtomicBool::new(false),
-            known: OnceLock::new(),
-        })
-    }
-}
-
-impl Companion {
-    /// Does both, or nothing: what the pool says. Nothing is said if that is not known, or if the step was
-    /// [refused](Companion::is_refused).
-    pub(crate) async fn write(&self, write: Write) -> Option<Verdict> {
-        self.tried.store(true, Ordering::Relaxed);
-        let step = Step { pool: Some((self.pool.clone(), write)), ..self.step.step(&self.home, None, None) };
-        let known = match self.home.engine.step(step).await {
-            Ok(Outcome::PoolRefuses(verdict)) => return Some(verdict),
-            Ok(Outcome::Done { maps, .. }) => Ok(maps),
-            Ok(refusal) => Err(self.step.refusal(refusal)),
-            // Whoever writes looks what became of it.
-            Err(error) if error.maybe_applied() || error.kind() == ErrorKind::Unavailable => return None,
-            Err(error) => Err(error),
-        };
-        self.known.get_or_init(|| known).is_ok().then_some(Verdict::Done(0))
-    }
-
-    /// Whether it may have been done.
-    pub(crate) fn was_tried(&self) -> bool {
-        self.tried.load(Ordering::Relaxed)
-    }
-
-    /// Whether the step cannot be done.
-    pub(crate) fn is_refused(&self) -> bool {
-        self.known.get().is_some_and(Result::is_err)
-    }
-
-    /// Waits until the local copies of the maps show what was done.
-    ///
-    /// # Errors
-    /// Why the step cannot be done.
-    pub(crate) async fn shown(self) -> Result<()> {
-        let deadline = time::now() + self.home.timeout;
-        match self.known.into_inner() {
-            Some(known) => self.step.shown(known?, deadline).await,
-            None => {
-                let mut attempts = Attempts::until(deadline);
-                attempts.repeats = true; // it is done, and what came back from the engine was lost
-                for part in &self.step.maps {
-                    while attempts.make("showing the step", part.sync()).await?.is_none() {}
-                }
-                Ok(())
-            }
         }
     }
 }

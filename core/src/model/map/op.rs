@@ -7,9 +7,10 @@
 use bytes::Bytes;
 
 use super::change::Effect;
+use super::items;
 use super::value::{Deadline, Entry, Key, Shape};
-use super::{items, number};
 use crate::error::Error;
+use crate::model::number;
 
 /// What must hold of an entry for a write to go ahead.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]

@@ -9,7 +9,7 @@ use std::str::FromStr;
 
 use bytes::Bytes;
 
-use super::op_id::OpId;
+use crate::model::op_id::OpId;
 
 /// The id of an event of a stream, written as `generation-number`. It is never used for another event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Default, Hash)]

@@ -7,9 +7,9 @@
 
 use super::change::{Batch, Change, Effect};
 use super::entries::Entries;
-use super::op_id::OpId;
 use super::replica::Snapshot;
 use super::value::{Entry, Key, Position};
+use crate::model::op_id::OpId;
 
 /// A map being loaded.
 #[derive(Debug)]

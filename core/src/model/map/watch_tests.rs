@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use std::collections::BTreeMap;
 
 use super::*;
-use crate::model::value::Shape;
+use crate::model::map::value::Shape;
 
 fn set(key: &str, value: u64, old: Option<u64>, revision: u64) -> Event {
     let bytes = |number: u64| Bytes::from(number.to_string());

@@ -50,7 +50,7 @@ pub struct Lane {
 /// A consumer of the group.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Member {
-    /// How many heartbeats it has sent: see [`super::lease`].
+    /// How many heartbeats it has sent: see [`crate::model::lease`].
     pub beat: u64,
     /// What it holds of each lane.
     pub held: BTreeMap<LaneId, Ranges>,

@@ -10,8 +10,8 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 
-use super::op_id::OpId;
 use super::record::{Batch, EventId, Record};
+use crate::model::op_id::OpId;
 
 /// How long an id is remembered at least, in milliseconds, as long as there are not more than [`DEDUP_IDS`] newer ones.
 pub const DEDUP_WINDOW: u64 = 120_000;

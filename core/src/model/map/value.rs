@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::record::{EventId, NotAnId};
+use crate::model::stream::record::{EventId, NotAnId};
 
 /// A map's key: non-empty UTF-8, cheap to clone.
 pub type Key = Arc<str>;

@@ -14,8 +14,8 @@ use std::collections::{BTreeMap, VecDeque};
 use super::change::Change;
 use super::entries::{Applied, Entries};
 use super::event::{self, Event, Reason};
-use super::op_id::OpId;
 use super::value::Position;
+use crate::model::op_id::OpId;
 
 /// How many ids of applied changes are kept to recognise another history.
 const RECENT: usize = 1_024;

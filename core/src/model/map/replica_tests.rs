@@ -4,8 +4,8 @@ use bytes::Bytes;
 use proptest::prelude::*;
 
 use super::*;
-use crate::model::change::Effect;
-use crate::model::value::Shape;
+use crate::model::map::change::Effect;
+use crate::model::map::value::Shape;
 
 const GENERATION: u64 = 9;
 

@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use foldhash::fast::RandomState;
 
-use super::backoff;
 use super::group::{LaneId, Place};
+use crate::model::backoff;
 
 /// What belongs together in a group with order: the hash of a key.
 pub type KeyHash = u64;

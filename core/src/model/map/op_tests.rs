@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::model::entries::Entries;
+use crate::model::map::entries::Entries;
 
 const NOW: u64 = 1_000;
 const CONTEXT: Context = Context { now: NOW, max_value: 100 };

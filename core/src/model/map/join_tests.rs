@@ -4,8 +4,8 @@ use bytes::Bytes;
 use proptest::prelude::*;
 
 use super::*;
-use crate::model::op::{self, Condition, Context, Op, Outcome};
-use crate::model::value::Shape;
+use crate::model::map::op::{self, Condition, Context, Op, Outcome};
+use crate::model::map::value::Shape;
 
 const GENERATION: u64 = 4;
 

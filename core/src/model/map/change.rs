@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use smallvec::SmallVec;
 
-use super::op_id::OpId;
 use super::value::{Deadline, Key, Position, Shape};
+use crate::model::op_id::OpId;
 
 /// One step of a change. A replica that holds the state before it reaches the state after it without
 /// asking anyone.

@@ -1,0 +1,92 @@
+//! A step that ends a task, or a turn of a resident.
+
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use super::StepBuilder;
+use crate::engine::Verdict as MapVerdict;
+use crate::engine::step::{Home, Outcome, Step};
+use crate::error::{ErrorKind, Result};
+use crate::model::pool::cells::{Verdict, Write};
+use crate::retry::Attempts;
+use crate::rt::Pass;
+use crate::time;
+
+/// A step that is done together with what a pool's worker writes.
+pub(crate) struct Companion {
+    step: StepBuilder,
+    home: Home,
+    pool: String,
+    /// Its maps and streams stay open until it is done.
+    _passes: Vec<Pass>,
+    tried: AtomicBool,
+    /// What came of it, once that is known: how far the maps have to be to show it, or why it was refused.
+    known: OnceLock<Result<Vec<MapVerdict>>>,
+}
+
+impl StepBuilder {
+    /// Makes it the companion of what is written to the pool of this name.
+    pub(crate) fn beside(mut self, home: Home, pool: &str) -> Result<Companion> {
+        self.check(home.clone(), false, pool);
+        if let Some(wrong) = self.wrong.take() {
+            return Err(wrong);
+        }
+        self.check_size()?;
+        let (pool, _passes) = (pool.to_owned(), self.enter()?);
+        Ok(Companion {
+            step: self,
+            home,
+            pool,
+            _passes,
+            tried: AtomicBool::new(false),
+            known: OnceLock::new(),
+        })
+    }
+}
+
+impl Companion {
+    /// Does both, or nothing: what the pool says. Nothing is said if that is not known, or if the step was
+    /// [refused](Companion::is_refused).
+    pub(crate) async fn write(&self, write: Write) -> Option<Verdict> {
+        self.tried.store(true, Ordering::Relaxed);
+        let step = Step { pool: Some((self.pool.clone(), write)), ..self.step.step(&self.home, None, None) };
+        let known = match self.home.engine.step(step).await {
+            Ok(Outcome::PoolRefuses(verdict)) => return Some(verdict),
+            Ok(Outcome::Done { maps, .. }) => Ok(maps),
+            Ok(refusal) => Err(self.step.refusal(refusal)),
+            // Whoever writes looks what became of it.
+            Err(error) if error.maybe_applied() || error.kind() == ErrorKind::Unavailable => return None,
+            Err(error) => Err(error),
+        };
+        self.known.get_or_init(|| known).is_ok().then_some(Verdict::Done(0))
+    }
+
+    /// Whether it may have been done.
+    pub(crate) fn was_tried(&self) -> bool {
+        self.tried.load(Ordering::Relaxed)
+    }
+
+    /// Whether the step cannot be done.
+    pub(crate) fn is_refused(&self) -> bool {
+        self.known.get().is_some_and(Result::is_err)
+    }
+
+    /// Waits until the local copies of the maps show what was done.
+    ///
+    /// # Errors
+    /// Why the step cannot be done.
+    pub(crate) async fn shown(self) -> Result<()> {
+        let deadline = time::now() + self.home.timeout;
+        match self.known.into_inner() {
+            Some(known) => self.step.shown(known?, deadline).await,
+            None => {
+                let mut attempts = Attempts::until(deadline);
+                attempts.repeats = true; // it is done, and what came back from the engine was lost
+                for part in &self.step.maps {
+                    while attempts.make("showing the step", part.sync()).await?.is_none() {}
+                }
+                Ok(())
+            }
+        }
+    }
+}
