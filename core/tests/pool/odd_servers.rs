@@ -124,3 +124,20 @@ async fn work_goes_on_soon_after_its_server_was_restarted_with_its_data() -> Res
     assert!(took < time_limit(Duration::from_secs(2), Duration::from_secs(10)), "{took:?}");
     Ok(())
 }
+
+#[tokio::test]
+async fn workers_keep_their_lease_and_work_off_a_backlog_while_the_server_is_full() -> Result<()> {
+    let server = RedisServer::start();
+    let (pool, _worker, told) = at_work(&server, LEASE).await?;
+    let ask = async || pool.enqueue_with("work", "", TaskOptions::default().key("k")).await;
+    let backlog = [ask().await?, ask().await?, ask().await?];
+    runs(&backlog[0]).await?;
+    set(&server, "maxmemory", "1");
+    assert_eq!(ask().await.expect_err("there is no room").kind(), ponos::ErrorKind::Limited);
+    tokio::time::sleep(2 * LEASE).await; // a lease that was not renewed has ended by then
+    for task in &backlog {
+        told.notify_one();
+        assert_eq!(soon("the end", task.result()).await?, "done");
+    }
+    Ok(())
+}

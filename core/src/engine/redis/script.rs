@@ -75,6 +75,8 @@ scripts! {
     SETTLE_CELLS = Always, whole(include_str!("lua/pool/write.lua"));
     /// Changes the board of a pool.
     REDRAW = Always, include_str!("lua/pool/redraw.lua");
+    /// Renews the lease of a node of a pool.
+    RENEW_LEASE = Always, include_str!("lua/pool/renew.lua");
     /// Gives a node of a pool permits of limits.
     PERMIT = Always, include_str!("lua/pool/permit.lua");
     /// Does several things to objects of a scope: each part is a function with keys and arguments of its own.

@@ -37,10 +37,10 @@ use super::connection::link::{Link, Role, Subscription};
 use super::connection::pubsub::Subscriber;
 use super::names::PoolKeys;
 use super::resp::Value;
-use super::script::{PERMIT, REDRAW};
+use super::script::{PERMIT, REDRAW, RENEW_LEASE};
 use crate::engine::Reply;
 use crate::engine::pool::{Page, PoolEngine, PoolSink, Topic};
-use crate::error::Result;
+use crate::error::{ErrorKind, Result};
 use crate::model::pool::cells::Board;
 use crate::model::pool::cells::{Redraw, Verdict, Write, limit_cell, member_cell};
 use crate::model::pool::limit::Meter;
@@ -173,7 +173,17 @@ impl PoolEngine for RedisPool {
             raise.arg(&self.keys.beats).arg(&["XX", "GT", "CH"]).arg(beat).arg(codec::group::name(node));
             // In turn, so that each connection shows that it lives and need not be asked.
             let role = if beat.is_multiple_of(2) { Role::Commands } else { Role::Pushes };
-            Ok(self.link.call_over(role, raise).await? == Value::Int(1))
+            let raised = match self.link.call_over(role, raise).await {
+                // Without a lease no task would end, and a server that is full of tasks would stay full.
+                Err(error) if error.kind() == ErrorKind::Limited => {
+                    let mut args = Args::default();
+                    args.push_number(beat);
+                    args.push(codec::group::name(node));
+                    self.link.run(&RENEW_LEASE, std::slice::from_ref(&self.keys.beats), &args).await?
+                }
+                raised => raised?,
+            };
+            Ok(raised == Value::Int(1))
         })
     }
 
