@@ -99,6 +99,15 @@ async function pickUp() {
   await queue.close();
 }
 
+/** Is a worker that never ends its task, until it is killed. */
+async function hold(role) {
+  const never = () => new Promise(() => {});
+  new Worker("hold", () => never(console.log("started")), { connection });
+  if (role === "first") await new Queue("hold", { connection }).add("work", DATA);
+  await never();
+}
+
+if (process.env.PONOS_HOLD) await hold(process.env.PONOS_HOLD);
 await enqueue(1);
 await enqueue(CALLERS);
 await process64();

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use ponos_benches::measure::{pool, read, redis, ring, stream, tenants};
+use ponos_benches::measure::{failover, pool, read, redis, ring, stream, tenants};
 use ponos_benches::peers;
 use ponos_benches::results::Results;
 use ponos_benches::sample::Sample;
@@ -22,6 +22,12 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 async fn main() -> ExitCode {
     if std::env::args().nth(1).as_deref() == Some(ring::OVERHEAD) {
         println!("{}", ring::overhead().await.expect("a ring on this machine works"));
+        return ExitCode::SUCCESS;
+    }
+    if let [_, hold, port] = &std::env::args().collect::<Vec<_>>()[..]
+        && hold == failover::HOLD
+    {
+        failover::hold(port).await.expect("the server is there");
         return ExitCode::SUCCESS;
     }
     let done = match Plan::read(std::env::args().skip(1)) {
@@ -48,6 +54,9 @@ async fn measure(plan: &Plan) -> Result<(), String> {
             println!("{}, round {round} of {}", work.word(), plan.rounds);
             run(&root, *work, plan.only.as_deref(), &mut results).await?;
         }
+        if *work == Work::Pools && plan.only.is_none() {
+            failovers(&root, &mut results);
+        }
         println!("{}", results.write(&root, plan.rounds)?);
     }
     Ok(())
@@ -65,6 +74,22 @@ async fn run(root: &Path, work: Work, only: Option<&str>, results: &mut Results)
         }
     }
     Ok(())
+}
+
+/// Once, and all side by side: they wait for up to two minutes, and need no processor meanwhile.
+fn failovers(root: &Path, results: &mut Results) {
+    println!("pools, failover");
+    let peers = peers::holders(root);
+    std::thread::scope(|scope| {
+        let running: Vec<_> =
+            peers.iter().map(|peer| scope.spawn(|| failover::measure(peer, root))).collect();
+        for (peer, running) in peers.iter().zip(running) {
+            match running.join().expect("it does not panic") {
+                Ok(sample) => results.add(peer.name, vec![sample]),
+                Err(why) => println!("skipped {}: {why}", peer.name),
+            }
+        }
+    });
 }
 
 /// What Rust programs measure.

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::measure::failover::HOLD;
 use crate::sample::Sample;
 use crate::server::{Kind, Server};
 use crate::work::Work;
@@ -33,6 +34,15 @@ pub fn all(root: &Path, work: Work) -> Vec<Peer> {
         Work::Rings => vec![raw_redis(&root, work), olric(&root)],
     };
     beside.into_iter().chain(bindings(&root, work)).collect()
+}
+
+/// Workers that hold a task for ever, for [`failover`](crate::measure::failover). arq is left out: it waits for over five minutes.
+#[must_use]
+pub fn holders(root: &Path) -> Vec<Peer> {
+    let root = root.canonicalize().unwrap_or_else(|_| root.to_owned());
+    let ours =
+        Peer::new("ponos rust", &std::env::current_exe().unwrap_or_default(), &root, &[HOLD, "{port}"]);
+    vec![ours, pulse(&root, Work::Pools), asynq(&root), bullmq(&root)]
 }
 
 fn raw_redis(root: &Path, work: Work) -> Peer {
@@ -170,16 +180,17 @@ impl Peer {
         }
     }
 
-    /// Runs it on a server that has seen nothing else, and reads its samples.
-    ///
-    /// # Errors
-    /// Why it was not run, or what it said when it failed.
-    pub fn run(&self, root: &Path) -> Result<Vec<Sample>, String> {
+    /// A server for it that has seen nothing else.
+    pub(crate) fn server(&self, root: &Path) -> Result<Server, String> {
         let (path, source) = &self.needs;
         if !path.exists() {
             return Err(format!("{} is missing; {source} brings it", path.display()));
         }
-        let server = Server::start(self.server, root)?;
+        Server::start(self.server, root)
+    }
+
+    /// What runs it on this server.
+    pub(crate) fn command(&self, server: &Server) -> Command {
         let port = server.port().to_string();
         let mut command = Command::new(&self.program);
         command.current_dir(&self.folder);
@@ -187,7 +198,16 @@ impl Peer {
         for (name, value) in &self.environment {
             command.env(name, value).env_remove("GOPROXY").env_remove("GOFLAGS").env_remove("GONOSUMDB");
         }
-        let output = command.output().map_err(|error| error.to_string())?;
+        command
+    }
+
+    /// Runs it on a server of its own, and reads its samples.
+    ///
+    /// # Errors
+    /// Why it was not run, or what it said when it failed.
+    pub fn run(&self, root: &Path) -> Result<Vec<Sample>, String> {
+        let server = self.server(root)?;
+        let output = self.command(&server).output().map_err(|error| error.to_string())?;
         if !output.status.success() {
             return Err(format!("{}: {}", output.status, String::from_utf8_lossy(&output.stderr)));
         }

@@ -45,6 +45,7 @@ func main() {
 	s := &session{context.Background(), to, redis.NewClient(&redis.Options{Addr: *addr}), asynq.NewClient(to), measure.NewReporter(os.Stdout)}
 	defer s.client.Close()
 	for _, bench := range []func() error{
+		s.hold,
 		func() error { return s.enqueue(1, *seconds) },
 		func() error { return s.enqueue(callers, *seconds) },
 		s.process,
@@ -77,6 +78,25 @@ func (s *session) enqueue(callers int, seconds float64) error {
 func (s *session) work(queue string, handler asynq.HandlerFunc) (*asynq.Server, error) {
 	server := asynq.NewServer(s.redis, asynq.Config{Concurrency: callers, Queues: map[string]int{queue: 1}, LogLevel: asynq.FatalLevel})
 	return server, server.Start(handler)
+}
+
+// hold is a worker that never ends its task, until it is killed. Without PONOS_HOLD it does nothing.
+func (s *session) hold() error {
+	role := os.Getenv("PONOS_HOLD")
+	if role == "" {
+		return nil
+	}
+	_, err := s.work("hold", func(context.Context, *asynq.Task) error {
+		fmt.Println("started")
+		select {}
+	})
+	if err == nil && role == "first" {
+		err = s.add("hold")
+	}
+	if err != nil {
+		return err
+	}
+	select {}
 }
 
 func (s *session) process() error {

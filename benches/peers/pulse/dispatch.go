@@ -52,3 +52,25 @@ func benchDispatch(s *session) error {
 		P99:    measure.Percentile(load.Latencies, 0.99),
 	})
 }
+
+// heldJob says that it has started.
+type heldJob struct{}
+
+func (heldJob) Start(*pool.Job) error { fmt.Println("started"); return nil }
+
+func (heldJob) Stop(string) error { return nil }
+
+// hold is a worker that keeps its job until it is killed.
+func hold(s *session, role string) error {
+	node, err := pool.AddNode(s.ctx, "hold", s.client(bigPool))
+	if err == nil {
+		_, err = node.AddWorker(s.ctx, heldJob{})
+	}
+	if err == nil && role == "first" {
+		err = node.DispatchJob(s.ctx, "key", nil)
+	}
+	if err != nil {
+		return err
+	}
+	select {}
+}

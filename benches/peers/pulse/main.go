@@ -64,6 +64,9 @@ func run(addr, name string, seconds float64, rest []string) error {
 		duration: time.Duration(seconds * float64(time.Second)),
 		Reporter: measure.NewReporter(os.Stdout),
 	}
+	if role := os.Getenv("PONOS_HOLD"); role != "" {
+		return hold(s, role)
+	}
 	for _, b := range chosen {
 		if err := b.run(s); err != nil {
 			return fmt.Errorf("%s: %w", b.name, err)

@@ -4,6 +4,7 @@ use super::{Bar, Figure, GET, RATE, RUST, at_most, bar, rate, within};
 
 const ASYNQ: &str = "asynq";
 const BULLMQ: &str = "bullmq";
+const FAILOVER: &str = "from kill -9 of a worker until its task runs again (one run)";
 const ENQUEUE: &str = "enqueue callers=64";
 const PROCESS: &str = "process concurrency=64";
 
@@ -25,6 +26,7 @@ const fn pick_up(program: &'static str, figure: &'static str) -> Figure {
 pub(crate) const BARS: &[Bar] = &[
     thrice("enqueue, 64 callers", ENQUEUE, ASYNQ).shown(),
     thrice("enqueue, 64 callers", ENQUEUE, BULLMQ).shown(),
+    thrice("enqueue, 64 callers", ENQUEUE, "arq"),
     thrice("run tasks, 64 at once", PROCESS, ASYNQ).shown(),
     thrice("run tasks, 64 at once", PROCESS, BULLMQ).shown(),
     bar(
@@ -60,6 +62,20 @@ pub(crate) const BARS: &[Bar] = &[
     cheaper("server's processor time for a task", "server_cpu", GET, ASYNQ).shown(),
     cheaper("server's processor time for a task", "server_cpu", GET, BULLMQ).shown(),
     within("server's processor time for a task", RUST, "server_cpu", 25_000.0),
+    cheaper(FAILOVER, "failover", "ms", ASYNQ).shown(),
+    cheaper(FAILOVER, "failover", "ms", BULLMQ).shown(),
+    cheaper(FAILOVER, "failover", "ms", "pulse").shown(),
+    bar(
+        "run tasks in Python, 64 at once",
+        ("ponos python", PROCESS, RATE),
+        ("arq", PROCESS, RATE),
+        3.0,
+        true,
+    )
+    .shown(),
+    cheaper("server's processor time for a task", "server_cpu", GET, "arq"),
+    cheaper("commands for a task", "commands", "count", "arq"),
+    cheaper("bytes of a waiting task of 100", "bytes_waiting", "count", "arq"),
     at_most("commands for a task", (RUST, "commands", "count"), 4.0),
     at_most("bytes of a waiting task of 100", (RUST, "bytes_waiting", "count"), 350.0),
     at_most("enqueue to handler, idle worker, p50", pick_up(RUST, "p50_us"), 1_000.0),
