@@ -549,8 +549,7 @@ func (p *Pool[T]) Schedule(ctx context.Context, name string, kind string, payloa
 // with Every has no times before it was set.
 //
 // Errors: [ErrNotFound] if there is none; [ErrInvalid] for more than 1,000 times.
-// Consistency: not atomic; a time whose task is still kept gets no second one; at most the last 100 that are done are
-// kept.
+// Consistency: not atomic; a time whose task is still kept gets no second one; see KeepDone of the workers.
 // Cost: two round trips, and one for each task.
 func (p *Pool[T]) Backfill(ctx context.Context, name string, start time.Time, end time.Time, options ...TenantOption) (Batch, error) {
 	return do(ctx, p.handle, "pool.backfill", readBatch, name, start.UnixMilli(), end.UnixMilli(), named(options))
@@ -657,6 +656,15 @@ func (p *Pool[T]) ScheduleInfo(ctx context.Context, name string, options ...Tena
 	return do(ctx, p.handle, "pool.schedule_info", readScheduleInfo, name, named(options))
 }
 
+// Schedules returns the schedules of all tenants, sorted by name.
+//
+// Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Consistency: each as it was at some moment of the search.
+// Cost: it reads all tasks of the pool, some hundreds at a time.
+func (p *Pool[T]) Schedules(ctx context.Context) ([]ScheduleInfo, error) {
+	return do(ctx, p.handle, "pool.schedules", all(readScheduleInfo))
+}
+
 // Counts returns the number of tasks of each tenant, and that of each kind. So each task is counted twice.
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
@@ -698,8 +706,17 @@ func (t *Task[T]) ID() string {
 }
 
 // Info returns its state.
+// Cost: one round trip; two if it waits.
 func (t *Task[T]) Info(ctx context.Context) (TaskInfo, error) {
 	return do(ctx, t.handle, "task.info", readTaskInfo)
+}
+
+// NextProgress waits until its handler has reported a progress other than the one that was seen, and returns it; empty
+// text if the task has ended without one.
+// Consistency: the latest report; earlier ones may be skipped.
+// Cost: as Result, and a round trip for each report.
+func (t *Task[T]) NextProgress(ctx context.Context, seen string) (string, error) {
+	return do(ctx, t.handle, "task.next_progress", (*answer).text, seen)
 }
 
 // Payload returns its payload, for example to export or correct a task that was given up.
@@ -745,6 +762,21 @@ func (t *Task[T]) ResumeWith(ctx context.Context, payload T) error {
 		return err
 	}
 	return tell(ctx, t.handle, "task.resume_with", encoded)
+}
+
+// WatchProgress yields the progress that its handler reports, until the task has ended: see NextProgress.
+func (t *Task[T]) WatchProgress(ctx context.Context) iter.Seq2[string, error] {
+	return func(yield func(string, error) bool) {
+		seen, err := t.NextProgress(ctx, "")
+		for ; seen != ""; seen, err = t.NextProgress(ctx, seen) {
+			if !yield(seen, nil) {
+				return
+			}
+		}
+		if err != nil {
+			yield("", err)
+		}
+	}
 }
 
 // ID returns the id of its task.
@@ -819,7 +851,7 @@ func (j *Job[T]) Fence() uint64 {
 	return local(j.handle, "job.fence", (*answer).u64)
 }
 
-// Progress reports the progress of the task; Info of the task shows it.
+// Progress reports the progress of the task; Info and WatchProgress of the task show it.
 //
 // Errors: [ErrFenced] if another worker has the task by now: stop; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: one round trip, which concurrent calls share.
@@ -827,8 +859,24 @@ func (j *Job[T]) Progress(ctx context.Context, text string) error {
 	return tell(ctx, j.handle, "job.progress", text)
 }
 
+// Enqueue adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has
+// the same tenant, if the options name none. Unique and After do not apply.
+//
+// Errors: [ErrFenced] if another worker has the task by now: stop; [ErrInvalid], [ErrLimited], [ErrTimeout],
+// [ErrUnavailable].
+// Consistency: when this returns, the child is stored. If this task is retried, it adds its children again: give each a
+// TaskID to get it once.
+// Cost: one round trip.
+func (j *Job[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (string, error) {
+	encoded, err := j.of("job.enqueue").Encode(payload)
+	if err != nil {
+		return "", err
+	}
+	return do(ctx, j.handle, "job.enqueue", (*answer).text, kind, encoded, named(options))
+}
+
 // Remember stores the result of a finished part of the task, so that a retry can skip that part: see Remembers and
-// Recall.
+// Recall. Once does all three.
 //
 // Errors: as Progress.
 // Consistency: it is kept until the task is done. If the worker dies before this returns, the part may run again.
@@ -937,6 +985,23 @@ func (j *Job[T]) Postpone(pause time.Duration) error {
 // this token, by Complete or Fail of the pool. If that does not happen within this time, the task is retried.
 func (j *Job[T]) LeaveOpen(within time.Duration) string {
 	return local(j.handle, "job.leave_open", (*answer).text, within)
+}
+
+// Once calls a function and stores its result under a name. A retry of the task gets the stored result, and does not
+// call it again.
+//
+// Errors: those of the function, and of Remember.
+// Consistency: if the worker dies before the result is stored, the function is called again.
+// Cost: as Remember; none in a retry.
+func (j *Job[T]) Once(ctx context.Context, name string, run func() (T, error)) (T, error) {
+	if j.Remembers(name) {
+		return j.Recall(name)
+	}
+	result, err := run()
+	if err != nil {
+		return result, err
+	}
+	return result, j.Remember(ctx, name, result)
 }
 
 // Running returns how many tasks it is running.
@@ -1314,6 +1379,42 @@ func pages(ctx context.Context, page func(context.Context, string) ([]StoreEntry
 	}
 }
 
+// TaskKind is a kind of task with the types of its payload and its result. Define it once, and use it where tasks are added
+// and where they run. Both types cross as JSON, so open the pool with JSON[any]().
+type TaskKind[P, R any] struct {
+	// Name is what other programs and languages call the kind.
+	Name string
+}
+
+// Handler makes a handler for this kind. A payload that is no P is a failure of the task.
+func (k TaskKind[P, R]) Handler(run func(ctx context.Context, payload P, job *Job[any]) (R, error)) TaskHandler[any] {
+	return func(ctx context.Context, job *Job[any]) (any, error) {
+		payload, err := (&Job[P]{coded[P]{job.handle, JSON[P]()}}).Payload()
+		if err != nil {
+			return nil, err
+		}
+		return run(ctx, payload, job)
+	}
+}
+
+// Enqueue does [Pool.Enqueue] for this kind. The task has the type of the result: for its payload, use [Pool.Task].
+func (k TaskKind[P, R]) Enqueue(ctx context.Context, pool *Pool[any], payload P, options ...TaskOption) (*Task[R], error) {
+	task, err := pool.Enqueue(ctx, k.Name, payload, options...)
+	if err != nil {
+		return nil, err
+	}
+	return &Task[R]{coded[R]{task.handle, JSON[R]()}}, nil
+}
+
+// Dispatch does [Pool.Dispatch] for this kind. The task has the type of the result: for its payload, use [Pool.Task].
+func (k TaskKind[P, R]) Dispatch(ctx context.Context, pool *Pool[any], key string, payload P, options ...DispatchOption) (*Task[R], error) {
+	task, err := pool.Dispatch(ctx, k.Name, key, payload, options...)
+	if err != nil {
+		return nil, err
+	}
+	return &Task[R]{coded[R]{task.handle, JSON[R]()}}, nil
+}
+
 // Map opens a map: subscribes to its changes and loads its entries. A map that does not exist is empty; the first write
 // creates it. If this client opens the same name again, it gets the same local copy.
 //
@@ -1437,14 +1538,6 @@ func (p *Pool[T]) readTask(a *answer) *Task[T] {
 	return &Task[T]{coded[T]{newHandle(a.handle(), p.named), p.codec}}
 }
 
-// Job is a task that a handler runs. Its writes are refused if another worker has the task by then.
-//
-// If the task is not done when the handler returns, call GiveUp, Postpone or LeaveOpen before.
-type Job[T any] struct{ coded[T] }
-
-// Worker is a worker of a pool in this program.
-type Worker struct{ *handling }
-
 // Ring is this process as a peer of a ring. Each key is kept on several peers, and any peer takes any call. Peers can
 // come, go and die while the ring works: the others make new copies.
 type Ring struct{ *handle }
@@ -1549,6 +1642,14 @@ func (s *Stream[T]) String() string { return fmt.Sprintf("ponos.Stream(%q, %s)",
 // deletion says that the stream was deleted; what follows belongs to the new stream of that name. If the engine cannot
 // be reached, the reader waits. It ends when the stream or the reader is closed.
 type Reader[T any] struct{ coded[T] }
+
+// Job is a task that a handler runs. Its writes are refused if another worker has the task by then.
+//
+// If the task is not done when the handler returns, call GiveUp, Postpone or LeaveOpen before.
+type Job[T any] struct{ coded[T] }
+
+// Worker is a worker of a pool in this program.
+type Worker struct{ *handling }
 
 // Opener opens objects by name: a [Client], or a [Scope] of one.
 type Opener interface {

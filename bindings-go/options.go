@@ -498,6 +498,10 @@ func NotBefore(t time.Time) TaskOption { return option{"not_before", t.UnixMilli
 // Expires: the task is given up if it has not ended after this time. Default: no limit.
 func Expires(d time.Duration) TaskOption { return option{"expires", d} }
 
+// TimeLimit: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Default: no
+// limit.
+func TimeLimit(d time.Duration) TaskOption { return option{"time_limit", d} }
+
 // Retries: how often it is retried after a failure. Default: 5.
 func Retries(n int) TaskOption { return option{"retries", n} }
 
@@ -601,6 +605,23 @@ func Group(name string) WorkOption { return option{"group", name} }
 // Versions: the versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other versions
 // wait for another worker. Default: all.
 func Versions(versions ...string) WorkOption { return option{"versions", listed(versions)} }
+
+// KeepDone: how many tasks that are done or cancelled it keeps in each slot, with their results: the newest ones.
+// Default: 100.
+func KeepDone(n int) WorkOption { return option{"keep_done", n} }
+
+// KeepDoneFor: how long it keeps tasks that are done or cancelled. Default: one day.
+func KeepDoneFor(d time.Duration) WorkOption { return option{"keep_done_for", d} }
+
+// KeepDead: how many dead letters it keeps in each slot: the newest ones. Default: 1,000.
+func KeepDead(n int) WorkOption { return option{"keep_dead", n} }
+
+// KeepDeadFor: how long it keeps dead letters. Default: 14 days.
+func KeepDeadFor(d time.Duration) WorkOption { return option{"keep_dead_for", d} }
+
+// MaxBlocked: how long a handler may block the thread that calls all handlers, before other workers take over. This
+// worker joins again when it is free. Default: 10 min.
+func MaxBlocked(d time.Duration) WorkOption { return option{"max_blocked", d} }
 
 // Live: only those that have sent a heartbeat in the last two seconds. Default: false.
 func Live() OwnersOption { return option{"live", true} }

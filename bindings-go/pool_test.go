@@ -3,6 +3,7 @@ package ponos
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	signals "os/signal"
 	"runtime"
@@ -59,6 +60,67 @@ func TestAHandlerThatNeverStopsDoesNotKeepItsTask(t *testing.T) {
 	defer second.Close()
 	same(t, ok(task.Result(ctx)), "second")
 	fails(t, job.Progress(ctx, "late"), ErrFenced, false)
+}
+
+func TestAHandlerHearsThatItsTimeIsOver(t *testing.T) {
+	ctx := background(t, time.Minute)
+	pool := ok(open(t).Pool(ctx, "p", Slots(1)))
+	cause := make(chan error, 1)
+	worker := ok(pool.Work(ctx, only(func(own context.Context, _ *Job[[]byte]) ([]byte, error) {
+		<-own.Done()
+		cause <- context.Cause(own)
+		return nil, own.Err()
+	})))
+	defer worker.Close()
+	_, err := ok(pool.Enqueue(ctx, "a", []byte("x"), Retries(0), TimeLimit(time.Second))).Result(ctx)
+	fails(t, err, ErrConflict, false)
+	if why := <-cause; !errors.Is(why, ErrTimeout) {
+		t.Errorf("the cause is %v", why)
+	}
+}
+
+func TestOnceSkipsInARetryWhatIsFinishedAndProgressCanBeWatched(t *testing.T) {
+	ctx := background(t, time.Minute)
+	pool := ok(open(t).Pool(ctx, "p", Slots(1)))
+	charges, seen := make(chan bool, 9), make(chan bool)
+	worker := ok(pool.Work(ctx, only(func(own context.Context, job *Job[[]byte]) ([]byte, error) {
+		receipt := ok(job.Once(own, "charge", func() ([]byte, error) { charges <- true; return []byte("receipt"), nil }))
+		err := job.Progress(own, fmt.Sprint("attempt ", job.Attempt()))
+		if <-seen; job.Attempt() == 1 {
+			err = errors.New("no paper")
+		}
+		return receipt, err
+	})))
+	defer worker.Close()
+	task, reports := ok(pool.Enqueue(ctx, "a", []byte("x"), RetryAfter(time.Millisecond))), ""
+	for report, err := range task.WatchProgress(ctx) {
+		check(t, err)
+		reports += report + ";"
+		seen <- true
+	}
+	equal(t, reports, "attempt 1;attempt 2;")
+	same(t, ok(task.Result(ctx)), "receipt")
+	equal(t, len(charges), 1)
+}
+
+func ExampleTaskKind() {
+	type mail struct{ To string }
+	type receipt struct{ Letters int }
+	send := TaskKind[mail, receipt]{Name: "send"}
+
+	ctx := context.Background()
+	client, _ := Open(ctx, "memory://kinds")
+	defer client.Close()
+	pool, _ := PoolOf(ctx, client, "mails", JSON[any]())
+	handler := send.Handler(func(_ context.Context, m mail, _ *Job[any]) (receipt, error) {
+		return receipt{len(m.To)}, nil
+	})
+	worker, _ := pool.Work(ctx, map[string]TaskHandler[any]{send.Name: handler})
+	defer worker.Close()
+	task, _ := send.Enqueue(ctx, pool, mail{"ann"})
+	sent, _ := task.Result(ctx)
+	fmt.Println(sent.Letters)
+	// Output: 3
 }
 
 func TestSIGTERMDrainsAWorker(t *testing.T) {

@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "86b0d71ae93f4a85"
+var schema = "f696b05726edb4db"
 
 // CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after Late.
 type CatchUp string
@@ -579,6 +579,12 @@ func readRingStatus(a *answer) (r RingStatus) {
 
 // ScheduleInfo is the state of a schedule.
 type ScheduleInfo struct {
+	// Name: its name.
+	Name string
+	// Kind: the kind of its tasks.
+	Kind string
+	// Tenant: its tenant; empty if it has none.
+	Tenant string
 	// Next: when it adds the next task.
 	Next time.Time
 	// Last: the id of its last task.
@@ -593,6 +599,9 @@ func readScheduleInfo(a *answer) (r ScheduleInfo) {
 	if a.list() < 0 {
 		return r
 	}
+	r.Name = a.text()
+	r.Kind = a.text()
+	r.Tenant = a.text()
 	r.Next = a.time()
 	r.Last = a.text()
 	r.Missed = a.u64()
@@ -758,6 +767,8 @@ type TaskInfo struct {
 	Tenant string
 	// State: whether it waits, runs or has ended, and how.
 	State TaskState
+	// Unserved: whether it waits, and no worker of its group has a handler for its kind and version.
+	Unserved bool
 	// Starts: how often it was started.
 	Starts uint64
 	// Failures: how often it has failed.
@@ -780,6 +791,7 @@ func readTaskInfo(a *answer) (r TaskInfo) {
 	r.Key = a.text()
 	r.Tenant = a.text()
 	r.State = TaskState(a.text())
+	r.Unserved = a.flag()
 	r.Starts = a.u64()
 	r.Failures = int(a.u64())
 	r.Crashes = int(a.u64())

@@ -29,6 +29,7 @@ WORDS = {
     r"\banext\(": "next(",
     r"\bHandle\(\)": "Handle(waits=True)",
     r"\bponos\.(open|join_ring|merge|Step)\b": r"ponos.sync.\1",
+    r"\bAwaitable\[(\w+)\]": r"\1",
     r"\bAsyncIterator\b": "Iterator",
     r"\basyncio\.(Event|Lock)\b": r"threading.\1",
     r"(?m)^import asyncio$": "import threading",

@@ -189,6 +189,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "pool.schedule_info" => {
             &Operation { name: "pool.schedule_info", writes: false, local: false, begin: pool_schedule_info }
         }
+        "pool.schedules" => {
+            &Operation { name: "pool.schedules", writes: false, local: false, begin: pool_schedules }
+        }
         "pool.counts" => &Operation { name: "pool.counts", writes: false, local: false, begin: pool_counts },
         "pool.workers" => {
             &Operation { name: "pool.workers", writes: false, local: false, begin: pool_workers }
@@ -197,6 +200,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "pool.close" => &Operation { name: "pool.close", writes: false, local: false, begin: pool_close },
         "task.id" => &Operation { name: "task.id", writes: false, local: false, begin: task_id },
         "task.info" => &Operation { name: "task.info", writes: false, local: false, begin: task_info },
+        "task.next_progress" => {
+            &Operation { name: "task.next_progress", writes: false, local: false, begin: task_next_progress }
+        }
         "task.payload" => {
             &Operation { name: "task.payload", writes: false, local: false, begin: task_payload }
         }
@@ -205,60 +211,6 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "task.resume" => &Operation { name: "task.resume", writes: true, local: false, begin: task_resume },
         "task.resume_with" => {
             &Operation { name: "task.resume_with", writes: true, local: false, begin: task_resume_with }
-        }
-        "job.id" => &Operation { name: "job.id", writes: false, local: true, begin: job_id },
-        "job.kind" => &Operation { name: "job.kind", writes: false, local: true, begin: job_kind },
-        "job.payload" => &Operation { name: "job.payload", writes: false, local: true, begin: job_payload },
-        "job.version" => &Operation { name: "job.version", writes: false, local: true, begin: job_version },
-        "job.remembers" => {
-            &Operation { name: "job.remembers", writes: false, local: true, begin: job_remembers }
-        }
-        "job.recall" => &Operation { name: "job.recall", writes: false, local: true, begin: job_recall },
-        "job.key" => &Operation { name: "job.key", writes: false, local: true, begin: job_key },
-        "job.tenant" => &Operation { name: "job.tenant", writes: false, local: true, begin: job_tenant },
-        "job.attempt" => &Operation { name: "job.attempt", writes: false, local: true, begin: job_attempt },
-        "job.batch_succeeded" => {
-            &Operation { name: "job.batch_succeeded", writes: false, local: true, begin: job_batch_succeeded }
-        }
-        "job.batch_failed" => {
-            &Operation { name: "job.batch_failed", writes: false, local: true, begin: job_batch_failed }
-        }
-        "job.fence" => &Operation { name: "job.fence", writes: false, local: true, begin: job_fence },
-        "job.progress" => {
-            &Operation { name: "job.progress", writes: true, local: false, begin: job_progress }
-        }
-        "job.remember" => {
-            &Operation { name: "job.remember", writes: true, local: false, begin: job_remember }
-        }
-        "job.receive" => &Operation { name: "job.receive", writes: true, local: false, begin: job_receive },
-        "job.done_with" => {
-            &Operation { name: "job.done_with", writes: true, local: false, begin: job_done_with }
-        }
-        "job.ack_with" => {
-            &Operation { name: "job.ack_with", writes: true, local: false, begin: job_ack_with }
-        }
-        "job.message" => &Operation { name: "job.message", writes: false, local: true, begin: job_message },
-        "job.asks" => &Operation { name: "job.asks", writes: false, local: true, begin: job_asks },
-        "job.answer" => &Operation { name: "job.answer", writes: false, local: true, begin: job_answer },
-        "job.keep" => &Operation { name: "job.keep", writes: false, local: true, begin: job_keep },
-        "job.kept" => &Operation { name: "job.kept", writes: false, local: true, begin: job_kept },
-        "job.give_up" => &Operation { name: "job.give_up", writes: false, local: true, begin: job_give_up },
-        "job.postpone" => {
-            &Operation { name: "job.postpone", writes: false, local: true, begin: job_postpone }
-        }
-        "job.leave_open" => {
-            &Operation { name: "job.leave_open", writes: false, local: true, begin: job_leave_open }
-        }
-        "worker.wait" => &Operation { name: "worker.wait", writes: false, local: false, begin: worker_wait },
-        "worker.turn" => &Operation { name: "worker.turn", writes: false, local: false, begin: worker_turn },
-        "worker.running" => {
-            &Operation { name: "worker.running", writes: false, local: false, begin: worker_running }
-        }
-        "worker.ended" => {
-            &Operation { name: "worker.ended", writes: false, local: false, begin: worker_ended }
-        }
-        "worker.close" => {
-            &Operation { name: "worker.close", writes: false, local: false, begin: worker_close }
         }
         "ring.store" => &Operation { name: "ring.store", writes: false, local: false, begin: ring_store },
         "ring.multistore" => {
@@ -389,6 +341,61 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "merged.take" => &Operation { name: "merged.take", writes: false, local: false, begin: merged_take },
         "merged.close" => {
             &Operation { name: "merged.close", writes: false, local: true, begin: merged_close }
+        }
+        "job.id" => &Operation { name: "job.id", writes: false, local: true, begin: job_id },
+        "job.kind" => &Operation { name: "job.kind", writes: false, local: true, begin: job_kind },
+        "job.payload" => &Operation { name: "job.payload", writes: false, local: true, begin: job_payload },
+        "job.version" => &Operation { name: "job.version", writes: false, local: true, begin: job_version },
+        "job.remembers" => {
+            &Operation { name: "job.remembers", writes: false, local: true, begin: job_remembers }
+        }
+        "job.recall" => &Operation { name: "job.recall", writes: false, local: true, begin: job_recall },
+        "job.key" => &Operation { name: "job.key", writes: false, local: true, begin: job_key },
+        "job.tenant" => &Operation { name: "job.tenant", writes: false, local: true, begin: job_tenant },
+        "job.attempt" => &Operation { name: "job.attempt", writes: false, local: true, begin: job_attempt },
+        "job.batch_succeeded" => {
+            &Operation { name: "job.batch_succeeded", writes: false, local: true, begin: job_batch_succeeded }
+        }
+        "job.batch_failed" => {
+            &Operation { name: "job.batch_failed", writes: false, local: true, begin: job_batch_failed }
+        }
+        "job.fence" => &Operation { name: "job.fence", writes: false, local: true, begin: job_fence },
+        "job.progress" => {
+            &Operation { name: "job.progress", writes: true, local: false, begin: job_progress }
+        }
+        "job.enqueue" => &Operation { name: "job.enqueue", writes: true, local: false, begin: job_enqueue },
+        "job.remember" => {
+            &Operation { name: "job.remember", writes: true, local: false, begin: job_remember }
+        }
+        "job.receive" => &Operation { name: "job.receive", writes: true, local: false, begin: job_receive },
+        "job.done_with" => {
+            &Operation { name: "job.done_with", writes: true, local: false, begin: job_done_with }
+        }
+        "job.ack_with" => {
+            &Operation { name: "job.ack_with", writes: true, local: false, begin: job_ack_with }
+        }
+        "job.message" => &Operation { name: "job.message", writes: false, local: true, begin: job_message },
+        "job.asks" => &Operation { name: "job.asks", writes: false, local: true, begin: job_asks },
+        "job.answer" => &Operation { name: "job.answer", writes: false, local: true, begin: job_answer },
+        "job.keep" => &Operation { name: "job.keep", writes: false, local: true, begin: job_keep },
+        "job.kept" => &Operation { name: "job.kept", writes: false, local: true, begin: job_kept },
+        "job.give_up" => &Operation { name: "job.give_up", writes: false, local: true, begin: job_give_up },
+        "job.postpone" => {
+            &Operation { name: "job.postpone", writes: false, local: true, begin: job_postpone }
+        }
+        "job.leave_open" => {
+            &Operation { name: "job.leave_open", writes: false, local: true, begin: job_leave_open }
+        }
+        "worker.wait" => &Operation { name: "worker.wait", writes: false, local: false, begin: worker_wait },
+        "worker.turn" => &Operation { name: "worker.turn", writes: false, local: false, begin: worker_turn },
+        "worker.running" => {
+            &Operation { name: "worker.running", writes: false, local: false, begin: worker_running }
+        }
+        "worker.ended" => {
+            &Operation { name: "worker.ended", writes: false, local: false, begin: worker_ended }
+        }
+        "worker.close" => {
+            &Operation { name: "worker.close", writes: false, local: false, begin: worker_close }
         }
         _ => return None,
     })
@@ -941,6 +948,11 @@ fn pool_schedule_info(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.schedule_info(name, options)))
 }
 
+fn pool_schedules(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    Ok(waits(on.schedules()))
+}
+
 fn pool_counts(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     Ok(waits(on.counts()))
@@ -973,6 +985,12 @@ fn task_info(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.info()))
 }
 
+fn task_next_progress(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let seen = args.take("the seen")?;
+    Ok(waits(on.next_progress(seen)))
+}
+
 fn task_payload(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     Ok(waits(on.payload()))
@@ -997,171 +1015,6 @@ fn task_resume_with(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     let payload = args.take("the payload")?;
     Ok(waits(on.resume_with(payload)))
-}
-
-fn job_id(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.id()?.into()))
-}
-
-fn job_kind(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.kind()?.into()))
-}
-
-fn job_payload(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.payload()?.into()))
-}
-
-fn job_version(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.version()?.into()))
-}
-
-fn job_remembers(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let name = args.take("the name")?;
-    Ok(Begun::Ready(on.remembers(name)?.into()))
-}
-
-fn job_recall(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let name = args.take("the name")?;
-    Ok(Begun::Ready(on.recall(name)?.into()))
-}
-
-fn job_key(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.key()?.into()))
-}
-
-fn job_tenant(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.tenant()?.into()))
-}
-
-fn job_attempt(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.attempt()?.into()))
-}
-
-fn job_batch_succeeded(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.batch_succeeded()?.into()))
-}
-
-fn job_batch_failed(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.batch_failed()?.into()))
-}
-
-fn job_fence(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.fence()?.into()))
-}
-
-fn job_progress(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let text = args.take("the text")?;
-    Ok(waits(on.progress(text)))
-}
-
-fn job_remember(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let name = args.take("the name")?;
-    let result = args.take("the result")?;
-    Ok(waits(on.remember(name, result)))
-}
-
-fn job_receive(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(waits(on.receive()))
-}
-
-fn job_done_with(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let result = args.take("the result")?;
-    let step = args.take("the step")?;
-    Ok(waits(on.done_with(result, step)))
-}
-
-fn job_ack_with(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let step = args.take("the step")?;
-    Ok(waits(on.ack_with(step)))
-}
-
-fn job_message(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.message()?.into()))
-}
-
-fn job_asks(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.asks()?.into()))
-}
-
-fn job_answer(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let payload = args.take("the payload")?;
-    Ok(Begun::Ready(on.answer(payload)?.into()))
-}
-
-fn job_keep(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let state = args.take("the state")?;
-    Ok(Begun::Ready(on.keep(state)?.into()))
-}
-
-fn job_kept(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    Ok(Begun::Ready(on.kept()?.into()))
-}
-
-fn job_give_up(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let reason = args.take("the reason")?;
-    Ok(Begun::Ready(on.give_up(reason)?.into()))
-}
-
-fn job_postpone(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let pause = args.take("pause")?;
-    Ok(Begun::Ready(on.postpone(pause)?.into()))
-}
-
-fn job_leave_open(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Job = target(on)?;
-    let within = args.take("within")?;
-    Ok(Begun::Ready(on.leave_open(within)?.into()))
-}
-
-fn worker_wait(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Worker = target(on)?;
-    Ok(waits(on.wait()))
-}
-
-fn worker_turn(on: &Object, args: &mut Args) -> Result<Begun> {
-    let on: api::Worker = target(on)?;
-    let max = args.take("max")?;
-    let ended = args.take("ended")?;
-    Ok(Begun::Ready(on.turn(max, ended)?.into()))
-}
-
-fn worker_running(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Worker = target(on)?;
-    Ok(Begun::Ready(on.running()?.into()))
-}
-
-fn worker_ended(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Worker = target(on)?;
-    Ok(waits(on.ended()))
-}
-
-fn worker_close(on: &Object, _: &mut Args) -> Result<Begun> {
-    let on: api::Worker = target(on)?;
-    Ok(waits(on.close()))
 }
 
 fn ring_store(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -1537,6 +1390,179 @@ fn merged_close(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.close()?.into()))
 }
 
+fn job_id(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.id()?.into()))
+}
+
+fn job_kind(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.kind()?.into()))
+}
+
+fn job_payload(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.payload()?.into()))
+}
+
+fn job_version(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.version()?.into()))
+}
+
+fn job_remembers(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.remembers(name)?.into()))
+}
+
+fn job_recall(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.recall(name)?.into()))
+}
+
+fn job_key(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.key()?.into()))
+}
+
+fn job_tenant(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.tenant()?.into()))
+}
+
+fn job_attempt(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.attempt()?.into()))
+}
+
+fn job_batch_succeeded(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.batch_succeeded()?.into()))
+}
+
+fn job_batch_failed(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.batch_failed()?.into()))
+}
+
+fn job_fence(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.fence()?.into()))
+}
+
+fn job_progress(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let text = args.take("the text")?;
+    Ok(waits(on.progress(text)))
+}
+
+fn job_enqueue(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let kind = args.take("the kind")?;
+    let payload = args.take("the payload")?;
+    let options = args.options()?;
+    Ok(waits(on.enqueue(kind, payload, options)))
+}
+
+fn job_remember(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let result = args.take("the result")?;
+    Ok(waits(on.remember(name, result)))
+}
+
+fn job_receive(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(waits(on.receive()))
+}
+
+fn job_done_with(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let result = args.take("the result")?;
+    let step = args.take("the step")?;
+    Ok(waits(on.done_with(result, step)))
+}
+
+fn job_ack_with(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let step = args.take("the step")?;
+    Ok(waits(on.ack_with(step)))
+}
+
+fn job_message(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.message()?.into()))
+}
+
+fn job_asks(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.asks()?.into()))
+}
+
+fn job_answer(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let payload = args.take("the payload")?;
+    Ok(Begun::Ready(on.answer(payload)?.into()))
+}
+
+fn job_keep(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let state = args.take("the state")?;
+    Ok(Begun::Ready(on.keep(state)?.into()))
+}
+
+fn job_kept(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.kept()?.into()))
+}
+
+fn job_give_up(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let reason = args.take("the reason")?;
+    Ok(Begun::Ready(on.give_up(reason)?.into()))
+}
+
+fn job_postpone(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let pause = args.take("pause")?;
+    Ok(Begun::Ready(on.postpone(pause)?.into()))
+}
+
+fn job_leave_open(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let within = args.take("within")?;
+    Ok(Begun::Ready(on.leave_open(within)?.into()))
+}
+
+fn worker_wait(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Worker = target(on)?;
+    Ok(waits(on.wait()))
+}
+
+fn worker_turn(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Worker = target(on)?;
+    let max = args.take("max")?;
+    let ended = args.take("ended")?;
+    Ok(Begun::Ready(on.turn(max, ended)?.into()))
+}
+
+fn worker_running(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Worker = target(on)?;
+    Ok(Begun::Ready(on.running()?.into()))
+}
+
+fn worker_ended(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Worker = target(on)?;
+    Ok(waits(on.ended()))
+}
+
+fn worker_close(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Worker = target(on)?;
+    Ok(waits(on.close()))
+}
+
 impl Options for api::BatchOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] =
         &[("expect_last", Some(<u64 as Argument>::WANTED)), ("if_exists", None)];
@@ -1868,6 +1894,7 @@ impl Options for api::ScheduleOptions {
         ("delay", None),
         ("not_before", None),
         ("expires", None),
+        ("time_limit", None),
         ("retries", None),
         ("retry_after", None),
         ("unique", None),
@@ -2016,6 +2043,7 @@ impl Options for api::TaskOptions {
         ("delay", None),
         ("not_before", None),
         ("expires", None),
+        ("time_limit", None),
         ("retries", None),
         ("retry_after", None),
         ("unique", None),
@@ -2040,6 +2068,7 @@ impl Options for api::TaskOptions {
             delay: args.option("delay")?,
             not_before: args.option("not_before")?,
             expires: args.option("expires")?,
+            time_limit: args.option("time_limit")?,
             retries: args.option("retries")?,
             retry_after: args.option("retry_after")?,
             unique: args.option("unique")?,
@@ -2087,8 +2116,18 @@ impl Options for api::WatchOptions {
 }
 
 impl Options for api::WorkOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("concurrency", None), ("grace", None), ("weight", None), ("group", None), ("versions", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
+        ("concurrency", None),
+        ("grace", None),
+        ("weight", None),
+        ("group", None),
+        ("versions", None),
+        ("keep_done", None),
+        ("keep_done_for", None),
+        ("keep_dead", None),
+        ("keep_dead_for", None),
+        ("max_blocked", None),
+    ];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
@@ -2097,6 +2136,11 @@ impl Options for api::WorkOptions {
             weight: args.option("weight")?,
             group: args.option("group")?,
             versions: args.option("versions")?,
+            keep_done: args.option("keep_done")?,
+            keep_done_for: args.option("keep_done_for")?,
+            keep_dead: args.option("keep_dead")?,
+            keep_dead_for: args.option("keep_dead_for")?,
+            max_blocked: args.option("max_blocked")?,
         })
     }
 }
@@ -2289,7 +2333,15 @@ impl From<ponos::ring::RingStatus> for Plain {
 
 impl From<api::ScheduleInfo> for Plain {
     fn from(of: api::ScheduleInfo) -> Self {
-        Self::List(vec![of.next.into(), of.last.into(), of.missed.into(), of.paused.into()])
+        Self::List(vec![
+            of.name.into(),
+            of.kind.into(),
+            of.tenant.into(),
+            of.next.into(),
+            of.last.into(),
+            of.missed.into(),
+            of.paused.into(),
+        ])
     }
 }
 
@@ -2356,6 +2408,7 @@ impl From<api::TaskInfo> for Plain {
             of.key.into(),
             of.tenant.into(),
             of.state.into(),
+            of.unserved.into(),
             of.starts.into(),
             of.failures.into(),
             of.crashes.into(),

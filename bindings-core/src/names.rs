@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "86b0d71ae93f4a85";
+pub(crate) const SCHEMA: &str = "f696b05726edb4db";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -14,11 +14,15 @@ pub(crate) const TIMES: &[&str] = &[
     "every",
     "expires",
     "grace",
+    "keep_dead_for",
+    "keep_done_for",
     "lease",
     "max_age",
+    "max_blocked",
     "max_wait",
     "period",
     "retry_after",
+    "time_limit",
     "timeout",
     "ttl",
     "unique_for",
@@ -47,6 +51,8 @@ pub(crate) const NAMES: &[&str] = &[
     "if_revision",
     "if_value",
     "if_version",
+    "keep_dead",
+    "keep_done",
     "key",
     "live",
     "max",

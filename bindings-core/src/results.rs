@@ -9,8 +9,9 @@ use ponos::stream::{CancelLevel, Item, Merged, Published, Ticket};
 use ponos::{Bytes, Delivery, Entry, Error, ErrorKind, Event, EventId, Key, Shape};
 
 use crate::api::{
-    Client, Job, Log, Map, MergedReader, Multistore, Owners, Pool, Reader, Reads, Ring, RingEvent, Serving,
-    SetResult, Sink, Store, StoreEntry, Stream, Task, TaskCount, TaskInfo, Watcher, Worker, WorkerInfo,
+    Client, Job, Log, Map, MergedReader, Multistore, Owners, Pool, Reader, Reads, Ring, RingEvent,
+    ScheduleInfo, Serving, SetResult, Sink, Store, StoreEntry, Stream, Task, TaskCount, TaskInfo, Watcher,
+    Worker, WorkerInfo,
 };
 use crate::args::Sum;
 use crate::errors::told;
@@ -251,7 +252,18 @@ macro_rules! lists {
     };
 }
 
-lists!(Owners, Published, Record, RingEvent, SetResult, StoreEntry, TaskCount, TaskInfo, WorkerInfo);
+lists!(
+    Owners,
+    Published,
+    Record,
+    RingEvent,
+    ScheduleInfo,
+    SetResult,
+    StoreEntry,
+    TaskCount,
+    TaskInfo,
+    WorkerInfo
+);
 
 /// Its parts, in their order.
 impl From<&Error> for Plain {

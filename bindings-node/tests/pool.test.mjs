@@ -62,6 +62,23 @@ test("a handler that blocks the event loop keeps its lease, and is reported", LI
   await client.close();
 });
 
+test("once skips in a retry what is finished, and progress can be watched", LIMIT, async (context) => {
+  const pool = await opened(context, "memory://once");
+  const seen = new EventEmitter();
+  let charges = 0;
+  const charge = async (job) => {
+    const receipt = await job.once("charge", async () => ++charges);
+    await Promise.all([once(seen, `attempt ${job.attempt}`), job.progress(`attempt ${job.attempt}`)]);
+    if (job.attempt === 1) throw new Error("no paper");
+    return receipt;
+  };
+  await pool.work({ charge }, { onError: () => {} });
+  const task = await pool.enqueue("charge", 0, { retryAfterMs: 1 });
+  const reports = [];
+  for await (const report of task.watchProgress()) reports.push(report) && seen.emit(report);
+  assert.deepEqual([reports, await task.result(), charges], [["attempt 1", "attempt 2"], 1, 1]);
+});
+
 test("a backfill takes dates", LIMIT, async (context) => {
   const pool = await opened(context, "memory://dates");
   await pool.schedule("daily", "report", 0, { cron: "0 0 * * *" });

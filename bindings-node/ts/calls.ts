@@ -723,8 +723,8 @@ export class Pool<T> extends Named<T> {
    * overlap. A schedule with `everyMs` has no times before it was set.
    *
    * *Errors*: `not_found` if there is none; `invalid` for more than 1,000 times.
-   * *Consistency*: not atomic; a time whose task is still kept gets no second one; at most the last 100 that
-   * are done are kept.
+   * *Consistency*: not atomic; a time whose task is still kept gets no second one; see `keepDone` of the
+   * workers.
    * *Cost*: two round trips, and one for each task.
    */
   async backfill(
@@ -859,6 +859,19 @@ export class Pool<T> extends Named<T> {
    */
   async scheduleInfo(name: string, options?: Options.TenantOptions): Promise<records.ScheduleInfo> {
     return records.scheduleInfo(await call(this[NATIVE], "pool.schedule_info", [name], options));
+  }
+
+  /**
+   * Returns the schedules of all tenants, sorted by name.
+   *
+   * *Errors*: `closed`, `timeout`, `unavailable`.
+   * *Consistency*: each as it was at some moment of the search.
+   * *Cost*: it reads all tasks of the pool, some hundreds at a time.
+   */
+  async schedules(options?: CallOptions): Promise<records.ScheduleInfo[]> {
+    return (await call<records.ScheduleInfoFields[]>(this[NATIVE], "pool.schedules", [], options)).map(
+      records.scheduleInfo,
+    );
   }
 
   /**

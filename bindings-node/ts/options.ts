@@ -205,6 +205,11 @@ export interface TaskOptions extends CallOptions {
   notBefore?: Date | number | undefined;
   /** The task is given up if it has not ended after this time. Default: no limit. */
   expiresMs?: number | undefined;
+  /**
+   * How many milliseconds one attempt may run. Then its handler is cancelled, and the attempt has failed.
+   * Default: no limit.
+   */
+  timeLimitMs?: number | undefined;
   /** How often it is retried after a failure. Default: 5. */
   retries?: number | undefined;
   /** The pause after the first failure. It doubles with each failure, up to 5 minutes. Default: 1 s. */
@@ -368,6 +373,22 @@ export interface WorkOptions<T> extends CallOptions {
    * versions wait for another worker. Default: all.
    */
   versions?: readonly string[] | undefined;
+  /**
+   * How many tasks that are done or cancelled it keeps in each slot, with their results: the newest ones.
+   * Default: 100.
+   */
+  keepDone?: number | undefined;
+  /** How many milliseconds it keeps tasks that are done or cancelled. Default: one day. */
+  keepDoneForMs?: number | undefined;
+  /** How many dead letters it keeps in each slot: the newest ones. Default: 1,000. */
+  keepDead?: number | undefined;
+  /** How many milliseconds it keeps dead letters. Default: 14 days. */
+  keepDeadForMs?: number | undefined;
+  /**
+   * How many milliseconds a handler may block the thread that calls all handlers, before other workers take
+   * over. This worker joins again when it is free. Default: 10 min.
+   */
+  maxBlockedMs?: number | undefined;
 }
 
 /** Options of a store. */

@@ -6,7 +6,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "86b0d71ae93f4a85";
+export const SCHEMA = "f696b05726edb4db";
 
 /**
  * Why a handler should stop, mildest first.
@@ -580,6 +580,12 @@ export const ringStatus = ([
 
 /** The state of a schedule. */
 export interface ScheduleInfo {
+  /** Its name. */
+  readonly name: string;
+  /** The kind of its tasks. */
+  readonly kind: string;
+  /** Its tenant; empty if it has none. */
+  readonly tenant: string;
   /** When it adds the next task. */
   readonly next: Date | undefined;
   /** The id of its last task. */
@@ -592,6 +598,9 @@ export interface ScheduleInfo {
 
 /** @internal As it crosses the border. */
 export type ScheduleInfoFields = [
+  name: string,
+  kind: string,
+  tenant: string,
   next: Date | undefined,
   last: string | undefined,
   missed: bigint,
@@ -599,8 +608,16 @@ export type ScheduleInfoFields = [
 ];
 
 /** @internal */
-export const scheduleInfo = ([next, last, missed, paused]: ScheduleInfoFields): ScheduleInfo =>
-  data({ next, last, missed: Number(missed), paused });
+export const scheduleInfo = ([
+  name,
+  kind,
+  tenant,
+  next,
+  last,
+  missed,
+  paused,
+]: ScheduleInfoFields): ScheduleInfo =>
+  data({ name, kind, tenant, next, last, missed: Number(missed), paused });
 
 /** How many events are being processed, were done, and failed. */
 export interface ServeCounts {
@@ -753,6 +770,8 @@ export interface TaskInfo {
   readonly tenant: string;
   /** Whether it waits, runs or has ended, and how. */
   readonly state: TaskState;
+  /** Whether it waits, and no worker of its group has a handler for its kind and version. */
+  readonly unserved: boolean;
   /** How often it was started. */
   readonly starts: number;
   /** How often it has failed. */
@@ -773,6 +792,7 @@ export type TaskInfoFields = [
   key: string | undefined,
   tenant: string,
   state: TaskState,
+  unserved: boolean,
   starts: bigint,
   failures: number,
   crashes: number,
@@ -788,13 +808,27 @@ export const taskInfo = ([
   key,
   tenant,
   state,
+  unserved,
   starts,
   failures,
   crashes,
   error,
   progress,
 ]: TaskInfoFields): TaskInfo =>
-  data({ id, kind, version, key, tenant, state, starts: Number(starts), failures, crashes, error, progress });
+  data({
+    id,
+    kind,
+    version,
+    key,
+    tenant,
+    state,
+    unserved,
+    starts: Number(starts),
+    failures,
+    crashes,
+    error,
+    progress,
+  });
 
 /** The result of a transaction. */
 export interface TxnDone {

@@ -1,6 +1,7 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
 import { Held, NATIVE, PARTS, VALUES } from "./held.js";
+import type * as Options from "./options.js";
 import type { Content } from "./packed.js";
 import { type CallOptions, call, read } from "./queue.js";
 import * as records from "./records.js";
@@ -21,9 +22,22 @@ export class Task<T> extends Held<T> {
     return read(this[NATIVE], "task.id");
   }
 
-  /** Returns its state. */
+  /**
+   * Returns its state.
+   * *Cost*: one round trip; two if it waits.
+   */
   async info(options?: CallOptions): Promise<records.TaskInfo> {
     return records.taskInfo(await call(this[NATIVE], "task.info", [], options));
+  }
+
+  /**
+   * Waits until its handler has reported a progress other than the one that was seen, and returns it; empty
+   * text if the task has ended without one.
+   * *Consistency*: the latest report; earlier ones may be skipped.
+   * *Cost*: as `result`, and a round trip for each report.
+   */
+  async nextProgress(seen: string, options?: CallOptions): Promise<string> {
+    return await call(this[NATIVE], "task.next_progress", [seen], options);
   }
 
   /**
@@ -64,6 +78,12 @@ export class Task<T> extends Held<T> {
   /** Starts it again as `resume` does, with another payload. */
   async resumeWith(payload: T, options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "task.resume_with", [this[VALUES].encode(payload)], options);
+  }
+
+  /** Yields the progress that its handler reports, until the task has ended: see `nextProgress`. */
+  async *watchProgress(options?: CallOptions): AsyncGenerator<string, void, undefined> {
+    for (let seen = await this.nextProgress("", options); seen; seen = await this.nextProgress(seen, options))
+      yield seen;
   }
 }
 
@@ -142,7 +162,7 @@ export class Job<T> extends Held<T> {
   }
 
   /**
-   * Reports the progress of the task; `info` of the task shows it.
+   * Reports the progress of the task; `info` and `watchProgress` of the task show it.
    *
    * *Errors*: `fenced` if another worker has the task by now: stop; `closed`, `timeout`, `unavailable`.
    * *Cost*: one round trip, which concurrent calls share.
@@ -152,8 +172,22 @@ export class Job<T> extends Held<T> {
   }
 
   /**
+   * Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has
+   * the same tenant, if the options name none. `unique` and `after` do not apply.
+   *
+   * *Errors*: `fenced` if another worker has the task by now: stop; `invalid`, `limited`, `timeout`,
+   * `unavailable`.
+   * *Consistency*: when this returns, the child is stored. If this task is retried, it adds its children
+   * again: give each a `taskId` to get it once.
+   * *Cost*: one round trip.
+   */
+  async enqueue(kind: string, payload: T, options?: Options.TaskOptions): Promise<string> {
+    return await call(this[NATIVE], "job.enqueue", [kind, this[VALUES].encode(payload)], options);
+  }
+
+  /**
    * Stores the result of a finished part of the task, so that a retry can skip that part: see `remembers` and
-   * `recall`.
+   * `recall`. `once` does all three.
    *
    * *Errors*: as `progress`.
    * *Consistency*: it is kept until the task is done. If the worker dies before this returns, the part may run
@@ -255,5 +289,18 @@ export class Job<T> extends Held<T> {
    */
   leaveOpen(withinMs: number): string {
     return read(this[NATIVE], "job.leave_open", [withinMs]);
+  }
+
+  /**
+   * Calls a function and stores its result under a name. A retry of the task gets the stored result, and does
+   * not call it again.
+   *
+   * *Errors*: those of the function, and of `remember`.
+   * *Consistency*: if the worker dies before the result is stored, the function is called again.
+   * *Cost*: as `remember`; none in a retry.
+   */
+  async once<R extends T>(name: string, run: () => R | Promise<R>): Promise<R> {
+    if (!this.remembers(name)) await this.remember(name, await run());
+    return this.recall(name) as R;
   }
 }

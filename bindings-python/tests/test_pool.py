@@ -57,6 +57,48 @@ def test_what_the_codec_cannot_write_is_a_failure(run):
     run(story())
 
 
+def test_once_skips_in_a_retry_what_is_finished_and_progress_can_be_watched(run, url):
+    async def story():
+        client = await ponos.open(url)
+        pool = await client.pool("once", codec=ponos.json)
+        charges, seen = [], asyncio.Queue()
+
+        async def pay():
+            charges.append("card")
+            return len(charges)
+
+        async def charge(job):
+            receipt = await job.once("charge", pay)
+            await job.progress(f"attempt {job.attempt}")
+            await seen.get()
+            if job.attempt == 1:
+                raise OSError("no paper")
+            return receipt
+
+        async with pool.work({"charge": charge}):
+            task, reports = await pool.enqueue("charge", 0, retry_after=0.001), []
+            async for report in task.watch_progress():
+                reports.append(report)
+                seen.put_nowait(report)
+            assert (reports, await task.result(), charges) == (["attempt 1", "attempt 2"], 1, ["card"])
+        await client.close()
+
+    run(story())
+
+
+def test_once_and_progress_without_an_event_loop():
+    with ponos.sync.open("memory://") as client:
+        pool = client.pool("sync once", codec=ponos.json)
+
+        def charge(job):
+            job.progress("half")
+            return job.once("charge", lambda: 1) + job.once("charge", lambda: 10)
+
+        with pool.work({"charge": charge}):
+            task = pool.enqueue("charge", 0)
+            assert (list(task.watch_progress()), task.result()) == (["half"], 2)
+
+
 def test_a_handler_has_to_be_callable(run):
     async def story():
         client = await ponos.open("memory://")

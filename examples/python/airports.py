@@ -40,12 +40,17 @@ async def airport(job: "ponos.Job[Any]") -> None:
 
 
 async def report(job: "ponos.Job[Any]") -> str:
-    """How a day was; writing it down fails now and then."""
-    await asyncio.sleep(0.01)
+    """How a day was. Printing it fails now and then; a retry does not count again."""
+    delays = job.payload["delays"]
+
+    async def count() -> int:
+        await asyncio.sleep(0.01)
+        return late(delays)
+
+    counted = await job.once("count", count)
     if random.random() < 0.2:
         raise OSError("the printer is out of paper")
-    delays = job.payload["delays"]
-    return f"{job.payload['day']}: {late(delays)} of {len(delays)} late"
+    return f"{job.payload['day']}: {counted} of {len(delays)} late"
 
 
 async def work(url: str, name: str) -> None:
@@ -99,9 +104,8 @@ async def count(
         days = sorted({day for of_one in delays.values() for day in of_one})
         kill_days = {len(days) * (kill + 1) // (kills + 1) for kill in range(kills)}
         for number, day in enumerate(days):
-            if (
-                number in kill_days
-            ):  # let the airports catch up, so that a worker dies in the middle of its work
+            if number in kill_days:
+                # Let the airports catch up, so that a worker dies in the middle of its work.
                 await asyncio.gather(*(pool.ask(code, None, within=30.0) for code in delays))
             today = {code: of_one[day] for code, of_one in delays.items() if day in of_one}
             await asyncio.gather(*(pool.notify(code, told) for code, told in today.items()))

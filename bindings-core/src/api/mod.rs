@@ -46,6 +46,7 @@ mod serve;
 mod sink;
 mod stream;
 mod txn;
+mod worker;
 
 pub use client::{Client, Log, OpenOptions, open, pause, schema, version};
 pub use event::{Event, EventKind, StreamEvent};
@@ -55,8 +56,8 @@ pub use map::{
 };
 pub use multistore::{EditOptions, Multistore, ReplaceOptions, ValueOptions};
 pub use pool::{
-    Batch, DispatchOptions, Job, LimitOptions, Pool, PoolOptions, QueueOptions, Reconciled, ScheduleInfo,
-    ScheduleOptions, Task, TaskCount, TaskInfo, TaskOptions, TenantOptions, WorkOptions, Worker, WorkerInfo,
+    Batch, DispatchOptions, LimitOptions, Pool, PoolOptions, QueueOptions, Reconciled, ScheduleInfo,
+    ScheduleOptions, Task, TaskCount, TaskInfo, TaskOptions, TenantOptions, WorkOptions, WorkerInfo,
 };
 pub use ring::{
     ExecuteOptions, JoinOptions, Kept, OwnersOptions, PutOptions, ReadOptions, RegisterOptions, Ring,
@@ -69,3 +70,4 @@ pub use stream::{
     StreamOptions,
 };
 pub use txn::Txn;
+pub use worker::{Job, Worker};

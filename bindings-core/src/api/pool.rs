@@ -4,13 +4,12 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos::border::{FetchedJobs, HostedJob, HostedWorker};
 use ponos::model::map::value::Deadline;
-use ponos::pool::{CatchUp, Count, Done, Limit, Moves, Overlap, Rate, TaskState, When, While, Whose};
-use ponos::{Error, ErrorKind, Result};
+use ponos::pool::{CatchUp, Count, Limit, Moves, Overlap, Rate, TaskState, When, While, Whose};
+use ponos::{Error, Result};
 
-use super::Step;
-use crate::args::{CallEnd, Max, Needed, Timestamp, Value};
+use super::Worker;
+use crate::args::{Max, Needed, Timestamp, Value};
 
 /// A worker pool. Programs add tasks to it, and workers, in the same or in other programs, run them.
 ///
@@ -51,6 +50,8 @@ pub struct TaskOptions {
     pub not_before: Option<Timestamp>,
     /// The task is given up if it has not ended after this time. Default: no limit.
     pub expires: Option<Duration>,
+    /// How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Default: no limit.
+    pub time_limit: Option<Duration>,
     /// How often it is retried after a failure. Default: 5.
     pub retries: Option<u32>,
     /// The pause after the first failure. It doubles with each failure, up to 5 minutes. Default: 1 s.
@@ -124,6 +125,17 @@ pub struct WorkOptions {
     /// The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other versions wait for another worker.
     /// Default: all.
     pub versions: Vec<String>,
+    /// How many tasks that are done or cancelled it keeps in each slot, with their results: the newest ones. Default: 100.
+    pub keep_done: Option<usize>,
+    /// How long it keeps tasks that are done or cancelled. Default: one day.
+    pub keep_done_for: Option<Duration>,
+    /// How many dead letters it keeps in each slot: the newest ones. Default: 1,000.
+    pub keep_dead: Option<usize>,
+    /// How long it keeps dead letters. Default: 14 days.
+    pub keep_dead_for: Option<Duration>,
+    /// How long a handler may block the thread that calls all handlers, before other workers take over. This worker joins again when it is
+    /// free. Default: 10 min.
+    pub max_blocked: Option<Duration>,
 }
 
 /// When a schedule adds tasks, and the options of these tasks. `task_id`, `delay`, `not_before` and `expires` do not apply.
@@ -192,6 +204,12 @@ pub struct Batch {
 
 /// The state of a schedule.
 pub struct ScheduleInfo {
+    /// Its name.
+    pub name: String,
+    /// The kind of its tasks.
+    pub kind: String,
+    /// Its tenant; empty if it has none.
+    pub tenant: String,
     /// When it adds the next task.
     pub next: Option<Deadline>,
     /// The id of its last task.
@@ -228,6 +246,8 @@ pub struct TaskInfo {
     pub tenant: String,
     /// Whether it waits, runs or has ended, and how.
     pub state: TaskState,
+    /// Whether it waits, and no worker of its group has a handler for its kind and version.
+    pub unserved: bool,
     /// How often it was started.
     pub starts: u64,
     /// How often it has failed.
@@ -406,7 +426,7 @@ impl Pool {
     /// it was set.
     ///
     /// *Errors*: `NotFound` if there is none; `Invalid` for more than 1,000 times. *Consistency*: not atomic; a time whose task is still kept
-    /// gets no second one; at most the last 100 that are done are kept. *Cost*: two round trips, and one for each task.
+    /// gets no second one; see `keep_done` of the workers. *Cost*: two round trips, and one for each task.
     pub async fn backfill(
         self,
         name: String,
@@ -510,9 +530,15 @@ impl Pool {
     ///
     /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
     pub async fn schedule_info(self, name: String, options: TenantOptions) -> Result<ScheduleInfo> {
-        let ponos::pool::ScheduleInfo { next, last, missed, paused, .. } =
-            self.of(options).schedule_info(&name).await?;
-        Ok(ScheduleInfo { next: next.and_then(Deadline::new), last, missed, paused })
+        self.of(options).schedule_info(&name).await.map(ScheduleInfo::new)
+    }
+
+    /// Returns the schedules of all tenants, sorted by name.
+    ///
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each as it was at some moment of the search. *Cost*: it reads all tasks of
+    /// the pool, some hundreds at a time.
+    pub async fn schedules(self) -> Result<Vec<ScheduleInfo>> {
+        Ok(self.0.schedules().await?.into_iter().map(ScheduleInfo::new).collect())
     }
 
     /// Returns the number of tasks of each tenant, and that of each kind. So each task is counted twice.
@@ -574,8 +600,19 @@ impl Task {
     }
 
     /// Returns its state.
+    ///
+    /// *Cost*: one round trip; two if it waits.
     pub async fn info(self) -> Result<TaskInfo> {
         self.0.info().await.map(|info| TaskInfo::new(&self.0, info))
+    }
+
+    /// Waits until its handler has reported a progress other than the one that was seen, and returns it; empty text if the task has ended
+    /// without one.
+    ///
+    /// *Consistency*: the latest report; earlier ones may be skipped. *Cost*: as `result`, and a round trip for each report.
+    pub async fn next_progress(self, seen: String) -> Result<String> {
+        let next = self.0.next_progress(seen.as_bytes()).await?;
+        Ok(String::from_utf8_lossy(&next.unwrap_or_default()).into_owned())
     }
 
     /// Returns its payload, for example to export or correct a task that was given up.
@@ -615,224 +652,6 @@ impl Task {
     }
 }
 
-/// A task that a handler runs. Its writes are refused if another worker has the task by then.
-#[doc(alias = "job")]
-pub struct Job(pub Arc<HostedJob>);
-
-/// # Local
-impl Job {
-    /// Returns the id of its task.
-    pub fn id(&self) -> Result<String> {
-        Ok(self.0.id())
-    }
-
-    /// Returns its kind.
-    pub fn kind(&self) -> Result<String> {
-        Ok(self.0.kind().to_owned())
-    }
-
-    /// Returns its payload.
-    pub fn payload(&self) -> Result<Value> {
-        Ok(Value::copy_from_slice(self.0.payload()))
-    }
-
-    /// Returns the version of its payload.
-    pub fn version(&self) -> Result<usize> {
-        Ok(self.0.job().map_or(0, |job| job.version() as usize))
-    }
-
-    /// Returns whether this run or an earlier one has stored a result under this name, by `remember`.
-    pub fn remembers(&self, name: String) -> Result<bool> {
-        Ok(self.0.job().is_ok_and(|job| job.recall(&name).is_some()))
-    }
-
-    /// Returns the result that `remember` has stored under this name.
-    ///
-    /// *Errors*: `NotFound` if there is none.
-    pub fn recall(&self, name: String) -> Result<Value> {
-        let missing = || Error::new(ErrorKind::NotFound, format!("the task remembers nothing as {name:?}"));
-        self.0.job()?.recall(&name).ok_or_else(missing)
-    }
-
-    /// Returns its key; empty if it has none.
-    pub fn key(&self) -> Result<String> {
-        Ok(self.0.key().unwrap_or_default().to_owned())
-    }
-
-    /// Returns its tenant; empty if it has none.
-    pub fn tenant(&self) -> Result<String> {
-        Ok(self.0.job().map_or_else(|_| String::new(), |job| job.tenant().to_owned()))
-    }
-
-    /// Returns the number of this attempt, from 1: one more than the number of failures.
-    pub fn attempt(&self) -> Result<usize> {
-        Ok(self.0.job().map_or(1, |job| job.attempt() as usize))
-    }
-
-    /// Returns how many tasks of the batch succeeded, if this task was added to run after them.
-    pub fn batch_succeeded(&self) -> Result<u64> {
-        Ok(self.0.job()?.batch().map_or(0, |counts| counts.succeeded))
-    }
-
-    /// Returns how many tasks of the batch failed or were cancelled, if this task was added to run after them.
-    pub fn batch_failed(&self) -> Result<u64> {
-        Ok(self.0.job()?.batch().map_or(0, |counts| counts.failed))
-    }
-
-    /// Returns a fencing token: a number that is higher for each later owner of the task. Send it with writes to other systems. If they
-    /// keep the highest one, they can refuse writes of a worker that has lost the task. Compare it only among tasks of one key.
-    pub fn fence(&self) -> Result<u64> {
-        Ok(self.0.job()?.fence())
-    }
-}
-
-/// # Writes
-impl Job {
-    /// Reports the progress of the task; `info` of the task shows it.
-    ///
-    /// *Errors*: `Fenced` if another worker has the task by now: stop; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip, which
-    /// concurrent calls share.
-    pub async fn progress(self, text: String) -> Result<()> {
-        self.0.job()?.progress(text).await
-    }
-
-    /// Stores the result of a finished part of the task, so that a retry can skip that part: see `remembers` and `recall`.
-    ///
-    /// *Errors*: as `progress`. *Consistency*: it is kept until the task is done. If the worker dies before this returns, the part may run
-    /// again. *Cost*: one round trip, which concurrent calls share.
-    pub async fn remember(self, name: String, result: Value) -> Result<()> {
-        self.0.job()?.remember(&name, result).await
-    }
-}
-
-/// # Writes
-impl Job {
-    /// Waits for the next message to a resident, and returns whether there is one. If not, the resident ends here, and its handler returns.
-    ///
-    /// Messages come in order. Several that wait are handed out one after the other, and count together: the answers and the kept state are
-    /// stored with them, in one atomic step, when the handler asks for more. If the handler fails before that, its next run gets them
-    /// again.
-    ///
-    /// *Errors*: `Invalid` for a task that was not started by `dispatch`; `Fenced` if another worker has the resident by now: that one gets
-    /// the messages. *Cost*: one round trip, which concurrent calls share.
-    pub async fn receive(self) -> Result<bool> {
-        self.0.receive().await
-    }
-}
-
-/// # Writes
-impl Job {
-    /// Ends the task with this result, together with a step on maps and streams: all is stored, or nothing. What the handler returns after
-    /// that changes nothing.
-    ///
-    /// So the effects of a task are exact, however often it runs. The pool and all maps and streams of the step have to be in one scope.
-    ///
-    /// *Errors*: `Fenced` if another worker has the task by now; `Conflict` if a condition of the step does not hold; `Invalid` if a part of
-    /// the step is not in the scope of the pool; the errors of its parts. Then nothing was stored, and the task continues. *Cost*: one round
-    /// trip.
-    pub async fn done_with(self, result: Value, step: Step) -> Result<()> {
-        self.0.job()?.done_with(step.0, result).await
-    }
-
-    /// Ends the messages that the resident has received so far, together with a step on maps and streams: the kept state, the answers and
-    /// the step are stored, or nothing.
-    ///
-    /// *Errors*: as `done_with`. After an error, `receive` returns the messages again.
-    pub async fn ack_with(self, step: Step) -> Result<()> {
-        self.0.ack_with(step.0).await
-    }
-}
-
-/// # Local
-impl Job {
-    /// Returns the payload of the last message to the resident.
-    pub fn message(&self) -> Result<Value> {
-        self.0.letter().map(|letter| letter.payload)
-    }
-
-    /// Returns whether the last message is a request, which the resident has to `answer`.
-    pub fn asks(&self) -> Result<bool> {
-        self.0.letter().map(|letter| letter.asks)
-    }
-
-    /// Answers the last message, if it was a request. The caller gets the answer when the handler receives the next message.
-    pub fn answer(&self, payload: Value) -> Result<()> {
-        self.0.answer(payload)
-    }
-
-    /// Keeps the state of the resident, together with the last message. Its next run gets it, on whatever worker.
-    pub fn keep(&self, state: Value) -> Result<()> {
-        self.0.keep(state)
-    }
-
-    /// Returns the state that the resident has kept last, also in an earlier run; nothing if there is none.
-    pub fn kept(&self) -> Result<Option<Value>> {
-        self.0.kept()
-    }
-}
-
-/// # Local
-///
-/// If the task is not done when the handler returns, call `give_up`, `postpone` or `leave_open` before.
-impl Job {
-    /// Gives the task up for this reason when the handler returns: it is not retried.
-    pub fn give_up(&self, reason: String) -> Result<()> {
-        self.0.means(Done::GiveUp(reason));
-        Ok(())
-    }
-
-    /// Runs the task again after this time, when the handler has returned. This does not count as a retry.
-    pub fn postpone(&self, pause: Duration) -> Result<()> {
-        self.0.means(Done::Back(pause));
-        Ok(())
-    }
-
-    /// Leaves the task open when the handler returns, and returns a token. Any program can then end the task with this token, by
-    /// `complete` or `fail` of the pool. If that does not happen within this time, the task is retried.
-    pub fn leave_open(&self, within: Duration) -> Result<String> {
-        self.0.means(Done::Later(within));
-        Ok(self.0.job()?.token())
-    }
-}
-
-/// A worker of a pool in this program.
-#[doc(alias = "worker")]
-pub struct Worker(pub Arc<HostedWorker>);
-
-impl Worker {
-    /// Waits until there is something to fetch, or the end.
-    #[doc(hidden)]
-    pub async fn wait(self) -> Result<()> {
-        self.0.ready().await;
-        Ok(())
-    }
-
-    /// Says how calls have ended; gives what is for handlers now, at most so many tasks; nothing at the end.
-    #[doc(hidden)]
-    pub fn turn(&self, max: Max, ended: Vec<CallEnd>) -> Result<Option<FetchedJobs>> {
-        self.0.reply(ended.into_iter().map(|CallEnd(number, end)| (number, end.map(Done::Result))).collect());
-        Ok(self.0.fetch(max.0))
-    }
-
-    /// Returns how many tasks it is running.
-    pub fn running(&self) -> Result<usize> {
-        Ok(self.0.running())
-    }
-
-    /// Waits until it has ended, because the worker, its pool or its client was closed.
-    pub async fn ended(self) -> Result<()> {
-        self.0.ended().await;
-        Ok(())
-    }
-
-    /// Closes the worker. It takes no more tasks, and other workers get those that it has not started. Running tasks may finish within the
-    /// `grace`; after that they are cancelled and run elsewhere, which does not count as a retry.
-    pub async fn close(self) -> Result<()> {
-        self.0.close().await;
-        Ok(())
-    }
-}
-
 impl Pool {
     /// The pool as this tenant uses it.
     fn of(&self, options: TenantOptions) -> ponos::Pool {
@@ -848,6 +667,7 @@ impl TaskInfo {
             key,
             tenant,
             state,
+            unserved,
             starts,
             failures,
             crashes,
@@ -857,7 +677,27 @@ impl TaskInfo {
         } = info;
         let progress = String::from_utf8_lossy(&progress).into_owned();
         let [version, failures, crashes] = [version, failures, crashes].map(|number| number as usize);
-        Self { id: task.id(), kind, version, key, tenant, state, starts, failures, crashes, error, progress }
+        Self {
+            id: task.id(),
+            kind,
+            version,
+            key,
+            tenant,
+            state,
+            unserved,
+            starts,
+            failures,
+            crashes,
+            error,
+            progress,
+        }
+    }
+}
+
+impl ScheduleInfo {
+    fn new(info: ponos::pool::ScheduleInfo) -> Self {
+        let ponos::pool::ScheduleInfo { name, kind, tenant, next, last, missed, paused, .. } = info;
+        Self { name, kind, tenant, next: next.and_then(Deadline::new), last, missed, paused }
     }
 }
 
@@ -878,10 +718,11 @@ impl PoolOptions {
 }
 
 impl TaskOptions {
-    fn core(self) -> Result<ponos::pool::TaskOptions> {
+    pub(super) fn core(self) -> Result<ponos::pool::TaskOptions> {
         let mut options = ponos::pool::TaskOptions::default();
         (options.id, options.key, options.at_once) = (self.task_id, self.key, self.at_once);
         (options.expires, options.after) = (self.expires, self.after);
+        options.time_limit = self.time_limit;
         options.moves = self.moves.unwrap_or_default();
         options.tenant = self.tenant.unwrap_or_default();
         options.priority = self.priority.unwrap_or_default();
@@ -981,6 +822,11 @@ impl WorkOptions {
         options.grace = self.grace.unwrap_or(options.grace);
         options.weight = self.weight.unwrap_or(options.weight);
         options.group = self.group.unwrap_or(options.group);
+        options.keep_done = self.keep_done.unwrap_or(options.keep_done);
+        options.keep_done_for = self.keep_done_for.unwrap_or(options.keep_done_for);
+        options.keep_dead = self.keep_dead.unwrap_or(options.keep_dead);
+        options.keep_dead_for = self.keep_dead_for.unwrap_or(options.keep_dead_for);
+        options.max_blocked = self.max_blocked.unwrap_or(options.max_blocked);
         options
     }
 }

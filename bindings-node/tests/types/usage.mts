@@ -27,6 +27,7 @@ import {
   type StreamInfo,
   type StreamItem,
   setLogger,
+  TaskKind,
   text,
   type Written,
 } from "@ponos/ponos";
@@ -208,6 +209,20 @@ async function streams(): Promise<void> {
   await new Step().map(totals.txn().incr("n")).commit({ signal: AbortSignal.timeout(1_000) });
 }
 
+async function tasks(): Promise<void> {
+  await using client = await open("memory://tasks");
+  const pool = await client.pool("p", { codec: json() });
+  const count = new TaskKind<Order, number>("count");
+  // @ts-expect-error: its result is a number
+  count.handler((order) => order.lines);
+  await using _worker = await pool.work(count.handler(async (order) => order.lines.length));
+  // @ts-expect-error: its payload is an order
+  await count.enqueue(pool, 7, { retries: 0 });
+  const lines = await (await count.enqueue(pool, { id: 1, lines: ["a", "b"] })).result();
+  is<typeof lines, number>(true);
+  if (lines !== 2) throw new Error(`${lines} lines`);
+}
+
 async function errors(): Promise<void> {
   try {
     await open("memry://");
@@ -226,5 +241,6 @@ await values();
 await counters();
 await events();
 await streams();
+await tasks();
 await errors();
 console.log("used");

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterable, Mapping
 from datetime import datetime, timedelta
 from types import EllipsisType as NotGiven
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
@@ -1186,6 +1186,7 @@ class Pool(Held[V]):
         delay: float | timedelta | None = None,
         not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
         unique: str | None = None,
@@ -1210,6 +1211,8 @@ class Pool(Held[V]):
         - `delay`, in seconds: How long to wait before it may start.
         - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
+          failed. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
           Default: 1 s.
@@ -1258,6 +1261,7 @@ class Pool(Held[V]):
                     delay,
                     not_before,
                     expires,
+                    time_limit,
                     retries,
                     retry_after,
                     unique,
@@ -1287,6 +1291,7 @@ class Pool(Held[V]):
         delay: float | timedelta | None = None,
         not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
         unique: str | None = None,
@@ -1312,6 +1317,8 @@ class Pool(Held[V]):
         - `delay`, in seconds: How long to wait before it may start.
         - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
+          failed. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
           Default: 1 s.
@@ -1354,6 +1361,7 @@ class Pool(Held[V]):
                     delay,
                     not_before,
                     expires,
+                    time_limit,
                     retries,
                     retry_after,
                     unique,
@@ -1385,6 +1393,7 @@ class Pool(Held[V]):
         delay: float | timedelta | None = None,
         not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
         unique: str | None = None,
@@ -1410,6 +1419,8 @@ class Pool(Held[V]):
         - `delay`, in seconds: How long to wait before it may start.
         - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
+          failed. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
           Default: 1 s.
@@ -1452,6 +1463,7 @@ class Pool(Held[V]):
                     delay,
                     not_before,
                     expires,
+                    time_limit,
                     retries,
                     retry_after,
                     unique,
@@ -1617,6 +1629,7 @@ class Pool(Held[V]):
         delay: float | timedelta | None = None,
         not_before: float | datetime | None = None,
         expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
         retries: int | None = None,
         retry_after: float | timedelta | None = None,
         unique: str | None = None,
@@ -1649,6 +1662,8 @@ class Pool(Held[V]):
         - `delay`, in seconds: How long to wait before it may start.
         - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
         - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
+          failed. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
         - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
           Default: 1 s.
@@ -1703,6 +1718,7 @@ class Pool(Held[V]):
                 delay,
                 not_before,
                 expires,
+                time_limit,
                 retries,
                 retry_after,
                 unique,
@@ -1736,8 +1752,7 @@ class Pool(Held[V]):
           they have their own keys.
 
         Errors: `NotFoundError` if there is none; `InvalidError` for more than 1,000 times.
-        Consistency: not atomic; a time whose task is still kept gets no second one; at most the last 100 that are
-        done are kept.
+        Consistency: not atomic; a time whose task is still kept gets no second one; see `keep_done` of the workers.
         Cost: two round trips, and one for each task.
         """
         return Batch(*await do(self._ask, "pool.backfill", name, start, end, [tenant]))
@@ -1915,6 +1930,15 @@ class Pool(Held[V]):
         """
         return ScheduleInfo(*await do(self._ask, "pool.schedule_info", name, [tenant]))
 
+    async def schedules(self) -> list[ScheduleInfo]:
+        """Returns the schedules of all tenants, sorted by name.
+
+        Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Consistency: each as it was at some moment of the search.
+        Cost: it reads all tasks of the pool, some hundreds at a time.
+        """
+        return [ScheduleInfo(*each) for each in await do(self._ask, "pool.schedules")]
+
     async def counts(self) -> list[TaskCount]:
         """Returns the number of tasks of each tenant, and that of each kind. So each task is counted twice.
 
@@ -1940,6 +1964,11 @@ class Pool(Held[V]):
         weight: int | None = None,
         group: str | None = None,
         versions: Topics = (),
+        keep_done: int | None = None,
+        keep_done_for: float | timedelta | None = None,
+        keep_dead: int | None = None,
+        keep_dead_for: float | timedelta | None = None,
+        max_blocked: float | timedelta | None = None,
     ) -> Opening[Worker[V]]:
         """Starts a worker: it runs tasks with these handlers, one for each kind, until it is closed. What a handler
         returns is the result of the task; if it fails, the task is retried. Any number of programs can do this, also
@@ -1956,6 +1985,13 @@ class Pool(Held[V]):
           see `assign_tenant`. Default: "default".
         - `versions`: The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3".
           Other versions wait for another worker. Default: all.
+        - `keep_done`: How many tasks that are done or cancelled it keeps in each slot, with their results: the newest
+          ones. Default: 100.
+        - `keep_done_for`, in seconds: How long it keeps tasks that are done or cancelled. Default: one day.
+        - `keep_dead`: How many dead letters it keeps in each slot: the newest ones. Default: 1,000.
+        - `keep_dead_for`, in seconds: How long it keeps dead letters. Default: 14 days.
+        - `max_blocked`, in seconds: How long a handler may block the thread that calls all handlers, before other
+          workers take over. This worker joins again when it is free. Default: 10 min.
 
         Errors: `InvalidError` without handlers; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: at least once: the tasks of a killed program run elsewhere after the lease.
@@ -1977,7 +2013,18 @@ class Pool(Held[V]):
                 lambda handle: Worker(handle, handlers, self._codec),
                 "pool.work",
                 list(handlers),
-                [concurrency, grace, weight, group, versions],
+                [
+                    concurrency,
+                    grace,
+                    weight,
+                    group,
+                    versions,
+                    keep_done,
+                    keep_done_for,
+                    keep_dead,
+                    keep_dead_for,
+                    max_blocked,
+                ],
             )
         )
 
@@ -2026,8 +2073,20 @@ class Task(Held[V]):
         return self._ask("task.id")
 
     async def info(self) -> TaskInfo:
-        """Returns its state."""
+        """Returns its state.
+
+        Cost: one round trip; two if it waits.
+        """
         return TaskInfo(*await do(self._ask, "task.info"))
+
+    async def next_progress(self, seen: str) -> str:
+        """Waits until its handler has reported a progress other than the one that was seen, and returns it; empty text
+        if the task has ended without one.
+
+        Consistency: the latest report; earlier ones may be skipped.
+        Cost: as `result`, and a round trip for each report.
+        """
+        return await do(self._ask, "task.next_progress", seen)
 
     async def payload(self) -> V:
         """Returns its payload, for example to export or correct a task that was given up.
@@ -2060,6 +2119,12 @@ class Task(Held[V]):
     async def resume_with(self, payload: V) -> None:
         """Starts it again as `resume` does, with another payload."""
         await do(self._ask, "task.resume_with", self._encode(payload))
+
+    async def watch_progress(self) -> AsyncIterator[str]:
+        """Yields the progress that its handler reports, until the task has ended: see `next_progress`."""
+        seen = ""
+        while seen := await self.next_progress(seen):
+            yield seen
 
     def __repr__(self) -> str:
         return f"<ponos.Task {self.id}>"
@@ -2139,7 +2204,7 @@ class Job(Held[V]):
         return self._ask("job.fence")
 
     async def progress(self, text: str) -> None:
-        """Reports the progress of the task; `info` of the task shows it.
+        """Reports the progress of the task; `info` and `watch_progress` of the task show it.
 
         Errors: `FencedError` if another worker has the task by now: stop; `ClosedError`, `TimeoutError`,
         `UnavailableError`.
@@ -2147,9 +2212,108 @@ class Job(Held[V]):
         """
         await do(self._ask, "job.progress", text)
 
+    async def enqueue(
+        self,
+        kind: str,
+        payload: V,
+        *,
+        task_id: str | None = None,
+        key: str | None = None,
+        at_once: int | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
+        expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
+        retries: int | None = None,
+        retry_after: float | timedelta | None = None,
+        unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        after: Topics = (),
+        moves: Literal["always", "idle", "never"] | None = None,
+    ) -> str:
+        """Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has the
+        same tenant, if the options name none. `unique` and `after` do not apply.
+
+        - `task_id`: Its id. If it is added again with the same id, it is the same task. Default: a random id.
+        - `key`: Tasks with the same key run one after the other, in the order in which they were added.
+        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
+        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
+        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
+          minute of waiting.
+        - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
+        - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
+          failed. Default: no limit.
+        - `retries`: How often it is retried after a failure. Default: 5.
+        - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
+          Default: 1 s.
+        - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
+        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
+          not.
+        - `debounce`, in seconds: How long it waits for another task with its `unique` name. That one is not refused:
+          it replaces the payload, and the wait begins again.
+        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
+        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
+          cancelled. Default: it is given up, and they continue.
+        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
+          Default: 0.
+        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
+          fails. Callers that wait are not served in order. Default: it fails at once.
+        - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
+          one. To wait for several tasks, give all of them the same `key`.
+        - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
+          the default: its handler is cancelled after the `grace` of its worker), or never (`never`). When its worker
+          closes, it moves in any case.
+
+        Errors: `FencedError` if another worker has the task by now: stop; `InvalidError`, `LimitedError`,
+        `TimeoutError`, `UnavailableError`.
+        Consistency: when this returns, the child is stored. If this task is retried, it adds its children again: give
+        each a `task_id` to get it once.
+        Cost: one round trip.
+        """
+        return await do(
+            self._ask,
+            "job.enqueue",
+            kind,
+            self._encode(payload),
+            [
+                task_id,
+                key,
+                at_once,
+                tenant,
+                priority,
+                delay,
+                not_before,
+                expires,
+                time_limit,
+                retries,
+                retry_after,
+                unique,
+                unique_until_start,
+                unique_for,
+                debounce,
+                debounce_max,
+                park,
+                version,
+                wait_for_room,
+                after,
+                moves,
+            ],
+        )
+
     async def remember(self, name: str, result: V) -> None:
         """Stores the result of a finished part of the task, so that a retry can skip that part: see `remembers` and
-        `recall`.
+        `recall`. `once` does all three.
 
         Errors: as `progress`.
         Consistency: it is kept until the task is done. If the worker dies before this returns, the part may run
@@ -2245,6 +2409,18 @@ class Job(Held[V]):
         retried.
         """
         return self._ask("job.leave_open", within)
+
+    async def once(self, name: str, run: Callable[[], Awaitable[V]]) -> V:
+        """Calls a function and stores its result under a name. A retry of the task gets the stored result, and does not
+        call it again.
+
+        Errors: those of the function, and of `remember`.
+        Consistency: if the worker dies before the result is stored, the function is called again.
+        Cost: as `remember`; none in a retry.
+        """
+        if not self.remembers(name):
+            await self.remember(name, await run())
+        return self.recall(name)
 
     def __repr__(self) -> str:
         return f"<ponos.Job {self.kind!r} {self.id}>"

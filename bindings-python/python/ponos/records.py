@@ -17,7 +17,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "86b0d71ae93f4a85"
+SCHEMA = "f696b05726edb4db"
 
 
 @dataclass(frozen=True)
@@ -233,6 +233,12 @@ class RingStatus(Data):
 class ScheduleInfo(Data):
     """The state of a schedule."""
 
+    name: str
+    """Its name."""
+    kind: str
+    """The kind of its tasks."""
+    tenant: str
+    """Its tenant; empty if it has none."""
     next: float | None
     """When it adds the next task."""
     last: str | None
@@ -361,6 +367,8 @@ class TaskInfo(Data):
     """Its tenant; empty if it has none."""
     state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"]
     """Whether it waits, runs or has ended, and how."""
+    unserved: bool
+    """Whether it waits, and no worker of its group has a handler for its kind and version."""
     starts: int
     """How often it was started."""
     failures: int

@@ -33,7 +33,7 @@ pub enum Topic {
     Board,
     /// What others change in the slots of this node.
     Node(NodeId),
-    /// Ends of jobs.
+    /// Ends of jobs, and their progress.
     Ends,
 }
 
@@ -45,7 +45,7 @@ pub trait PoolSink: Send + Sync {
     fn news(&self, news: News);
     /// A limit may allow more than before: what is counted for it has [moved](crate::model::pool::limit::Meter::freed).
     fn freed(&self, limit: &str, freed: u64);
-    /// A job has ended.
+    /// A job has ended, or reported progress.
     fn ended(&self, slot: SlotId, job: &JobId);
     /// From now on something may be missed.
     fn lost(&self);

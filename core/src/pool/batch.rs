@@ -13,9 +13,10 @@ use crate::error::{Error, Result};
 use crate::limits::{CALL, PARTS};
 use crate::model::pool::assign::slot_of;
 use crate::model::pool::cells::Verdict;
+use crate::model::pool::fence::Fence;
 use crate::model::pool::groups::Groups;
 use crate::model::pool::job::{Batch as Part, Spec};
-use crate::model::pool::visit::add_all;
+use crate::model::pool::visit::{add_all, as_owner};
 use crate::model::pool::{JobId, Refused, SlotId};
 use crate::retry::Attempts;
 use crate::time;
@@ -117,7 +118,7 @@ impl Pool {
             let _pass = self.shared.enter()?;
             let (is_named, has_end) = (options.task.id.is_some(), options.then.is_some());
             let new = self.batch(kind, payloads.clone(), options.clone())?;
-            let mut tasks = self.add_many(&new, is_named).await?;
+            let mut tasks = self.add_many(&new, is_named, None).await?;
             let last = if has_end { tasks.pop() } else { None };
             Ok(Batch { tasks, last })
         };
@@ -158,7 +159,13 @@ impl Pool {
     }
 
     /// Adds new tasks that have no unique names and wait for no others: all or none. `is_named` says whether they may be there already.
-    pub(super) async fn add_many(&self, new: &[New], mut is_named: bool) -> Result<Vec<Task>> {
+    /// With an `owner`, they are added only if that still owns its slot.
+    pub(super) async fn add_many(
+        &self,
+        new: &[New],
+        mut is_named: bool,
+        owner: Option<Fence>,
+    ) -> Result<Vec<Task>> {
         let mut attempts = Attempts::until(time::now() + self.shared.timeout);
         loop {
             let groups = self.shared.groups();
@@ -177,6 +184,7 @@ impl Pool {
             let jobs = now.iter().zip(new).map(|(task, (id, spec, _))| (task.slot, id, spec));
             let write = add_all(self.shared.engine.now(), jobs, groups.version());
             let write = write.ok_or_else(|| Error::internal("there are no tasks to add"))?;
+            let write = if let Some(fence) = owner { as_owner(write, fence) } else { write };
             let limits: Vec<_> = write.counts.iter().map(|count| count.name.clone()).collect();
             match attempts.make("the answer", self.shared.link.write(write)).await? {
                 Some(Verdict::Done(_) | Verdict::There) => return Ok(now),
@@ -184,6 +192,7 @@ impl Pool {
                     let name = limits.into_iter().nth(at).unwrap_or_default();
                     return Err(error(&Refused::Limited { name, until, freed }));
                 }
+                Some(Verdict::Fenced) => return Err(error(&Refused::Fenced)),
                 Some(Verdict::Moved) => drop(self.shared.look().await?),
                 _ => {}
             }

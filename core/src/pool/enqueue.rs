@@ -10,6 +10,7 @@ use super::place::Placed;
 use super::task::Task;
 use crate::error::{Error, Result};
 use crate::model::pool::assign::slot_of;
+use crate::model::pool::fence::Fence;
 use crate::model::pool::job::{Kind, Spec};
 use crate::model::pool::{JobId, SlotId};
 use crate::rt::span;
@@ -56,18 +57,42 @@ impl Pool {
     ) -> Result<Task> {
         let (payload, span) = (payload.into(), span("pool.enqueue", self.name()));
         let asked = if options.wait_for_room.is_zero() {
-            self.want(kind, payload, options).instrument(span).await
+            self.want(kind, payload, options, None).instrument(span).await
         } else {
-            let add = || self.want(kind, payload.clone(), options.clone());
+            let add = || self.want(kind, payload.clone(), options.clone(), None);
             // Boxed, so that the future of a plain enqueue does not grow.
             Box::pin(with_room(options.wait_for_room, add)).instrument(span).await
         };
         asked.map_err(|error| error.at("pool.enqueue", self.name()))
     }
 
-    async fn want(&self, kind: &str, payload: Bytes, options: TaskOptions) -> Result<Task> {
+    /// Adds a task for a handler, if `owner` still owns the slot of the handler's task.
+    pub(super) async fn enqueue_child(
+        &self,
+        owner: Fence,
+        kind: &str,
+        payload: Bytes,
+        options: TaskOptions,
+    ) -> Result<Task> {
+        if options.unique.is_some() || !options.after.is_empty() {
+            return Err(Error::invalid(
+                "a child task has no unique name, and waits for no others: give it an id, or a key",
+            ));
+        }
+        with_room(options.wait_for_room, || self.want(kind, payload.clone(), options.clone(), Some(owner)))
+            .await
+    }
+
+    async fn want(
+        &self,
+        kind: &str,
+        payload: Bytes,
+        options: TaskOptions,
+        owner: Option<Fence>,
+    ) -> Result<Task> {
         let shared = &self.shared;
-        let _pass = shared.enter()?;
+        // Handlers go on while their pool closes, and closing waits for them.
+        let _pass = owner.is_none().then(|| shared.enter()).transpose()?;
         let id = options.id.clone().map_or_else(|| self.shared.new_id(), JobId::from);
         let before: Vec<Task> = options.after.iter().map(|id| self.task(id)).collect::<Result<_>>()?;
         let is_named = options.id.is_some() || options.unique.is_some();
@@ -87,7 +112,7 @@ impl Pool {
             ));
         }
         if before.is_empty() && spec.unique.is_none() {
-            let mut added = self.add_many(&[(id, spec, name)], is_named).await?;
+            let mut added = self.add_many(&[(id, spec, name)], is_named, owner).await?;
             return added.pop().ok_or_else(|| Error::internal("nothing was added"));
         }
         spec.after = before.into_iter().map(|task| task.id).collect();
@@ -117,6 +142,7 @@ impl Pool {
             priority: options.priority,
             due: if due > now { due } else { 0 },
             deadline: options.expires.map(|time| now + time::whole_ms(time)),
+            time_limit: options.time_limit.map(time::whole_ms),
             retry: options.retry,
             unique: options.unique,
             moves: options.moves,

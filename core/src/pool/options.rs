@@ -6,6 +6,7 @@ use crate::error::{Error, Result};
 use crate::model::name;
 use crate::model::pool::SlotId;
 use crate::model::pool::assign::SLOTS;
+use crate::model::pool::backlog::{Keep, Retention};
 use crate::model::pool::holding::Moving;
 use crate::model::pool::job::{Moves, Taken, Unique, While};
 use crate::model::pool::retry::{Retry, UsedUp};
@@ -101,6 +102,8 @@ pub struct TaskOptions {
     pub not_before: Option<u64>,
     /// It is given up if it has not ended after this time.
     pub expires: Option<Duration>,
+    /// How long one attempt may run. Then its handler is stopped, and the attempt has failed. Default: no limit.
+    pub time_limit: Option<Duration>,
     /// How often and when it is retried.
     pub retry: Retry,
     /// A name that only one task may have at a time.
@@ -179,6 +182,13 @@ impl TaskOptions {
         self
     }
 
+    /// Sets how long one attempt may run.
+    #[must_use]
+    pub const fn time_limit(mut self, time: Duration) -> Self {
+        self.time_limit = Some(time);
+        self
+    }
+
     /// Sets how often it is retried after a failure (default 5).
     #[must_use]
     pub const fn retries(mut self, failures: u32) -> Self {
@@ -235,6 +245,9 @@ impl TaskOptions {
     }
 
     pub(super) fn check(&self) -> Result<()> {
+        if let Some(time) = self.time_limit.filter(|time| *time < Duration::from_millis(1)) {
+            return Err(Error::invalid(format!("time_limit={time:?} must be 1ms or longer")));
+        }
         let unique = self.unique.as_ref().map(|unique| ("unique", unique.name.as_str()));
         let names =
             [("id", self.id.as_deref()), ("key", self.key.as_deref()), ("tenant", Some(&*self.tenant))];
@@ -273,12 +286,34 @@ pub struct WorkOptions {
     /// The group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see
     /// [`Pool::assign_tenant`](super::Pool::assign_tenant). Default: `default`.
     pub group: String,
+    /// How many tasks that are done or cancelled it keeps in each slot, with their results: the newest ones. Default: 100.
+    pub keep_done: usize,
+    /// How long it keeps them. Default: one day.
+    pub keep_done_for: Duration,
+    /// How many dead letters it keeps in each slot: the newest ones. Default: 1,000.
+    pub keep_dead: usize,
+    /// How long it keeps them. Default: 14 days.
+    pub keep_dead_for: Duration,
+    /// How long the event loop of another language may be blocked before other workers take over. Handlers in Rust are not
+    /// watched: if they block the runtime, the lease ends by itself. Default: 10 min.
+    pub max_blocked: Duration,
 }
 
 impl Default for WorkOptions {
     fn default() -> Self {
         let grace = Duration::from_millis(Moving::default().drain_time);
-        Self { concurrency: 64, weight: 1, grace, group: GROUP.to_owned() }
+        let Retention { done, dead } = Retention::default();
+        Self {
+            concurrency: 64,
+            weight: 1,
+            grace,
+            group: GROUP.to_owned(),
+            keep_done: done.count,
+            keep_done_for: Duration::from_millis(done.age),
+            keep_dead: dead.count,
+            keep_dead_for: Duration::from_millis(dead.age),
+            max_blocked: Duration::from_secs(600),
+        }
     }
 }
 
@@ -312,8 +347,44 @@ impl WorkOptions {
         self
     }
 
+    /// Sets how many tasks that are done or cancelled it keeps in each slot, and how long.
+    #[must_use]
+    pub const fn keep_done(mut self, tasks: usize, time: Duration) -> Self {
+        (self.keep_done, self.keep_done_for) = (tasks, time);
+        self
+    }
+
+    /// Sets how many dead letters it keeps in each slot, and how long.
+    #[must_use]
+    pub const fn keep_dead(mut self, tasks: usize, time: Duration) -> Self {
+        (self.keep_dead, self.keep_dead_for) = (tasks, time);
+        self
+    }
+
+    pub(super) fn retention(&self) -> Retention {
+        let keep = |count, time| Keep { count, age: time::whole_ms(time) };
+        Retention {
+            done: keep(self.keep_done, self.keep_done_for),
+            dead: keep(self.keep_dead, self.keep_dead_for),
+        }
+    }
+
     pub(super) fn check(&self) -> Result<()> {
         check_group(&self.group)?;
+        // With fewer, results would be gone before their callers have read them.
+        for (name, tasks) in [("keep_done", self.keep_done), ("keep_dead", self.keep_dead)] {
+            if tasks < 10 {
+                return Err(Error::invalid(format!("{name}={tasks} must be 10 or more")));
+            }
+        }
+        let times = [
+            ("keep_done_for", self.keep_done_for),
+            ("keep_dead_for", self.keep_dead_for),
+            ("max_blocked", self.max_blocked),
+        ];
+        if let Some((name, time)) = times.into_iter().find(|(_, time)| *time < Duration::from_secs(1)) {
+            return Err(Error::invalid(format!("{name}={time:?} must be 1s or longer")));
+        }
         if !(1..=100_000).contains(&self.concurrency) {
             let message = format!("concurrency={} must be between 1 and 100000", self.concurrency);
             return Err(Error::invalid(message));

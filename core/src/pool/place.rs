@@ -31,8 +31,7 @@ pub(super) struct Placed {
 impl Shared {
     /// Reads again which group serves which tenant; whether that has changed.
     pub(super) async fn look(&self) -> Result<bool> {
-        let board = self.answer(self.link.board()).await?.1;
-        let groups = Arc::new(board::read(&board)?.groups().clone());
+        let groups = Arc::new(self.board().await?.groups().clone());
         let before = std::mem::replace(&mut *self.groups.lock(), groups.clone());
         Ok(before != groups)
     }

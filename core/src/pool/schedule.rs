@@ -16,7 +16,7 @@ use crate::model::pool::assign::slot_of;
 use crate::model::pool::cron::NotCron;
 use crate::model::pool::job::Spec;
 use crate::model::pool::schedule::{CatchUp, Overlap, Rule, Schedule, job_of};
-use crate::model::pool::store::{Store, schedule_cell};
+use crate::model::pool::store::{self, Store, schedule_cell};
 use crate::model::pool::{Refused, SlotId};
 use crate::time;
 
@@ -98,6 +98,12 @@ impl ScheduleOptions {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ScheduleInfo {
+    /// Its name.
+    pub name: String,
+    /// The kind of its tasks.
+    pub kind: String,
+    /// Its tenant; empty if it has none.
+    pub tenant: String,
     /// When it creates the next task, in milliseconds since 1970.
     pub next: Option<u64>,
     /// The id of its last task.
@@ -106,6 +112,22 @@ pub struct ScheduleInfo {
     pub missed: u64,
     /// Whether it is paused.
     pub paused: bool,
+}
+
+impl ScheduleInfo {
+    fn new(slot: SlotId, name: &str, schedule: Schedule) -> Self {
+        let Schedule { job, next, last, missed, paused, .. } = schedule;
+        let (kind, tenant) = (job.kind.name.into(), job.tenant.into());
+        Self {
+            name: name.to_owned(),
+            kind,
+            tenant,
+            next,
+            last: last.map(|last| format!("{slot}.{last}")),
+            missed,
+            paused,
+        }
+    }
 }
 
 impl Pool {
@@ -203,8 +225,22 @@ impl Pool {
             self.read_schedule(name).await
         };
         let (slot, info) = info.await.map_err(|error: Error| error.at("pool.schedule_info", self.name()))?;
-        let last = info.last.map(|last| format!("{slot}.{last}"));
-        Ok(ScheduleInfo { next: info.next, last, missed: info.missed, paused: info.paused })
+        Ok(ScheduleInfo::new(slot, name, info))
+    }
+
+    /// Returns the schedules of all tenants, sorted by name.
+    ///
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each as it was at some moment of the search.
+    /// *Cost*: it reads all tasks of the pool, some hundreds at a time.
+    pub async fn schedules(&self) -> Result<Vec<ScheduleInfo>> {
+        let info = |slot, name: &str, cell: &[u8]| {
+            store::schedule(name, cell).map(|(name, schedule)| ScheduleInfo::new(slot, name, schedule))
+        };
+        let mut all =
+            self.scan(usize::MAX, info).await.map_err(|error| error.at("pool.schedules", self.name()))?;
+        all.sort_by(|one, other| (&one.name, &one.tenant).cmp(&(&other.name, &other.tenant)));
+        all.dedup_by(|one, other| (&one.name, &one.tenant) == (&other.name, &other.tenant)); // a scan may give a cell twice
+        Ok(all)
     }
 
     /// Adds the tasks of a schedule for past times, from `start` to before `end`, in milliseconds since 1970. The id of
@@ -212,7 +248,7 @@ impl Pool {
     /// overlap. A schedule with a [period](When::Every) has no times before it was set.
     ///
     /// *Errors*: `NotFound` if there is none; `Invalid` for more than 1,000 times; those of [`Pool::enqueue`].
-    /// *Consistency*: not atomic; a time whose task is still kept gets no second one; at most the last 100 that are done are kept.
+    /// *Consistency*: not atomic; a time whose task is still kept gets no second one; see [`keep_done`](super::WorkOptions::keep_done).
     /// *Cost*: two round trips, and one for each task.
     pub async fn backfill(&self, name: &str, start: u64, end: u64) -> Result<Vec<Task>> {
         let added = async {

@@ -197,6 +197,11 @@ impl Shared {
         }
     }
 
+    /// The board as it is now: workers, groups, limits, and who owns which slot.
+    pub(super) async fn board(&self) -> Result<Store> {
+        board::read(&self.ask(|| self.link.board()).await?.1)
+    }
+
     /// A job as it is now.
     pub(super) async fn job(&self, slot: SlotId, id: &JobId) -> Result<Option<Record>> {
         let cell = self.ask(|| self.link.read(slot, vec![job_cell(id)])).await?.pop().flatten();
@@ -220,7 +225,7 @@ impl Shared {
         time::within(time::now() + self.timeout, "the answer", asked).await
     }
 
-    /// Waits until `ready` has something to say about a job: it is looked at now, and whenever it has ended. A message may be lost, so
+    /// Waits until `ready` has something to say about a job: it is looked at now, and when it ends or reports progress. A message may be lost, so
     /// it is also looked at after an eighth of the time that the caller has waited.
     pub(super) async fn wait<T>(
         &self,

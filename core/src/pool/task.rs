@@ -12,7 +12,7 @@ use super::shared::{Shared, after};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::pool::backlog::Change;
 use crate::model::pool::groups::MOST;
-use crate::model::pool::job::{Cause, Outcome, Record, State};
+use crate::model::pool::job::{Cause, Kind, Outcome, Record, State};
 use crate::model::pool::store::{Store, job_cell, record};
 use crate::model::pool::{JobId, Refused, SlotId};
 use crate::time;
@@ -81,6 +81,8 @@ pub struct TaskInfo {
     pub tenant: String,
     /// Its state.
     pub state: TaskState,
+    /// Whether it waits, and no worker of its group has a handler for its kind and version.
+    pub unserved: bool,
     /// How often it was started.
     pub starts: u64,
     /// How often it has failed, since it was resumed last.
@@ -111,6 +113,7 @@ impl TaskInfo {
             key: record.spec.key.clone(),
             tenant: record.spec.tenant.to_string(),
             state,
+            unserved: false,
             starts: record.starts,
             failures: record.failures,
             crashes: record.crashes,
@@ -118,13 +121,27 @@ impl TaskInfo {
             progress: record.progress.clone().into(),
         }
     }
+
+    const fn waits(&self) -> bool {
+        matches!(self.state, TaskState::Queued | TaskState::Delayed | TaskState::Retrying)
+    }
+
+    /// Looks whether a worker can run it in this slot.
+    fn check_workers(&mut self, board: &Store, slot: SlotId) {
+        let kind = Kind { name: self.kind.as_str().into(), version: self.version };
+        self.unserved = self.waits() && board.able(slot, &kind).is_none();
+    }
+}
+
+fn gone() -> Error {
+    Error::not_found(
+        "there is no such task, or it has ended and is not kept any more: see keep_done of the workers",
+    )
 }
 
 /// How a task has ended, if it has.
 fn end(record: Option<Record>) -> Option<Result<Bytes>> {
-    let Some(record) = record else {
-        return Some(Err(Error::not_found("the task has ended, and its result is not kept any more")));
-    };
+    let Some(record) = record else { return Some(Err(gone())) };
     let said = record.history.last().map(|failure| failure.error.as_str()).unwrap_or_default();
     match record.state {
         State::Done(_) => Some(Ok(record.result.into())),
@@ -203,7 +220,13 @@ impl Pool {
     pub async fn tasks(&self, state: TaskState, most: usize) -> Result<Vec<(Task, TaskInfo)>> {
         let pick =
             |task, record| Some((task, TaskInfo::new(&record))).filter(|(_, info)| info.state == state);
-        self.search(most, pick).await.map_err(|error| error.at("pool.tasks", self.name()))
+        let found = async {
+            let mut found = self.search(most, pick).await?;
+            let board = self.shared.board().await?;
+            found.iter_mut().for_each(|(task, info)| info.check_workers(&board, task.slot));
+            Ok(found)
+        };
+        found.await.map_err(|error: Error| error.at("pool.tasks", self.name()))
     }
 
     /// [Resumes](Task::resume) the tasks that are dead, parked or retrying, at most `most`, and returns how many.
@@ -240,6 +263,19 @@ impl Pool {
         most: usize,
         pick: impl Fn(Task, Record) -> Option<T>,
     ) -> Result<Vec<T>> {
+        let task = |slot, name: &str, cell: &[u8]| {
+            let id = name.strip_prefix('j')?.into();
+            pick(Task { shared: self.shared.clone(), slot, id }, record(cell)?)
+        };
+        self.scan(most, task).await
+    }
+
+    /// Reads the cells of all slots until `pick` has picked enough.
+    pub(super) async fn scan<T>(
+        &self,
+        most: usize,
+        pick: impl Fn(SlotId, &str, &[u8]) -> Option<T>,
+    ) -> Result<Vec<T>> {
         let _pass = self.shared.enter()?;
         self.shared.look().await?;
         let slots: Vec<SlotId> = self.shared.groups().all_slots().collect();
@@ -248,10 +284,7 @@ impl Pool {
             let mut cursor = 0;
             while found.len() < most {
                 let page = self.shared.link.scan(slot, cursor).await?;
-                found.extend(page.cells.iter().filter_map(|(name, cell)| {
-                    let id = name.strip_prefix('j')?.into();
-                    pick(Task { shared: self.shared.clone(), slot, id }, record(cell)?)
-                }));
+                found.extend(page.cells.iter().filter_map(|(name, cell)| pick(slot, name, cell)));
                 cursor = page.cursor;
                 if cursor == 0 {
                     break;
@@ -276,9 +309,53 @@ impl Task {
 
     /// Returns the current state of the task.
     ///
-    /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip;
+    /// two if it waits.
     pub async fn info(&self) -> Result<TaskInfo> {
-        self.record().await.map(|record| TaskInfo::new(&record)).map_err(self.at("task.info"))
+        let info = async {
+            let mut info = TaskInfo::new(&self.record().await?);
+            if info.waits() {
+                info.check_workers(&self.shared.board().await?, self.slot);
+            }
+            Ok(info)
+        };
+        info.await.map_err(self.at("task.info"))
+    }
+
+    /// Waits until its handler has [reported](super::Job::progress) a progress other than `seen`, and returns it; `None` if
+    /// the task has ended without one.
+    ///
+    /// *Errors*: as [`Task::info`]. Cancel safe. *Consistency*: the latest report; earlier ones may be skipped. *Cost*: as
+    /// [`Task::result`], and a round trip for each report.
+    ///
+    /// ```
+    /// # let runtime = tokio::runtime::Runtime::new()?;
+    /// # runtime.block_on(async {
+    /// use ponos::pool::{Handlers, Job};
+    /// let pool = ponos::Ponos::open("memory://").await?.pool("videos").await?;
+    /// let _worker = pool.work(Handlers::new().on("encode", async |job: Job| job.progress("100 %").await)).await?;
+    /// let (task, mut seen) = (pool.enqueue("encode", "").await?, ponos::Bytes::new());
+    /// while let Some(progress) = task.next_progress(&seen).await? {
+    ///     seen = progress;
+    /// }
+    /// assert_eq!(seen, "100 %");
+    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub async fn next_progress(&self, seen: &[u8]) -> Result<Option<Bytes>> {
+        let next = |record: Option<Record>| match record {
+            None => Some(Err(gone())),
+            Some(Record { progress, .. }) if !progress.is_empty() && progress != seen => {
+                Some(Ok(Some(progress.into())))
+            }
+            Some(record) => record.state.ended().map(|_| Ok(None)),
+        };
+        self.wait(next).await.map_err(self.at("task.next_progress"))
+    }
+
+    /// Waits until `ready` has an answer.
+    async fn wait<T>(&self, ready: impl Fn(Option<Record>) -> Option<Result<T>>) -> Result<T> {
+        drop(self.shared.enter()?); // who waits does not keep the pool from closing
+        self.shared.wait(self.slot, &self.id, ready).await?
     }
 
     /// Returns its payload, for example to export or correct a task that was given up.
@@ -318,7 +395,7 @@ impl Task {
     async fn record(&self) -> Result<Record> {
         let _pass = self.shared.enter()?;
         let record = self.shared.job(self.slot, &self.id).await?;
-        record.ok_or_else(|| Error::not_found("the task has ended long ago"))
+        record.ok_or_else(gone)
     }
 
     /// Waits until the task has ended, and returns the result of its handler.
@@ -327,11 +404,7 @@ impl Task {
     /// ago; `Closed`, `Timeout`, `Unavailable`. Cancel safe: you can call it again. *Cost*: a round trip, another
     /// when it has ended, and some while it runs, in case a message was lost: about 60 in the first hour.
     pub async fn result(&self) -> Result<Bytes> {
-        let result = async {
-            drop(self.shared.enter()?); // who waits does not keep the pool from closing
-            self.shared.wait(self.slot, &self.id, end).await?
-        };
-        result.await.map_err(self.at("task.result"))
+        self.wait(end).await.map_err(self.at("task.result"))
     }
 
     /// Cancels the task. If it waits, it does not start. If it runs, its handler is

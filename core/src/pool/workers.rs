@@ -38,7 +38,7 @@ impl Pool {
     pub async fn workers(&self) -> Result<Vec<WorkerInfo>> {
         let workers = async {
             let _pass = self.shared.enter()?;
-            let store = board::read(&self.shared.answer(self.shared.link.board()).await?.1)?;
+            let store = self.shared.board().await?;
             let slots = |node| store.table.slots.iter().filter(|slot| slot.owner() == Some(node)).count();
             let workers = store.members.iter().map(|(id, member)| WorkerInfo {
                 id,

@@ -12,6 +12,7 @@ mod moves;
 mod odd_servers;
 mod recovery;
 mod residents;
+mod running;
 mod steps;
 mod stopped;
 

@@ -99,7 +99,8 @@ async fn what_nobody_can_run_waits_and_is_seen() {
         let _other = pool.work(Handlers::new().on("other", work)).await?;
         assert_eq!(pool.enqueue("other", "").await?.result().await?, "done");
         for task in &tasks {
-            assert_eq!(task.info().await?.state, TaskState::Queued);
+            let info = task.info().await?;
+            assert!(info.state == TaskState::Queued && info.unserved, "{info:?}");
         }
         assert_eq!(waits(&pool).await?, 2);
         assert!(pool.workers().await?.iter().all(|worker| worker.kinds == ["other"]), "nobody has a handler");

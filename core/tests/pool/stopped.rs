@@ -70,8 +70,11 @@ impl Begun {
     /// Writes something for it, not always in the same way.
     async fn write(&mut self, shop: &Shop, time: usize) -> Result<()> {
         match self {
-            Self::Task(job) if time % 3 == 1 => job.progress("old").await,
-            Self::Task(job) if time % 3 == 2 => {
+            Self::Task(job) if time % 4 == 1 => job.progress("old").await,
+            Self::Task(job) if time % 4 == 3 => {
+                job.enqueue("child", "old", Default::default()).await.map(drop)
+            }
+            Self::Task(job) if time % 4 == 2 => {
                 let step = async { Ok::<_, Error>("old".into()) };
                 job.once("step", step).await.map(drop)
             }

@@ -148,7 +148,7 @@ async fn fail_over(lease: u64, load: Load, wait: Duration) -> Result<Vec<Duratio
         starts.lock().values().map(|start| start.saturating_duration_since(killed)).collect();
     gaps.retain(|gap| !gap.is_zero());
     gaps.sort_unstable();
-    for job in jobs.iter().step_by(20) {
+    for job in &jobs {
         let info = job.info().await?;
         assert!(info.failures == 0 && info.crashes <= 1, "a death costs no retry: {info:?}");
     }

@@ -3,6 +3,7 @@
 mod calls;
 mod driver;
 mod format;
+mod kinds;
 mod objects;
 mod options;
 mod records;

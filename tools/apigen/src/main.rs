@@ -4,6 +4,7 @@
 //! description is said with its file and line, and nothing is written.
 #![allow(clippy::print_stdout, reason = "a program prints")]
 
+mod composites;
 mod docs;
 mod drivers;
 mod format;

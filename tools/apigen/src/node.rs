@@ -4,6 +4,7 @@ mod calls;
 mod feeds;
 mod format;
 mod forms;
+mod kinds;
 mod library;
 mod options;
 mod records;

@@ -133,9 +133,21 @@ pub(crate) struct Object {
 }
 
 impl Object {
+    /// Its operations that add one task of a kind: a typed kind of task has each of them, too.
+    pub(crate) fn adding_tasks(&self) -> impl Iterator<Item = &Operation> {
+        let has_kind =
+            |operation: &Operation| operation.arguments.first().is_some_and(|(name, _)| name == "kind");
+        self.operations.iter().filter(move |operation| operation.result == "Task" && has_kind(operation))
+    }
+
     /// Whether all that it has can be read page by page.
     pub(crate) fn has_pages(&self) -> bool {
-        self.operations.iter().any(|operation| operation.function == "page")
+        self.has("page")
+    }
+
+    /// Whether it has an operation of this name.
+    pub(crate) fn has(&self, function: &str) -> bool {
+        self.operations.iter().any(|operation| operation.function == function)
     }
 }
 

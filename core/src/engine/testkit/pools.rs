@@ -149,6 +149,9 @@ fn write(model: &Cells, chance: &mut Chance) -> Write {
     cells.dedup_by(|one, other| one.0 == other.0);
     let (news, (counts, asks)) = (model.news(&[slot])[0], counts(chance));
     let new = (chance.below(2) == 0).then(|| (format!("n{}", chance.below(30)), value(chance)));
+    let other = |chance: &mut Chance| {
+        (chance.below(u64::from(SLOTS)) as SlotId, format!("m{}", chance.below(200)), value(chance))
+    };
     if chance.below(2) == 0 {
         // Mostly the one who owns it.
         let owned = model.board().1.get(&slot_cell(slot)).and_then(|cell| cell.first_chunk::<OWNER>());
@@ -159,7 +162,7 @@ fn write(model: &Cells, chance: &mut Chance) -> Write {
             slot,
             by: By::Owner(fence, heard),
             new: None,
-            more: Vec::new(),
+            more: (chance.below(4) == 0).then(|| other(chance)).into_iter().collect(),
             cells,
             ended: Vec::new(),
             counts,
@@ -180,9 +183,6 @@ fn write(model: &Cells, chance: &mut Chance) -> Write {
     if chance.below(6) == 0 {
         seen.push((name(chance), Some(b"other".to_vec())));
     }
-    let other = |chance: &mut Chance| {
-        (chance.below(u64::from(SLOTS)) as SlotId, format!("m{}", chance.below(200)), value(chance))
-    };
     let more = new.iter().flat_map(|_| (0..chance.below(3)).map(|_| other(chance)).collect::<Vec<_>>());
     let more = more.collect();
     Write { slot, by: By::Anybody(seen), new, more, cells, ended: Vec::new(), counts, asks }

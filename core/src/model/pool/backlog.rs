@@ -9,11 +9,14 @@
 mod after;
 mod change;
 mod copy;
+mod ended;
 mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub use self::change::{Change, counts};
+pub use self::change::{Change, announced, counts};
+use self::ended::Ended;
+pub use self::ended::{Keep, Retention};
 use self::names::Names;
 use super::job::{Outcome, Phase, Record, Spec, State, Taken, Token, Unique, While};
 use super::{JobId, Refused};
@@ -23,16 +26,6 @@ const AT_ONCE: usize = 100;
 
 /// How many of the requests that became a part of a job are recognised if they are repeated: the last ones.
 const REPEATS: usize = 8;
-
-/// How many jobs that have ended are kept, and for how long.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "json", derive(serde::Serialize, serde::Deserialize))]
-pub struct Retention {
-    /// So many of a slot.
-    pub count: usize,
-    /// So many milliseconds.
-    pub age: u64,
-}
 
 /// What became of a request for a job.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,8 +49,7 @@ pub struct Backlog {
     loose: BTreeSet<JobId>,
     /// What a node works on.
     running: BTreeSet<JobId>,
-    /// What has ended, by when.
-    ended: BTreeSet<(u64, JobId)>,
+    ended: Ended,
     /// The place of the next job.
     next: u64,
 }
@@ -221,15 +213,11 @@ impl Backlog {
             State::Running(..) => self.running.insert(id.into()),
             _ => self.running.remove(id),
         };
-        if let Some(at) = before.ended() {
-            self.ended.remove(&(at, id.into()));
-        }
-        if let Some(at) = after.ended() {
-            self.ended.insert((at, id.into()));
-            // A dead one may still be resumed, so others go on waiting for it.
-            if !matches!(after, State::Dead(..)) && self.dependents.contains_key(id) {
-                self.loose.insert(id.into());
-            }
+        self.ended.remove(id, before);
+        self.ended.insert(id, after);
+        // A dead one may still be resumed, so others go on waiting for it.
+        if after.phase() == Phase::Ended && !after.is_dead() && self.dependents.contains_key(id) {
+            self.loose.insert(id.into());
         }
         Ok(result)
     }
@@ -366,8 +354,7 @@ impl Backlog {
         self.settle(now, most, changes);
         let mut removed = Vec::new();
         while removed.len() < most
-            && let Some((at, id)) = self.ended.first().cloned()
-            && (self.ended.len() > keep.count || at.saturating_add(keep.age) <= now)
+            && let Some((at, id)) = self.ended.surplus(now, keep).cloned()
         {
             if self.dependents.contains_key(&id) {
                 // Nobody can resume it any more: those that wait for it end with it.
@@ -380,7 +367,6 @@ impl Backlog {
                 self.settle(now, most, changes);
                 break;
             }
-            self.ended.remove(&(at, id.clone()));
             self.forget(&id);
             removed.push(id);
         }
@@ -389,7 +375,9 @@ impl Backlog {
     }
 
     fn forget(&mut self, id: &str) {
-        if let Some(unique) = self.records.remove(id).and_then(|record| record.spec.unique) {
+        let Some(record) = self.records.remove(id) else { return };
+        self.ended.remove(id, record.state);
+        if let Some(unique) = record.spec.unique {
             self.names.free(id, &unique.name);
         }
     }
@@ -397,7 +385,13 @@ impl Backlog {
     /// How many jobs are kept that have ended.
     #[must_use]
     pub fn kept(&self) -> usize {
-        self.ended.len()
+        self.ended.done.len() + self.dead()
+    }
+
+    /// How many of them are dead letters.
+    #[must_use]
+    pub fn dead(&self) -> usize {
+        self.ended.dead.len()
     }
 }
 

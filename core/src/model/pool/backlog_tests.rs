@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-const KEEP: Retention = Retention { count: 1_000, age: 1_000_000 };
+const KEEP: Retention = Retention::all(1_000, 1_000_000);
 
 fn ids(ids: &[&str]) -> BTreeSet<JobId> {
     ids.iter().map(JobId::new).collect()
@@ -75,7 +75,7 @@ fn a_unique_name_is_held_as_long_as_it_says() {
     let timed = |payload| unique(While::Time(100), Taken::Refuse, payload);
     add(&mut backlog, 0, "a", timed(1)).expect("free");
     run(&mut backlog, 1, "a", done());
-    backlog.sweep(50, Retention { count: 0, age: 0 }, 9, &mut Vec::new());
+    backlog.sweep(50, Retention::all(0, 0), 9, &mut Vec::new());
     assert_eq!(add(&mut backlog, 99, "b", timed(2)), clash, "though the job has gone");
     assert_eq!(add(&mut backlog, 100, "b", timed(2)), Ok(Added::New));
 }
@@ -166,7 +166,7 @@ fn what_waits_for_a_dead_job_ends_when_that_is_removed() {
     add(&mut backlog, 0, "a", Spec::default()).expect("free");
     add(&mut backlog, 0, "b", Spec { after: ids(&["a"]), ..Spec::default() }).expect("known");
     run(&mut backlog, 1, "a", Outcome::Failed { error: String::new(), pause: None, for_good: true });
-    let keep = Retention { count: 9, age: 100 };
+    let keep = Retention::all(9, 100);
     assert_eq!(backlog.sweep(100, keep, 9, &mut Vec::new()), Vec::<JobId>::new());
     backlog.sweep(101, keep, 9, &mut Vec::new());
     assert_eq!(state(&backlog, "b"), State::Cancelled(101), "nothing waits for ever");
@@ -182,12 +182,27 @@ fn what_has_ended_goes_by_count_and_by_age_a_bounded_number_at_a_time() {
         run(&mut backlog, number, &id, done());
     }
     add(&mut backlog, 0, "waits", Spec::default()).expect("free");
-    let keep = Retention { count: 6, age: 100 };
+    let keep = Retention::all(6, 100);
     assert_eq!(backlog.sweep(50, keep, 3, &mut Vec::new()), ["a0", "a1", "a2"]);
     assert_eq!(backlog.sweep(50, keep, 3, &mut Vec::new()), ["a3"]);
     assert_eq!(backlog.sweep(105, keep, 9, &mut Vec::new()), ["a4", "a5"], "their time is over");
     backlog.sweep(u64::MAX, keep, 99, &mut Vec::new());
     assert_eq!((backlog.kept(), backlog.iter().count()), (0, 1), "who waits stays");
+}
+
+#[test]
+fn a_dead_letter_outlasts_the_jobs_that_succeed_after_it() {
+    let (mut backlog, keep) = (Backlog::default(), Retention::default());
+    add(&mut backlog, 0, "dead", Spec::default()).expect("free");
+    run(&mut backlog, 1, "dead", Outcome::Failed { error: String::new(), pause: None, for_good: true });
+    for number in 2..302 {
+        add(&mut backlog, number, &number.to_string(), Spec::default()).expect("free");
+        run(&mut backlog, number, &number.to_string(), done());
+    }
+    assert_eq!(backlog.sweep(400, keep, 999, &mut Vec::new()).len(), 200);
+    assert_eq!(backlog.sweep(keep.dead.age, keep, 999, &mut Vec::new()).len(), 100);
+    assert!(state(&backlog, "dead").is_dead());
+    assert_eq!(backlog.sweep(keep.dead.age + 1, keep, 999, &mut Vec::new()), ["dead"]);
 }
 
 #[test]
@@ -211,7 +226,8 @@ fn check(backlog: &Backlog) {
     let running = of(&|record| matches!(record.state, State::Running(..)));
     assert!(backlog.running.iter().eq(&running));
     let ended = backlog.records.iter().filter_map(|(id, record)| Some((record.state.ended()?, id.clone())));
-    assert_eq!(ended.collect::<BTreeSet<_>>(), backlog.ended);
+    assert_eq!(ended.collect::<BTreeSet<_>>(), &backlog.ended.done | &backlog.ended.dead);
+    assert_eq!(backlog.dead(), of(&|record| record.state.is_dead()).len());
     for id in of(&|record| record.state == State::Blocked) {
         let after = &backlog.records[&id].spec.after;
         let waits = |other: &&JobId| backlog.dependents.get(*other).is_some_and(|jobs| jobs.contains(&id));
@@ -268,7 +284,7 @@ proptest! {
                     epoch += 1;
                     _ = backlog.orphan(now, (&id, token), epoch, &mut changes);
                 }
-                _ => _ = backlog.sweep(now, Retention { count: 3, age: 100 }, 2, &mut changes),
+                _ => _ = backlog.sweep(now, Retention::all(3, 100), 2, &mut changes),
             }
             check(&backlog);
         }

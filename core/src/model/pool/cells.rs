@@ -1,7 +1,7 @@
 //! What an engine keeps of a pool: cells of bytes with names, and the conditions under which they are written.
 //!
 //! Guarantees: a request changes all of its cells or none. Whoever writes as the owner of a slot is it in that epoch, is a
-//! member, and has heard of all that others have changed there. Whoever writes as anybody has seen the cells as they are.
+//! member, and, if it changes cells there, has heard of all that others have changed. Whoever writes as anybody has seen the cells as they are.
 //! Changes that are not the owner's are numbered for each slot, and told to it. The board changes from one version to the
 //! next, or not at all.
 //! Relies on: the cell of a slot on the board begins with its [owner](owner), and that of a node is called as
@@ -86,12 +86,20 @@ pub struct Write {
     pub more: Vec<(SlotId, String, Vec<u8>)>,
     /// Other cells.
     pub cells: Vec<Cell>,
-    /// Jobs that end by this: told to whoever waits for that.
+    /// Jobs that end by this, or report progress: told to callers that wait for them.
     pub ended: Vec<JobId>,
     /// What it does to what limits count.
     pub counts: Vec<Count>,
     /// What it asks of them.
     pub asks: Asks,
+}
+
+impl Write {
+    /// Whether it has new cells: an engine that is full refuses these.
+    #[must_use]
+    pub const fn adds(&self) -> bool {
+        self.new.is_some() || !self.more.is_empty()
+    }
 }
 
 /// What has become of a [`Write`].
@@ -214,20 +222,21 @@ impl Cells {
         }
         let freed = self.count(write);
         let kept = self.slots.entry(write.slot).or_default();
-        let By::Anybody(seen) = &write.by else {
+        let (mut number, mut news) = (0, Vec::new());
+        if let By::Anybody(seen) = &write.by {
+            kept.news += 1;
+            number = kept.news;
+            if !seen.is_empty() || !write.cells.is_empty() {
+                kept.turn = number;
+            }
+            let numbered = |value: &[u8]| [&number.to_be_bytes()[..], value].concat();
+            let new = write.new.as_ref().map(|(name, value)| (name.clone(), Some(numbered(value))));
+            let cells: Vec<Cell> = new.into_iter().chain(write.cells.iter().cloned()).collect();
+            set(&mut kept.cells, &cells);
+            news.push(News { slot: write.slot, number, cells });
+        } else {
             set(&mut kept.cells, &write.cells);
-            return (Verdict::Done(0), Told { news: Vec::new(), freed });
-        };
-        kept.news += 1;
-        if !seen.is_empty() || !write.cells.is_empty() {
-            kept.turn = kept.news;
         }
-        let number = kept.news.to_be_bytes();
-        let new = write.new.as_ref().map(|(name, value)| (name.clone(), Some([&number[..], value].concat())));
-        let cells: Vec<Cell> = new.into_iter().chain(write.cells.iter().cloned()).collect();
-        set(&mut kept.cells, &cells);
-        let number = kept.news;
-        let mut news = vec![News { slot: write.slot, number, cells }];
         news.extend(write.more.iter().map(|(slot, name, value)| self.add(*slot, name, value)));
         let owner = |slot| self.slot_owner(slot).map(|owner| u128::from_be_bytes(owner) as NodeId);
         let told =
@@ -273,7 +282,7 @@ impl Cells {
                 if !is_member || slot != Some(owner(fence.node, fence.epoch)) || *heard > kept.news {
                     return Some(Verdict::Fenced);
                 }
-                (kept.turn > *heard).then_some(Verdict::Behind(kept.turn))
+                (kept.turn > *heard && !write.cells.is_empty()).then_some(Verdict::Behind(kept.turn))
             }
             By::Anybody(seen) => {
                 let is_other = |(name, value): &Cell| kept.cells.get(name) != value.as_ref();

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::SmolStr;
 
-use super::backlog::{Change, Retention, counts};
+use super::backlog::{Change, Retention, announced, counts};
 use super::cells::{Asks, By, Cell, News, Write};
 use super::fence::Fence;
 use super::job::{Kinds, Phase, Record, Token, Work};
@@ -251,9 +251,7 @@ impl Replica {
             return Ok((value, None));
         }
         held.busy = true;
-        let ended =
-            changes.iter().filter(|change| change.to == Phase::Ended && change.from != Some(change.to));
-        let ended = ended.map(|change| change.id.clone()).collect();
+        let ended = announced(&changes);
         let by = By::Owner(fence, held.heard);
         let asks = changes.iter().find_map(|change| change.asks).map_or(Asks::Nothing, Asks::Start);
         let (slot, counts) = (fence.slot, counts(&changes));

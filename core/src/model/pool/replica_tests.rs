@@ -107,7 +107,7 @@ impl Twice {
         // Others have ended what jobs wait for: the owner tells these.
         if self.replica.store.part(0).is_some_and(|part| part.backlog.is_loose()) {
             let (now, fence) = (self.now, self.fence);
-            let all = Retention { count: usize::MAX, age: u64::MAX };
+            let all = Retention::all(usize::MAX, u64::MAX);
             self.own(|store| {
                 store.sweep(now, fence, all, 100).map(|(gone, changes)| (gone, changes, Vec::new()))
             });
@@ -219,7 +219,7 @@ fn random(pool: &mut Twice, now: u64, (kind, pick, chance): (u8, u8, u64)) {
             pool.listen();
         }
         14 => {
-            let keep = Retention { count: 3, age: 60 };
+            let keep = Retention::all(3, 60);
             pool.own(|store| {
                 let (gone, changes) = store.sweep(now, fence, keep, 4)?;
                 let cells = gone.iter().map(|id| job_cell(id)).collect();
@@ -293,7 +293,7 @@ fn news_of_a_job_that_was_read_before_does_not_bring_it_back() {
         });
         pool.replica.leave(&place, None);
         if !is_kept {
-            let keep = Retention { count: 0, age: 0 };
+            let keep = Retention::all(0, 0);
             pool.own(|store| {
                 store.sweep(3, fence, keep, 9).map(|(gone, changes)| (gone, changes, Vec::new()))
             });

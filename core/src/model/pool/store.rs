@@ -19,14 +19,14 @@ use std::ops::Range;
 use smol_str::SmolStr;
 
 pub use self::board::difference;
-pub use self::copy::{inbox_cell, job_cell, name_cell, record, resident_cell, schedule_cell};
+pub use self::copy::{inbox_cell, job_cell, name_cell, record, resident_cell, schedule, schedule_cell};
 pub use self::part::Part;
 use super::assign;
 use super::backlog::Change;
 use super::fence::Fence;
 use super::groups::{self, Groups};
 use super::holding::Moving;
-use super::job::{Kind, Kinds, Record, State, Token};
+use super::job::{Kind, Kinds, Record, Token};
 use super::limit::{Limit, Meter};
 use super::member::Members;
 use super::slot::Table;
@@ -272,17 +272,6 @@ impl Store {
             })
         };
         running.filter(move |(slot, (_, token))| !is_held(*slot, *token)).map(|(slot, (id, _))| (slot, id))
-    }
-
-    /// Jobs that wait though no member has a handler for their kind in its version: told to whoever asks how the pool is.
-    pub fn unserved(&self) -> impl Iterator<Item = (SlotId, &JobId)> {
-        let jobs = self.parts.iter().flat_map(|(slot, part)| part.backlog.iter().map(|job| (*slot, job)));
-        let waits =
-            |record: &Record| matches!(record.state, State::Queued | State::Delayed(_) | State::Retrying(_));
-        let is_served =
-            |record: &Record| self.members.iter().any(|(_, member)| member.kinds.serve(&record.spec.kind));
-        jobs.filter(move |(_, (_, record))| waits(record) && !is_served(record))
-            .map(|(slot, (id, _))| (slot, id))
     }
 }
 

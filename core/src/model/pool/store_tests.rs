@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::super::assign::slot_of;
 use super::super::backlog::{Added, Retention};
-use super::super::job::{Batch, Kind, Kinds, Outcome, Phase, Spec, Taken, Unique, While, Work};
+use super::super::job::{Batch, Kind, Kinds, Outcome, Phase, Spec, State, Taken, Unique, While, Work};
 use super::super::limit::{self, Rate};
 use super::super::member::Member;
 use super::super::resident::{Letter, Reply};
@@ -15,7 +15,7 @@ use super::*;
 const A: NodeId = 1;
 const B: NodeId = 2;
 const MOVING: Moving = Moving { drain_time: 0, max_moves: 9 };
-const KEEP: Retention = Retention { count: 9, age: 900 };
+const KEEP: Retention = Retention::all(9, 900);
 
 fn member() -> Member {
     let (groups, kinds) = (["workers".to_owned()].into(), Kinds([("mail".to_owned(), (1, 1))].into()));
@@ -61,7 +61,7 @@ fn steps() -> Vec<(&'static str, Step)> {
         ("finish", |store, fence| store.finish(1, fence, ("j", 1), (done(), 0)).map(drop)),
         ("progress", |store, fence| store.progress(fence, ("j", 1), vec![1]).map(drop)),
         ("step", |store, fence| store.step(fence, ("j", 1), "s", vec![1]).map(drop)),
-        ("spawn", |store, fence| store.spawn(1, fence, ("j", 1), (1, "child", mail())).map(drop)),
+        ("child", |store, fence| store.check_run(fence, ("j", 1))),
         ("accept", |store, fence| {
             let inbox = store.part(0).and_then(|part| part.inboxes.get("r")).expect("a resident");
             let turn = inbox.turn(true, false, 9).expect("it begins");
@@ -125,7 +125,7 @@ fn a_former_run_can_write_nothing_though_its_node_owns_the_slot_again() {
     store.start(1, now, "j", 2).expect("its owner");
     assert_eq!(store.finish(2, now, ("j", 1), (done(), 0)), Err(Refused::Fenced));
     assert_eq!(store.progress(now, ("j", 1), vec![1]), Err(Refused::Fenced));
-    assert_eq!(store.spawn(2, now, ("j", 1), (1, "child", mail())), Err(Refused::Fenced));
+    assert_eq!(store.check_run(now, ("j", 1)), Err(Refused::Fenced));
 }
 
 #[test]
@@ -224,7 +224,7 @@ fn jobs_that_nobody_looks_after_are_seen() {
         .add(0, 0, "odd", Spec { kind: Kind { name: "mail".into(), version: 2 }, ..mail() })
         .expect("there is room");
     assert_eq!(store.orphans().count(), 0);
-    assert!(store.unserved().eq([(0, &"odd".into())]));
+    assert_eq!(store.able(0, &store.job(0, "odd").expect("it waits").spec.kind), None);
     store.members.leave(A);
     assert!(store.orphans().eq([(0, &"j".into())]));
     store.claim(B, 0, (1, 0)).expect("its owner is gone");
@@ -414,7 +414,7 @@ fn random(store: &mut Store, now: u64, (kind, pick, chance): (u8, u8, u64)) {
                 _ = store.orphan(now, fence, &id, left);
             }
         }
-        13 => _ = store.sweep(now, fence, Retention { count: 2, age: 50 }, 3),
+        13 => _ = store.sweep(now, fence, Retention::all(2, 50), 3),
         14 => {
             let letter = if chance % 4 == 0 { Letter::Stop } else { Letter::Ask(vec![1]) };
             _ = store.post(now, (slot, "r"), &chance.to_string(), letter);

@@ -7,9 +7,10 @@
 
 use std::collections::BTreeMap;
 
-use super::backlog::{Change, counts};
+use super::backlog::{Change, announced, counts};
 use super::cells::{Asks, By, Cell, Write};
-use super::job::{Phase, Record, Spec};
+use super::fence::Fence;
+use super::job::{Record, Spec};
 use super::pack::pack;
 use super::store::{Store, job_cell};
 use super::{JobId, Refused, SlotId};
@@ -76,9 +77,7 @@ impl Visit {
         if made.is_none() && cells.is_empty() {
             return Ok((value, None));
         }
-        let ended =
-            changes.iter().filter(|change| change.to == Phase::Ended && change.from != Some(change.to));
-        let ended = ended.map(|change| change.id.clone()).collect();
+        let ended = announced(&changes);
         let by = By::Anybody(self.seen.into_iter().collect());
         let (slot, counts) = (self.slot, counts(&changes));
         let asks = new.filter(|_| made.is_some()).map_or(Asks::Nothing, |(_, known)| Asks::Wait(known));
@@ -112,4 +111,13 @@ pub fn add_all<'a>(
         counts: counts(&changes),
         asks: Asks::Wait(known),
     })
+}
+
+/// The jobs of [`add_all`], added only if `fence` still owns its slot. They may be in any slots.
+#[must_use]
+pub fn as_owner(mut write: Write, fence: Fence) -> Write {
+    let first = write.new.take().map(|(name, value)| (write.slot, name, value));
+    write.more.splice(0..0, first);
+    // It changes no cell of that slot, so it does not matter what the owner has heard.
+    Write { slot: fence.slot, by: By::Owner(fence, 0), ..write }
 }

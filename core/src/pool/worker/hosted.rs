@@ -339,31 +339,37 @@ impl HostedJob {
 }
 
 impl Calls {
-    /// The watchdog: wakes the language while handlers run, and warns once if it does not fetch then. The lease is safe
-    /// meanwhile, because a thread of the core renews it.
+    /// The watchdog: wakes the language while it has tasks, and warns once if it does not fetch then. The lease is safe
+    /// meanwhile, because a thread of the core renews it, but only for `max_blocked`.
     async fn watch(self: Arc<Self>, node: Arc<Node>) {
         // By the clock of the machine: a test that moves time forward blocks nothing.
         let (began, mut asked) = (time::machine(), Wait::None);
+        let mut responded = began;
         while !node.has_ended() {
             time::sleep(WATCH).await;
-            let (now, mut state) = (time::whole_ms(time::machine() - began), self.state.lock());
-            if std::mem::take(&mut state.has_fetched) {
+            let (clock, mut state) = (time::machine(), self.state.lock());
+            let has_tasks = !state.running.is_empty() || !state.waiting.is_empty();
+            if std::mem::take(&mut state.has_fetched) || !has_tasks {
                 asked.end();
+                responded = clock;
             }
-            if asked.is_due(now) {
-                let named = |(job, _): &Call| format!("{} {}", job.kind(), job.id());
-                let tasks: Vec<_> = state.running.values().take(5).map(named).collect();
-                drop(state);
+            let named = |(job, _): &Call| format!("{} {}", job.kind(), job.id());
+            let now = time::whole_ms(clock - began);
+            let tasks =
+                asked.is_due(now).then(|| state.running.values().take(5).map(named).collect::<Vec<_>>());
+            drop(state);
+            if let Some(tasks) = tasks {
                 let pool = &node.name;
                 tracing::warn!(
                     pool,
                     ?tasks,
                     "a handler blocks its event loop: for a second, nothing else ran there"
                 );
-            } else if !state.running.is_empty() {
+            } else if has_tasks {
                 asked.begin(now);
                 self.changed.notify_one();
             }
+            node.set_stuck(clock - responded >= node.options.max_blocked);
         }
     }
 

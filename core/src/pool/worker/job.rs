@@ -14,8 +14,8 @@ use crate::model::pool::fence::Fence;
 use crate::model::pool::job::{Outcome, Record, Token};
 use crate::model::pool::store::Store;
 use crate::model::pool::{JobId, Refused};
-use crate::pool::BatchCounts;
 use crate::pool::shared::error;
+use crate::pool::{BatchCounts, Pool, Task, TaskOptions};
 use crate::step::StepBuilder;
 use crate::stream::Cancellation;
 use crate::time;
@@ -29,7 +29,7 @@ pub enum Done {
     /// The task goes back to the queue for this time, for any worker. This uses up no retry.
     Back(Duration),
     /// The task continues elsewhere. Another program ends it by its [token](Job::token), within this time:
-    /// see [`Pool::complete`](crate::pool::Pool::complete).
+    /// see [`Pool::complete`].
     Later(Duration),
     /// A retry makes no sense: the task is given up, for this reason.
     GiveUp(String),
@@ -90,7 +90,7 @@ impl std::fmt::Debug for Job {
 }
 
 impl Job {
-    /// The id of its task: see [`Task::id`](crate::pool::Task::id).
+    /// The id of its task: see [`Task::id`].
     #[must_use]
     pub fn id(&self) -> String {
         format!("{}.{}", self.fence.slot, self.id)
@@ -148,7 +148,7 @@ impl Job {
         epoch
     }
 
-    /// A token of this run, for [`Pool::complete`](crate::pool::Pool::complete) in any process.
+    /// A token of this run, for [`Pool::complete`] in any process.
     #[must_use]
     pub fn token(&self) -> String {
         format!("{}.{}.{}", self.fence.slot, self.start, self.id)
@@ -165,7 +165,7 @@ impl Job {
         self.cancellation.cancelled().await;
     }
 
-    /// Reports progress, which [`Task::info`](crate::pool::Task::info) returns.
+    /// Reports progress, which [`Task::info`] and [`Task::next_progress`] return.
     ///
     /// *Errors*: `Fenced` if another worker owns the task now: stop. *Cost*: one round trip, shared with
     /// others.
@@ -175,6 +175,39 @@ impl Job {
             Ok(((), store.progress(fence, run, progress.clone())?, Vec::new()))
         });
         written.await.map_err(|error| error.at("job.progress", self.kind()))
+    }
+
+    /// Enqueues a child task in the same pool, unless another worker owns this task by now. It has the same tenant, if
+    /// `options` name none.
+    ///
+    /// *Errors*: `Fenced` if another worker owns the task now; `Invalid` with a [unique](TaskOptions::unique) name or
+    /// [others before it](TaskOptions::after); those of [`Pool::enqueue`]. *Consistency*: as [`Pool::enqueue`]. If this task
+    /// is retried, it enqueues its children again: give them [ids](TaskOptions::id) to get each once. *Cost*: one round trip.
+    ///
+    /// ```
+    /// # let runtime = tokio::runtime::Runtime::new()?;
+    /// # runtime.block_on(async {
+    /// use ponos::pool::{Handlers, Job, TaskOptions};
+    /// let pool = ponos::Ponos::open("memory://").await?.pool("orders").await?;
+    /// let order = async |job: Job| {
+    ///     let once = TaskOptions::default().id(format!("mail-{}", job.id()));
+    ///     job.enqueue("mail", "thank you", once).await.map(|child| child.id())
+    /// };
+    /// let _worker = pool.work(Handlers::new().on("order", order)).await?;
+    /// let child = pool.enqueue("order", "").await?.result().await?;
+    /// assert_eq!(pool.task(std::str::from_utf8(&child).expect("an id"))?.payload().await?, "thank you");
+    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub async fn enqueue(&self, kind: &str, payload: impl Into<Bytes>, options: TaskOptions) -> Result<Task> {
+        let (pool, payload) =
+            (Pool { shared: self.node.pool.clone(), tenant: self.tenant().into() }, payload.into());
+        let added = async {
+            // The worker knows whether this run counts, and the engine whether the worker still owns the slot.
+            self.write(|store, fence, run, _| Ok((store.check_run(fence, run)?, Vec::new(), Vec::new())))
+                .await?;
+            pool.enqueue_child(self.fence, kind, payload, options).await
+        };
+        added.await.map_err(|error| error.at("job.enqueue", self.kind()))
     }
 
     /// Runs `step` and stores its result, so that a retry of the task does not run it again but gets the

@@ -19,7 +19,6 @@ use tokio::sync::{Notify, Semaphore, oneshot, watch};
 use super::Handlers;
 use super::run::Run;
 use crate::engine::pool::{PoolEngine, PoolSink, Topic};
-use crate::engine::step::Home;
 use crate::engine::{ClientStatus, Engine};
 use crate::error::{Error, Result};
 use crate::model::pool::cells::Board;
@@ -37,7 +36,6 @@ use crate::model::pool::replica::{Heard, Replica};
 use crate::model::pool::resident::Turn;
 use crate::model::pool::{JobId, NodeId, SlotId, pause};
 use crate::pool::board::{self, Drawn, Nodes};
-use crate::pool::options::PoolOptions;
 use crate::pool::options::WorkOptions;
 use crate::pool::shared::{Shared, error, found};
 use crate::rt::{Tasks, set};
@@ -64,10 +62,8 @@ const READS: usize = 32;
 /// A worker in its pool.
 pub(crate) struct Node {
     pub(super) name: String,
-    pool: PoolOptions,
+    pub(super) pool: Arc<Shared>,
     pub(in crate::pool) engine: Arc<dyn Engine>,
-    /// Where steps are done together with its writes.
-    pub(super) home: Home,
     pub(super) link: Arc<dyn PoolEngine>,
     /// It is told of changes as long as this is there.
     _ear: Arc<Ear>,
@@ -124,6 +120,8 @@ pub(super) struct State {
     /// Whether something about the board is under way.
     drawing: bool,
     leaving: bool,
+    /// Whether its handlers have been blocked for too long. Then it neither renews its lease nor joins.
+    is_stuck: bool,
     /// Until when its loop sleeps, by the engine's clock.
     pub(super) sleeps: u64,
 }
@@ -207,6 +205,7 @@ impl State {
             stale: false,
             drawing: false,
             leaving: false,
+            is_stuck: false,
             sleeps: 0,
         }
     }
@@ -278,13 +277,12 @@ impl Node {
         let ear = Arc::new(Ear::default());
         let sink: Arc<dyn PoolSink> = ear.clone();
         let link = shared.engine.pool(shared.id.clone(), Arc::downgrade(&sink)).await?;
-        let store = board::read(&shared.answer(link.board()).await?.1)?;
+        let store = shared.board().await?;
         let me = store.new_node(&options.group, &handlers.kinds(), options.weight, time::random_u64());
         let state = State::new(me, &handlers, &options, shared.options.lease);
         let node = Arc::new(Self {
             name: shared.id.name.clone(),
-            home: shared.home(),
-            pool: shared.options.clone(),
+            pool: shared.clone(),
             engine: shared.engine.clone(),
             link,
             _ear: ear.clone(),
@@ -358,7 +356,7 @@ impl Node {
         };
         let nodes = Nodes { come: vec![me], ..Nodes::default() };
         let joined = board::change(&*self.link, None, &nodes, |store| {
-            found(store, &self.pool, &self.options.group)?; // the engine may have lost it
+            found(store, &self.pool.options, &self.options.group)?; // the engine may have lost it
             store.members.join(me, member.clone());
             Ok(())
         });
@@ -472,7 +470,7 @@ impl Node {
             if state.leaving {
                 return None;
             }
-            if !state.drawing {
+            if !state.drawing && !state.is_stuck {
                 let node = self.clone();
                 self.drawing(state, async move { node.join().await });
             }
@@ -482,7 +480,7 @@ impl Node {
             let looked = self.clone().look_at_others(state.me);
             self.tasks.spawn(async move { _ = looked.await });
         }
-        if let Some(beat) = state.life.renew(now, self.engine.now()) {
+        if let Some(beat) = state.life.renew(now, self.engine.now()).filter(|_| !state.is_stuck) {
             self.tasks.spawn(self.clone().renew(state.me, beat));
             if beat.is_multiple_of(LOOK) || !state.behind.is_empty() {
                 let node = self.clone();

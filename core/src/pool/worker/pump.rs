@@ -226,7 +226,7 @@ impl Node {
         let Ears { level, signals } = ears;
         let mut stop = signals.clone();
         let (cancellation, attempt) = (Cancellation(level.clone()), record.failures + 1);
-        let node = self.clone();
+        let (node, time_limit) = (self.clone(), record.spec.time_limit);
         let batch = self.batch(fence, &record).await;
         let job = Job { node, fence, id: id.into(), start, record, cancellation, batch, signals, kept };
         let failed = |error| Some(Outcome::Failed { error, pause: None, for_good: false });
@@ -248,7 +248,21 @@ impl Node {
                     failed(format!("the handler panicked: {panic}"))
                 }
             },
+            limit = self.out_of_time(fence, id, time_limit) => {
+                tracing::warn!(id, attempt, ?limit, "the handler is stopped at its time limit");
+                failed(format!("the handler ran for longer than its time limit of {limit:?}"))
+            }
         }
+    }
+
+    /// Waits until a handler has run for its limit, if it has one, and tells it so.
+    async fn out_of_time(&self, fence: Fence, id: &str, limit: Option<u64>) -> Duration {
+        let Some(limit) = limit.map(Duration::from_millis) else { return pending().await };
+        Box::pin(time::sleep(limit)).await; // boxed, so that tasks without a limit need no room for the timer
+        if let Some(run) = self.state.lock().runs.get(&(fence.slot, id.into())) {
+            run.tell(CancelLevel::Deadline);
+        }
+        limit
     }
 
     /// The handler of a task has returned: another one has room.

@@ -10,7 +10,7 @@ use super::node::{Node, State};
 use crate::error::Result;
 use crate::model::backoff::doubled;
 use crate::model::call::CancelLevel;
-use crate::model::pool::backlog::{Change, Retention};
+use crate::model::pool::backlog::Change;
 use crate::model::pool::cells::{Verdict, Write};
 use crate::model::pool::fence::Fence;
 use crate::model::pool::holding::Action;
@@ -22,9 +22,6 @@ use crate::model::pool::{JobId, Refused, SlotId};
 use crate::pool::zones;
 use crate::step::{Companion, StepBuilder};
 use crate::time;
-
-/// What is kept of a slot's jobs that have ended.
-const KEEP: Retention = Retention { count: 100, age: 86_400_000 };
 
 /// How many jobs that have ended are removed in one step.
 const AT_ONCE: usize = 100;
@@ -269,7 +266,7 @@ impl Node {
 
     /// Makes a step the companion of something that is written here.
     pub(super) fn companion(&self, step: StepBuilder) -> Result<Companion> {
-        step.beside(self.home.clone(), &self.name)
+        step.beside(self.pool.home(), &self.name)
     }
 
     /// As [`Node::own`], together with a step on maps and streams: both are done, or none.
@@ -406,7 +403,7 @@ impl Node {
 
     /// Sees to what is to be done in a slot beside running jobs, if there is something.
     pub(super) fn see_to(self: &Arc<Self>, state: &mut State, slot: SlotId) {
-        let needs = state.replica.care(slot, self.engine.now(), KEEP).is_some();
+        let needs = state.replica.care(slot, self.engine.now(), self.options.retention()).is_some();
         if let Some(fence) = state.fence(slot).filter(|_| needs)
             && state.tending.insert(slot)
         {
@@ -417,14 +414,14 @@ impl Node {
     async fn tend(self: Arc<Self>, fence: Fence) {
         let (slot, mut before) = (fence.slot, None);
         loop {
-            let care = self.state.lock().replica.care(slot, self.engine.now(), KEEP);
+            let care = self.state.lock().replica.care(slot, self.engine.now(), self.options.retention());
             let Some(care) = care.filter(|_| self.may_act(fence)) else { break };
             if before.as_ref() == Some(&care) && care != Care::Sweep {
                 time::sleep(time::jitter(AGAIN)).await; // it did not help
             }
             before = Some(care.clone());
             let chance = time::random_u64();
-            let done = self.own(fence, |store, now| take_care(store, now, fence, &care, chance)).await;
+            let done = self.own(fence, |store, now| self.take_care(store, now, fence, &care, chance)).await;
             if let Err(refused) = done {
                 tracing::debug!(slot, ?care, ?refused, "it is not as it was seen");
                 time::sleep(time::jitter(AGAIN)).await;
@@ -436,6 +433,32 @@ impl Node {
         if !state.holding.may_start(slot) {
             self.wake.notify_one(); // others may wait for the slot
         }
+    }
+
+    fn take_care(&self, store: &mut Store, now: u64, fence: Fence, care: &Care, chance: u64) -> Stepped<()> {
+        let (changes, cells) = match care {
+            Care::Orphans(lost) => (orphans(store, now, fence, lost)?, Vec::new()),
+            Care::Expire(id) => (store.expire(now, fence, id, chance)?, Vec::new()),
+            Care::Tick(name) => {
+                let schedule = store.part(fence.slot).and_then(|part| part.schedules.get(name));
+                let zone = schedule.map(zones::of).unwrap_or_default();
+                (store.tick(now, fence, name, &zone)?, vec![schedule_cell(name)])
+            }
+            Care::Sweep => {
+                let dead = |store: &Store| store.part(fence.slot).map_or(0, |part| part.backlog.dead());
+                let before = dead(store);
+                let (gone, changes) = store.sweep(now, fence, self.options.retention(), AT_ONCE)?;
+                if let dropped @ 1.. = before.saturating_sub(dead(store)) {
+                    tracing::warn!(
+                        pool = self.name,
+                        dropped,
+                        "dead letters are dropped: see keep_dead and keep_dead_for"
+                    );
+                }
+                (changes, gone.iter().map(|id| job_cell(id)).collect())
+            }
+        };
+        Ok(((), changes, cells))
     }
 }
 
@@ -454,23 +477,6 @@ fn orphans(
         }
     }
     if changes.is_empty() { Err(Refused::Conflict) } else { Ok(changes) }
-}
-
-fn take_care(store: &mut Store, now: u64, fence: Fence, care: &Care, chance: u64) -> Stepped<()> {
-    let (changes, cells) = match care {
-        Care::Orphans(lost) => (orphans(store, now, fence, lost)?, Vec::new()),
-        Care::Expire(id) => (store.expire(now, fence, id, chance)?, Vec::new()),
-        Care::Tick(name) => {
-            let schedule = store.part(fence.slot).and_then(|part| part.schedules.get(name));
-            let zone = schedule.map(zones::of).unwrap_or_default();
-            (store.tick(now, fence, name, &zone)?, vec![schedule_cell(name)])
-        }
-        Care::Sweep => {
-            let (gone, changes) = store.sweep(now, fence, KEEP, AT_ONCE)?;
-            (changes, gone.iter().map(|id| job_cell(id)).collect())
-        }
-    };
-    Ok(((), changes, cells))
 }
 
 #[cfg(test)]

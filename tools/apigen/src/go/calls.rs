@@ -3,9 +3,11 @@
 use std::fmt::Write as _;
 use std::process::Command;
 
+use super::kinds::kinds;
 use super::objects::objects;
 use super::records::typed;
 use super::{Go, WIDTH, options, pascal, written};
+use crate::composites;
 use crate::docs::{ACK, camel, paragraphs, wrapped};
 use crate::format::through;
 use crate::surface::{Object, Operation, Surface};
@@ -114,8 +116,13 @@ pub(crate) fn calls(surface: &Surface) -> Result<String, String> {
         if object.has_pages() {
             out.push_str(&ALL.replace("RECEIVER", receiver).replace("SELF", &receiver[..1]));
         }
+        for composite in composites::of(object) {
+            let (name, code) = composite.go;
+            let _ = writeln!(out, "\n{}{code}", documentation(name, composite.docs));
+        }
     }
     out.push_str(PAGES);
+    kinds(&mut out, surface)?;
     objects(&mut out, surface)?;
     txn(&mut out, surface)?;
     for part in &surface.object("Txn")?.parts {

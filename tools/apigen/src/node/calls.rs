@@ -5,7 +5,8 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use super::records::has_value;
-use super::{Node, comment, feeds, formatted, forms, generic, lower, named, words, written};
+use super::{Node, comment, feeds, formatted, forms, generic, kinds, lower, named, words, written};
+use crate::composites;
 use crate::docs::camel;
 use crate::surface::{Field, Operation, Surface};
 use crate::types::{Type, inside};
@@ -20,7 +21,7 @@ import { Feed, LEFT, type Opening, opening } from "./feed.js";
 import { MergedReader, Reader, Sink, Watcher } from "./feeds.js";
 import type { Filter, Message, WatchOptions } from "./given.js";
 import * as give from "./given.js";
-import { callable, Handled, type Handler, type TaskHandler } from "./handling.js";
+import { callable, Handled, type Handler, type HandlerContext, type TaskHandler } from "./handling.js";
 import { ADD, type Handle, Held, Named, NATIVE, OPEN, PARTS, VALUES } from "./held.js";
 import { StreamEvent, type StreamItem, unpackItems } from "./item.js";
 import { PonosMap } from "./map.js";
@@ -36,7 +37,7 @@ import { Txn } from "./parts.js";
 import { Scope } from "./scopes.js";
 import { Pool, Stream, Worker } from "./calls.js";
 import { Reads, Snapshot } from "./snapshot.js";
-import { Task } from "./tasks.js";
+import { type Job, Task } from "./tasks.js";
 import { Parts, type Step } from "./txn.js";
 "#;
 
@@ -119,6 +120,7 @@ pub(crate) fn calls(surface: &Surface, root: &Path) -> Result<BTreeMap<&'static 
         write(out, words, surface, class, root)?;
     }
     merge(files.entry("calls").or_default(), words, surface, root)?;
+    files.insert("kinds", kinds::kinds(HEAD, words, surface, root)?);
     files.insert("exports", exports(surface));
     files.insert("functions", functions(words, surface, root));
     files.insert("feeds", feeds::feeds(words, surface, root));
@@ -154,6 +156,7 @@ fn exports(surface: &Surface) -> String {
     for class in CLASSES.iter().filter(|class| !class.extended) {
         names.entry(class.file).or_default().push(format!("type {}", class.name));
     }
+    names.insert("kinds", vec!["TaskKind".to_owned(), "type TypedTask".to_owned()]);
     names.insert("functions", opening_functions(surface).map(|it| camel(&it.function)).collect());
     let mut out = String::from(
         "// @generated from bindings-core/src/api by `make generate`: what a program can import of it.\n\n",
@@ -255,6 +258,9 @@ fn write(
     }
     if object.has_pages() {
         out.push_str(PAGES);
+    }
+    for composite in composites::of(object) {
+        let _ = writeln!(out, "\n{}  {}", comment(words, "  ", composite.docs, None), composite.node);
     }
     if *name == "Map" {
         let example = example("txn", root);

@@ -6,6 +6,7 @@ use std::path::Path;
 use super::classes::{CLASSES, Class, HANDLED};
 use super::records::made;
 use super::{annotation, default, docstring, formatted, inside, listed, literal, named, sent, text};
+use crate::composites;
 use crate::docs::ACK;
 use crate::surface::{Object, Operation, Surface};
 use crate::types::Type;
@@ -17,7 +18,7 @@ const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterable, Mapping
 from datetime import datetime, timedelta
 from types import EllipsisType as NotGiven
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
@@ -167,10 +168,13 @@ fn write(out: &mut String, surface: &Surface, class: &Class, root: &Path) -> Res
 fn life(out: &mut String, surface: &Surface, object: &Object, class: &Class) {
     let (name, word) = (class.name, &object.word);
     let makes = |operation: &Operation| operation.opens() && operation.result == object.name;
-    let has = |name: &str| object.operations.iter().any(|operation| operation.function == name);
     let mut shown = String::new();
     if object.has_pages() {
         out.push_str(PAGES);
+    }
+    for composite in composites::of(object) {
+        let ((head, body), docs) = (composite.python, docstring(composite.docs, &[], None, "        "));
+        let _ = writeln!(out, "\n    {head}\n        {docs}\n        {body}");
     }
     if surface.operations().any(|(_, operation)| makes(operation)) {
         let _ = writeln!(
@@ -180,13 +184,13 @@ fn life(out: &mut String, surface: &Surface, object: &Object, class: &Class) {
         );
         shown.push_str(" {self.name!r}");
     }
-    if has("kind") {
+    if object.has("kind") {
         shown.push_str(" {self.kind!r}");
     }
-    if has("id") {
+    if object.has("id") {
         shown.push_str(" {self.id}");
     }
-    if has("address") {
+    if object.has("address") {
         shown.push_str(" {self.address}");
     }
     if class.base.starts_with("Held[") && !class.about.is_empty() {

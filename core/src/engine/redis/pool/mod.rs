@@ -198,7 +198,7 @@ impl PoolEngine for RedisPool {
     }
 
     fn write(&self, write: Write) -> Reply<'_, Verdict> {
-        let batcher = if write.new.is_some() { &self.others } else { &self.owners };
+        let batcher = if write.adds() { &self.others } else { &self.owners };
         Box::pin(batcher.send(write))
     }
 

@@ -204,7 +204,7 @@ impl BatchKind for Writes {
         call.slots.numbers.reserve(requests.len());
         requests.iter().for_each(|request| call.add(request));
         call.append_to(&mut args, requests.len());
-        let is_new = requests.iter().any(|request| request.new.is_some());
+        let is_new = requests.iter().any(|request| request.adds());
         (if is_new { ScriptKind::New } else { ScriptKind::Known }, args)
     }
 

@@ -19,6 +19,8 @@ pub struct Change {
     pub to: Phase,
     /// When it starts, if limits decide whether it may.
     pub asks: Option<u64>,
+    /// Whether its handler has reported progress.
+    pub has_progress: bool,
     /// What it does to the count of its batch.
     pub batch: Option<Count>,
     /// Questions to it that get no answer, because it has ended.
@@ -30,7 +32,16 @@ impl Change {
     pub(in crate::model::pool) fn of(id: &str, record: &Record, from: Option<Phase>) -> Self {
         let (limits, to) = (limit::names(&record.spec), record.state.phase());
         let batch = of_batch(record, from);
-        Self { id: id.into(), limits, from, to, asks: None, batch, unanswered: Vec::new() }
+        Self {
+            id: id.into(),
+            limits,
+            from,
+            to,
+            asks: None,
+            has_progress: false,
+            batch,
+            unanswered: Vec::new(),
+        }
     }
 }
 
@@ -52,6 +63,17 @@ fn of_batch(record: &Record, from: Option<Phase>) -> Option<Count> {
         Batch::End(..) => return None,
     };
     Some(Count { name: limit::batch(name), waiting, running, freed })
+}
+
+/// The jobs that callers may be waiting for: they have ended by these changes, or reported progress.
+#[must_use]
+pub fn announced(changes: &[Change]) -> Vec<JobId> {
+    let has_ended = |change: &Change| change.to == Phase::Ended && change.from != Some(change.to);
+    changes
+        .iter()
+        .filter(|change| has_ended(change) || change.has_progress)
+        .map(|change| change.id.clone())
+        .collect()
 }
 
 /// What these changes do to the counts of limits.

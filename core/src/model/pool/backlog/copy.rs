@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use super::super::JobId;
 use super::super::job::{Record, State};
 use super::super::pack::{pack, unpack};
 use super::{Backlog, Retention};
@@ -24,9 +23,7 @@ impl Backlog {
                 self.wait_no_more(id, &before.spec.after);
             }
             self.running.remove(id);
-            if let Some(at) = before.state.ended() {
-                self.ended.remove(&(at, id.into()));
-            }
+            self.ended.remove(id, before.state);
         }
         let Some(record) = record else { return };
         self.next = self.next.max(record.seq.saturating_add(1));
@@ -35,19 +32,16 @@ impl Backlog {
             State::Blocked => self.wait(id, &record.spec.after),
             _ => {}
         }
-        if let Some(at) = record.state.ended() {
-            self.ended.insert((at, id.into()));
-            if !record.state.is_dead() && self.dependents.contains_key(id) {
-                self.loose.insert(id.into());
-            }
+        self.ended.insert(id, record.state);
+        if record.state.ended().is_some() && !record.state.is_dead() && self.dependents.contains_key(id) {
+            self.loose.insert(id.into());
         }
         self.records.insert(id.into(), Box::new(record));
     }
 
-    /// Whether so much has ended that it is worth a step to remove some: a quarter more than is to be kept, or what is too old.
+    /// Whether so much has ended that it is worth a step to remove some.
     pub(in super::super) fn has_old(&self, now: u64, keep: Retention) -> bool {
-        let is_old = |(at, _): &(u64, JobId)| at.saturating_add(keep.age) <= now;
-        self.ended.len() > keep.count + keep.count / 4 || self.ended.first().is_some_and(is_old)
+        self.ended.needs_sweep(now, keep)
     }
 
     /// Who has a unique name, as bytes.

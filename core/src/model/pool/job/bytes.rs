@@ -28,7 +28,8 @@ sparse!(Spec {
     after,
     unique,
     batch,
-    metered
+    metered,
+    time_limit
 });
 // All but its place among the jobs of its slot, which the engine gives it.
 sparse!(Record {

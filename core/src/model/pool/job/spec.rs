@@ -161,6 +161,8 @@ pub struct Spec {
     pub due: u64,
     /// It is given up if it has not ended by then.
     pub deadline: Option<u64>,
+    /// How many milliseconds one run may take.
+    pub time_limit: Option<u64>,
     /// How it is tried again.
     pub retry: Retry,
     /// When it may move while it runs.
@@ -187,6 +189,7 @@ impl Default for Spec {
             priority: 0,
             due: 0,
             deadline: None,
+            time_limit: None,
             retry: Retry::default(),
             moves: Moves::default(),
             after: BTreeSet::new(),

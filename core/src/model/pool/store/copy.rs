@@ -12,6 +12,7 @@ use super::super::backlog::Change;
 use super::super::cells::Cell;
 use super::super::job::{Record, Work, resident};
 use super::super::pack::{pack, unpack};
+use super::super::schedule::Schedule;
 use super::{Part, Store};
 
 /// The cell of a job.
@@ -165,4 +166,10 @@ pub fn record(cell: &[u8]) -> Option<Record> {
     let (seq, packed) = cell.split_first_chunk::<8>()?;
     let record: Record = unpack(packed)?;
     Some(Record { seq: u64::from_be_bytes(*seq), ..record })
+}
+
+/// The name of a schedule and the schedule, if this is the cell of one.
+#[must_use]
+pub fn schedule<'a>(name: &'a str, cell: &[u8]) -> Option<(&'a str, Schedule)> {
+    Some((name.strip_prefix('s')?, unpack(cell)?))
 }

@@ -119,7 +119,9 @@ impl Store {
     /// # Errors
     /// [`Refused::Fenced`] if its run does not count (any more).
     pub fn progress(&mut self, fence: Fence, run: (&str, u64), progress: Vec<u8>) -> Changed {
-        self.write(fence, run, |record| record.progress = progress)
+        let mut changes = self.write(fence, run, |record| record.progress = progress)?;
+        changes.iter_mut().for_each(|change| change.has_progress = true);
+        Ok(changes)
     }
 
     /// A handler has finished a step that it need not do again when the job is tried again.
@@ -138,20 +140,13 @@ impl Store {
         step.map(|((), changes)| changes)
     }
 
-    /// A handler asks for another job, in any slot.
+    /// Whether a run counts: its handler may [add other jobs](super::super::visit::as_owner) then.
     ///
     /// # Errors
-    /// [`Refused::Fenced`] if its run does not count (any more), and those of [`Store::add`].
-    pub fn spawn(
-        &mut self,
-        now: u64,
-        fence: Fence,
-        (id, start): (&str, u64),
-        (slot, child, spec): (SlotId, &str, Spec),
-    ) -> Result<(Added, Vec<Change>), Refused> {
+    /// [`Refused::Fenced`] if it does not (any more).
+    pub fn check_run(&self, fence: Fence, (id, start): (&str, u64)) -> Result<(), Refused> {
         self.check(fence)?;
-        self.job(fence.slot, id).ok_or(Refused::NotFound)?.check(fence.token(start))?;
-        self.add(now, slot, child, spec)
+        self.job(fence.slot, id).ok_or(Refused::Fenced)?.check(fence.token(start))
     }
 
     /// The owner sees to a job that is said to run and that it does not work on: it was left by an owner before it, or a start

@@ -53,6 +53,22 @@ impl Node {
         true
     }
 
+    /// Lets the lease end while its handlers are stuck, so that other workers take over.
+    pub(in crate::pool::worker) fn set_stuck(&self, is_stuck: bool) {
+        if std::mem::replace(&mut self.state.lock().is_stuck, is_stuck) == is_stuck {
+            return;
+        }
+        if is_stuck {
+            let limit = self.options.max_blocked;
+            tracing::error!(
+                pool = self.name,
+                ?limit,
+                "the event loop is blocked for too long: this worker gives up its tasks until it runs again"
+            );
+        }
+        self.wake.notify_one();
+    }
+
     /// It was taken for dead: it begins a new life under another id.
     pub(in crate::pool::worker) fn die(self: &Arc<Self>, state: &mut State) {
         tracing::warn!(

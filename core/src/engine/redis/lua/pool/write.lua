@@ -5,7 +5,7 @@
 -- ARGV: with what the channels of nodes begin, the channel of ends, that of the board; the numbers of slots, of nodes, of limits, of
 -- shapes and of requests, packed, with the head of each request after them; the slots; the cells of nodes, of limits and of assigned
 -- tenants on the board; the shapes; then of each request: the new cell, the cells that were seen ('' for none), those that are
--- written, the names of those that go, what is told of ended jobs, and more new cells with the numbers of their slots.
+-- written, the names of those that go, what is told of jobs to callers, and more new cells with the numbers of their slots.
 -- A shape is what many requests have in common, so it is read once: who writes, how many arguments there are of each sort, whether it
 -- only adds a job, and what is done to the counts of limits.
 -- A head is the numbers of the slot and of the shape; for an owner, also what it has heard and its name.
@@ -170,47 +170,46 @@ for request = #verdicts + 1, requests do
   local verdict = 0
   if asks == WAIT and now ~= assigned then
     verdict = MOVED
-  elseif node > 0 then
+  elseif fresh == 1 and call('HEXISTS', key, ARGV[new]) == 1 then
+    verdict = THERE
+  end
+  for index = first_more, verdict == 0 and at - 1 or 0, 3 do
+    local other = begin .. ARGV[4 + read('>I2', ARGV[index])]
+    if call('HEXISTS', other, ARGV[index + 1]) == 1 then verdict = THERE end
+  end
+  if verdict == 0 and node > 0 then
     local slot_cell = known[slot]
     if not known[slots + node] or not slot_cell or sub(slot_cell, 1, 16) ~= as or heard >= number then
       verdict = FENCED
-    elseif turn > heard then
+    elseif turn > heard and sets + drops > 0 then
       verdict = BEHIND - turn
     end
-    verdict = verdict == 0 and held(changes, asks, now) or verdict
-  else
-    local value = fresh == 1 and pack('>I8', number) .. ARGV[new + 1]
-    local simple = seen + sets + drops == 0
-    if fresh == 1 and call('HEXISTS', key, ARGV[new]) == 1 then verdict = THERE end
-    for index = first_more, verdict == 0 and at - 1 or 0, 3 do
-      local other = begin .. ARGV[4 + read('>I2', ARGV[index])]
-      if call('HEXISTS', other, ARGV[index + 1]) == 1 then verdict = THERE end
-    end
-    for index = first_seen, verdict == 0 and first_set - 1 or 0, 2 do
-      if (call('HGET', key, ARGV[index]) or '') ~= ARGV[index + 1] then verdict = DIFFERS end
-    end
-    verdict = verdict == 0 and held(changes, asks, now) or verdict
-    if verdict == 0 then
+  end
+  for index = first_seen, verdict == 0 and first_set - 1 or 0, 2 do
+    if (call('HGET', key, ARGV[index]) or '') ~= ARGV[index + 1] then verdict = DIFFERS end
+  end
+  verdict = verdict == 0 and held(changes, asks, now) or verdict
+  if verdict == 0 then
+    if node == 0 then
       local parts = tell(slot, number, fresh + sets + drops)
       if fresh == 1 then
+        local value = pack('>I8', number) .. ARGV[new + 1]
         call('HSET', key, ARGV[new], value)
         add(parts, ARGV[new], value)
       end
       for index = first_set, first_drop - 1, 2 do add(parts, ARGV[index], ARGV[index + 1]) end
       for index = first_drop, first_end - 1 do add(parts, ARGV[index], '') end
-      renumber(slot, number, simple and turn or number)
+      renumber(slot, number, seen + sets + drops == 0 and turn or number)
       verdict = number
-      for index = first_more, at - 1, 3 do
-        local other, name = read('>I2', ARGV[index]), ARGV[index + 1]
-        number, turn = next_number(other)
-        renumber(other, number, turn)
-        local cell = pack('>I8', number) .. ARGV[index + 2]
-        call('HSET', begin .. ARGV[4 + other], name, cell)
-        add(tell(other, number, 1), name, cell)
-      end
     end
-  end
-  if type(verdict) == 'number' and verdict >= 0 then
+    for index = first_more, at - 1, 3 do
+      local other, name = read('>I2', ARGV[index]), ARGV[index + 1]
+      number, turn = next_number(other)
+      renumber(other, number, turn)
+      local cell = pack('>I8', number) .. ARGV[index + 2]
+      call('HSET', begin .. ARGV[4 + other], name, cell)
+      add(tell(other, number, 1), name, cell)
+    end
     count(changes, asks, now)
     if sets > 0 then call('HSET', key, unpack(ARGV, first_set, first_drop - 1)) end
     if drops > 0 then call('HDEL', key, unpack(ARGV, first_drop, first_end - 1)) end

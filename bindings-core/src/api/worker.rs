@@ -1,0 +1,239 @@
+//! The workers of a pool, and what their handlers can do with a task.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ponos::border::{FetchedJobs, HostedJob, HostedWorker};
+use ponos::pool::Done;
+use ponos::{Error, ErrorKind, Result};
+
+use super::{Step, TaskOptions};
+use crate::args::{CallEnd, Max, Value};
+
+/// A task that a handler runs. Its writes are refused if another worker has the task by then.
+#[doc(alias = "job")]
+pub struct Job(pub Arc<HostedJob>);
+
+/// # Local
+impl Job {
+    /// Returns the id of its task.
+    pub fn id(&self) -> Result<String> {
+        Ok(self.0.id())
+    }
+
+    /// Returns its kind.
+    pub fn kind(&self) -> Result<String> {
+        Ok(self.0.kind().to_owned())
+    }
+
+    /// Returns its payload.
+    pub fn payload(&self) -> Result<Value> {
+        Ok(Value::copy_from_slice(self.0.payload()))
+    }
+
+    /// Returns the version of its payload.
+    pub fn version(&self) -> Result<usize> {
+        Ok(self.0.job().map_or(0, |job| job.version() as usize))
+    }
+
+    /// Returns whether this run or an earlier one has stored a result under this name, by `remember`.
+    pub fn remembers(&self, name: String) -> Result<bool> {
+        Ok(self.0.job().is_ok_and(|job| job.recall(&name).is_some()))
+    }
+
+    /// Returns the result that `remember` has stored under this name.
+    ///
+    /// *Errors*: `NotFound` if there is none.
+    pub fn recall(&self, name: String) -> Result<Value> {
+        let missing = || Error::new(ErrorKind::NotFound, format!("the task remembers nothing as {name:?}"));
+        self.0.job()?.recall(&name).ok_or_else(missing)
+    }
+
+    /// Returns its key; empty if it has none.
+    pub fn key(&self) -> Result<String> {
+        Ok(self.0.key().unwrap_or_default().to_owned())
+    }
+
+    /// Returns its tenant; empty if it has none.
+    pub fn tenant(&self) -> Result<String> {
+        Ok(self.0.job().map_or_else(|_| String::new(), |job| job.tenant().to_owned()))
+    }
+
+    /// Returns the number of this attempt, from 1: one more than the number of failures.
+    pub fn attempt(&self) -> Result<usize> {
+        Ok(self.0.job().map_or(1, |job| job.attempt() as usize))
+    }
+
+    /// Returns how many tasks of the batch succeeded, if this task was added to run after them.
+    pub fn batch_succeeded(&self) -> Result<u64> {
+        Ok(self.0.job()?.batch().map_or(0, |counts| counts.succeeded))
+    }
+
+    /// Returns how many tasks of the batch failed or were cancelled, if this task was added to run after them.
+    pub fn batch_failed(&self) -> Result<u64> {
+        Ok(self.0.job()?.batch().map_or(0, |counts| counts.failed))
+    }
+
+    /// Returns a fencing token: a number that is higher for each later owner of the task. Send it with writes to other systems. If they
+    /// keep the highest one, they can refuse writes of a worker that has lost the task. Compare it only among tasks of one key.
+    pub fn fence(&self) -> Result<u64> {
+        Ok(self.0.job()?.fence())
+    }
+}
+
+/// # Writes
+impl Job {
+    /// Reports the progress of the task; `info` and `watch_progress` of the task show it.
+    ///
+    /// *Errors*: `Fenced` if another worker has the task by now: stop; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip, which
+    /// concurrent calls share.
+    pub async fn progress(self, text: String) -> Result<()> {
+        self.0.job()?.progress(text).await
+    }
+
+    /// Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has the same tenant, if the
+    /// options name none. `unique` and `after` do not apply.
+    ///
+    /// *Errors*: `Fenced` if another worker has the task by now: stop; `Invalid`, `Limited`, `Timeout`, `Unavailable`. *Consistency*: when this
+    /// returns, the child is stored. If this task is retried, it adds its children again: give each a `task_id` to get it once. *Cost*: one round trip.
+    pub async fn enqueue(self, kind: String, payload: Value, options: TaskOptions) -> Result<String> {
+        self.0.job()?.enqueue(&kind, payload, options.core()?).await.map(|child| child.id())
+    }
+
+    /// Stores the result of a finished part of the task, so that a retry can skip that part: see `remembers` and `recall`. `once` does
+    /// all three.
+    ///
+    /// *Errors*: as `progress`. *Consistency*: it is kept until the task is done. If the worker dies before this returns, the part may run
+    /// again. *Cost*: one round trip, which concurrent calls share.
+    pub async fn remember(self, name: String, result: Value) -> Result<()> {
+        self.0.job()?.remember(&name, result).await
+    }
+}
+
+/// # Writes
+impl Job {
+    /// Waits for the next message to a resident, and returns whether there is one. If not, the resident ends here, and its handler returns.
+    ///
+    /// Messages come in order. Several that wait are handed out one after the other, and count together: the answers and the kept state are
+    /// stored with them, in one atomic step, when the handler asks for more. If the handler fails before that, its next run gets them
+    /// again.
+    ///
+    /// *Errors*: `Invalid` for a task that was not started by `dispatch`; `Fenced` if another worker has the resident by now: that one gets
+    /// the messages. *Cost*: one round trip, which concurrent calls share.
+    pub async fn receive(self) -> Result<bool> {
+        self.0.receive().await
+    }
+}
+
+/// # Writes
+impl Job {
+    /// Ends the task with this result, together with a step on maps and streams: all is stored, or nothing. What the handler returns after
+    /// that changes nothing.
+    ///
+    /// So the effects of a task are exact, however often it runs. The pool and all maps and streams of the step have to be in one scope.
+    ///
+    /// *Errors*: `Fenced` if another worker has the task by now; `Conflict` if a condition of the step does not hold; `Invalid` if a part of
+    /// the step is not in the scope of the pool; the errors of its parts. Then nothing was stored, and the task continues. *Cost*: one round
+    /// trip.
+    pub async fn done_with(self, result: Value, step: Step) -> Result<()> {
+        self.0.job()?.done_with(step.0, result).await
+    }
+
+    /// Ends the messages that the resident has received so far, together with a step on maps and streams: the kept state, the answers and
+    /// the step are stored, or nothing.
+    ///
+    /// *Errors*: as `done_with`. After an error, `receive` returns the messages again.
+    pub async fn ack_with(self, step: Step) -> Result<()> {
+        self.0.ack_with(step.0).await
+    }
+}
+
+/// # Local
+impl Job {
+    /// Returns the payload of the last message to the resident.
+    pub fn message(&self) -> Result<Value> {
+        self.0.letter().map(|letter| letter.payload)
+    }
+
+    /// Returns whether the last message is a request, which the resident has to `answer`.
+    pub fn asks(&self) -> Result<bool> {
+        self.0.letter().map(|letter| letter.asks)
+    }
+
+    /// Answers the last message, if it was a request. The caller gets the answer when the handler receives the next message.
+    pub fn answer(&self, payload: Value) -> Result<()> {
+        self.0.answer(payload)
+    }
+
+    /// Keeps the state of the resident, together with the last message. Its next run gets it, on whatever worker.
+    pub fn keep(&self, state: Value) -> Result<()> {
+        self.0.keep(state)
+    }
+
+    /// Returns the state that the resident has kept last, also in an earlier run; nothing if there is none.
+    pub fn kept(&self) -> Result<Option<Value>> {
+        self.0.kept()
+    }
+}
+
+/// # Local
+///
+/// If the task is not done when the handler returns, call `give_up`, `postpone` or `leave_open` before.
+impl Job {
+    /// Gives the task up for this reason when the handler returns: it is not retried.
+    pub fn give_up(&self, reason: String) -> Result<()> {
+        self.0.means(Done::GiveUp(reason));
+        Ok(())
+    }
+
+    /// Runs the task again after this time, when the handler has returned. This does not count as a retry.
+    pub fn postpone(&self, pause: Duration) -> Result<()> {
+        self.0.means(Done::Back(pause));
+        Ok(())
+    }
+
+    /// Leaves the task open when the handler returns, and returns a token. Any program can then end the task with this token, by
+    /// `complete` or `fail` of the pool. If that does not happen within this time, the task is retried.
+    pub fn leave_open(&self, within: Duration) -> Result<String> {
+        self.0.means(Done::Later(within));
+        Ok(self.0.job()?.token())
+    }
+}
+
+/// A worker of a pool in this program.
+#[doc(alias = "worker")]
+pub struct Worker(pub Arc<HostedWorker>);
+
+impl Worker {
+    /// Waits until there is something to fetch, or the end.
+    #[doc(hidden)]
+    pub async fn wait(self) -> Result<()> {
+        self.0.ready().await;
+        Ok(())
+    }
+
+    /// Says how calls have ended; gives what is for handlers now, at most so many tasks; nothing at the end.
+    #[doc(hidden)]
+    pub fn turn(&self, max: Max, ended: Vec<CallEnd>) -> Result<Option<FetchedJobs>> {
+        self.0.reply(ended.into_iter().map(|CallEnd(number, end)| (number, end.map(Done::Result))).collect());
+        Ok(self.0.fetch(max.0))
+    }
+
+    /// Returns how many tasks it is running.
+    pub fn running(&self) -> Result<usize> {
+        Ok(self.0.running())
+    }
+
+    /// Waits until it has ended, because the worker, its pool or its client was closed.
+    pub async fn ended(self) -> Result<()> {
+        self.0.ended().await;
+        Ok(())
+    }
+
+    /// Closes the worker. It takes no more tasks, and other workers get those that it has not started. Running tasks may finish within the
+    /// `grace`; after that they are cancelled and run elsewhere, which does not count as a retry.
+    pub async fn close(self) -> Result<()> {
+        self.0.close().await;
+        Ok(())
+    }
+}
