@@ -89,6 +89,8 @@ pub enum Errand {
     Long,
     /// It fails once or twice before it succeeds.
     Failing,
+    /// Its first attempt never ends by itself, and is stopped at its time limit.
+    Hanging,
     /// As a long one, with a key: one after the other.
     Keyed(u64),
     /// As a long one, of a tenant that may have few at a time.
@@ -189,7 +191,8 @@ fn errand(chance: &mut Chance) -> Errand {
     match chance.below(16) {
         0..=3 => Errand::Short,
         4 | 5 => Errand::Long,
-        6 | 7 => Errand::Failing,
+        6 => Errand::Failing,
+        7 => Errand::Hanging,
         8..=10 => Errand::Keyed(chance.below(3)),
         11 | 12 => Errand::Limited,
         13 => Errand::Unique(chance.below(2)),

@@ -34,6 +34,14 @@ pub struct TaskRun {
     pub writes: Vec<TaskWrite>,
 }
 
+impl TaskRun {
+    /// The slot of its task.
+    #[must_use]
+    pub fn slot(&self) -> &str {
+        self.task.split('.').next().unwrap_or_default()
+    }
+}
+
 /// Something that a handler has written for its task.
 #[derive(Clone, Debug)]
 pub struct TaskWrite {

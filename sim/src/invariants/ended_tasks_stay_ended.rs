@@ -1,4 +1,4 @@
-//! P2: once somebody knows the result of a task, its handler is not called again, and all are told the same result: that of
+//! P6: once somebody knows the result of a task, its handler is not called again, and all are told the same result: that of
 //! one run, which has returned it.
 
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! P4: of two tasks with one key, the handler of the second is called when that of the first has returned or was stopped.
+//! Of two tasks with one key, the handler of the second is called when that of the first has returned or was stopped.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! P5: a tenant never has more tasks that run than it may.
+//! P7: a tenant never has more tasks that run than it may.
 
 use super::{Breaks, Seen};
 use crate::history::TaskRun;

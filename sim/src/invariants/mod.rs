@@ -15,6 +15,7 @@ mod map_is_linearizable;
 mod merged_keep_order;
 mod nothing_is_left;
 mod old_owners_write_nothing;
+mod owners_stop_in_time;
 mod publishes_are_there_once;
 mod readers_miss_nothing;
 mod residents_hear_all;
@@ -60,6 +61,7 @@ const ALL: &[Invariant] = &[
     ("tasks end", tasks_end::check),
     ("ended tasks stay ended", ended_tasks_stay_ended::check),
     ("old owners write nothing", old_owners_write_nothing::check),
+    ("owners stop in time", owners_stop_in_time::check),
     ("keys run in turn", keys_run_in_turn::check),
     ("limits hold", limits_hold::check),
     ("residents hear all", residents_hear_all::check),

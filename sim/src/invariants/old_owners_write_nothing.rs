@@ -1,4 +1,4 @@
-//! P3: of two owners of a slot, the later one has the higher fencing token; once it has begun, nothing counts that the
+//! P2: of two owners of a slot, the later one has the higher fencing token; once it has begun, nothing counts that the
 //! other one writes.
 
 use std::collections::BTreeMap;
@@ -10,8 +10,7 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     let mut breaks = Vec::new();
     let mut slots: BTreeMap<&str, Vec<&TaskRun>> = BTreeMap::new();
     for run in &seen.run.history.tasks.runs {
-        let slot = run.task.split('.').next().unwrap_or_default();
-        slots.entry(slot).or_default().push(run);
+        slots.entry(run.slot()).or_default().push(run);
     }
     for runs in slots.values() {
         // The first run of each owner: its slot is its own from then on.

@@ -1,4 +1,4 @@
-//! P6: a resident keeps each message that it was sent once, in order, on whatever workers it has lived.
+//! A resident keeps each message that it was sent once, in order, on whatever workers it has lived.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! P7: a schedule asks for one task each time that it is due, however many workers there are, and leaves no time out.
+//! P8: a schedule asks for one task each time that it is due, however many workers there are, and leaves no time out.
 
 use std::collections::BTreeSet;
 

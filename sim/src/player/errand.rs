@@ -155,6 +155,7 @@ const fn kind(errand: Errand) -> &'static str {
         Errand::Short | Errand::Unique(_) | Errand::Late | Errand::Many => "short",
         Errand::Long | Errand::Keyed(_) | Errand::Limited => "long",
         Errand::Failing => "fails",
+        Errand::Hanging => "hangs",
     }
 }
 
@@ -172,6 +173,7 @@ fn options(errand: Errand) -> TaskOptions {
         Errand::Keyed(place) => options.key(format!("key{place}")),
         Errand::Limited => options.tenant(LIMITED.0),
         Errand::Unique(place) => options.unique(format!("name{place}"), While::Queued),
+        Errand::Hanging => options.time_limit(Duration::from_secs(3)),
         Errand::Late => options.delay(Duration::from_secs(3)),
         _ => options,
     }

@@ -22,6 +22,8 @@ enum Manner {
     Slowly,
     /// It fails first.
     Badly,
+    /// It hangs first, and does not listen when it is told to stop.
+    Stuck,
 }
 
 /// A run as the history has it. However it ends, that is written down.
@@ -115,6 +117,7 @@ impl Player {
             .on("last", handler(Manner::AtOnce))
             .on("long", handler(Manner::Slowly))
             .on("fails", handler(Manner::Badly))
+            .on("hangs", handler(Manner::Stuck))
             .resident("resident", move |resident| reside(resident, done.clone()))
     }
 }
@@ -138,6 +141,9 @@ impl Hands {
                 running.write(job).await;
                 sleep(Duration::from_millis(chance.below(1_500))).await;
             }
+        }
+        if manner == Manner::Stuck && job.attempt() == 1 {
+            return std::future::pending().await;
         }
         let fails = manner == Manner::Badly && u64::from(job.attempt()) <= chance.between(1, 2);
         let result = running.place.to_string();

@@ -10,7 +10,7 @@ use super::super::queue::{Place, Queue};
 use super::super::resident::{Letter, Reply, Turn};
 use super::super::slot::Slot;
 use super::super::{JobId, NodeId, SlotId};
-use super::invariants;
+use super::invariants::{leases_end, only_owners_act, order_is_kept};
 use super::world::{Answer, Ask, LEASE, MOVING, Message, World};
 
 /// How many jobs a node runs at once, residents not counted.
@@ -292,8 +292,9 @@ impl Node {
 
     /// A handler does something that others can see.
     fn acts(&self, world: &mut World, place: &Place, run: &Run) {
-        let result = invariants::who_acts_may(world, self, (run.fence, &place.1, run.start), run.is_written);
-        world.hold(result);
+        let result =
+            only_owners_act::who_acts_may(world, self, (run.fence, &place.1, run.start), run.is_written);
+        world.hold(result.and_then(|()| leases_end::has_lease(world, self)));
     }
 
     /// An answer has come.
@@ -417,7 +418,7 @@ impl Run {
         let mut last = self.state.unwrap_or(start);
         for (_, _, letter) in &turn.letters {
             if let Letter::Notify(bytes) = letter {
-                world.hold(invariants::letters_come_in_order(last, number(bytes)));
+                world.hold(order_is_kept::letters_come_in_order(last, number(bytes)));
                 last = number(bytes);
             }
         }

@@ -13,10 +13,12 @@ use super::super::resident::{Letter, Reply, Turn};
 use super::super::retry::Retry;
 use super::super::schedule::{CatchUp, Overlap, Rule, Schedule};
 use super::super::slot::Table;
-use super::super::store::Store;
+use super::super::store::{Part, Store};
 use super::super::zone::Zone;
 use super::super::{JobId, NodeId, Refused, SlotId};
-use super::invariants;
+use super::invariants::{
+    self, ended_jobs_stay_ended, jobs_end, limits_hold, order_is_kept, slots_stay, writes_are_fenced,
+};
 use super::node::Node;
 use crate::model::hash::mix;
 
@@ -52,6 +54,20 @@ pub(super) enum Ask {
     Tick(Fence, String),
 }
 
+impl Ask {
+    /// The right with which it writes for a job.
+    const fn fence(&self) -> Option<Fence> {
+        match self {
+            Self::Start(fence, ..)
+            | Self::Finish(fence, ..)
+            | Self::Accept(fence, ..)
+            | Self::Orphan(fence, ..)
+            | Self::Tick(fence, _) => Some(*fence),
+            _ => None,
+        }
+    }
+}
+
 /// What it hears.
 #[derive(Clone, Debug)]
 pub(super) enum Answer {
@@ -80,6 +96,7 @@ enum Event {
     Task(u64),
     Letter(u64),
     Stop,
+    Haste,
     /// Whether all is done.
     Look,
 }
@@ -132,6 +149,8 @@ impl World {
                 let (at, how) = (800 + world.draw(QUIET - 3_300), world.draw(u64::MAX));
                 world.at(at, Event::Fault(node, how));
             }
+            let at = 800 + world.draw(QUIET - 800);
+            world.at(at, Event::Haste);
         }
         world
     }
@@ -239,8 +258,7 @@ impl World {
             self.now = now;
             self.happen(event);
         }
-        invariants::everything_was_done(self)?;
-        invariants::all(self, self.now - CALM, PERIOD)
+        invariants::at_the_end(self, self.now - CALM, PERIOD)
     }
 
     /// Runs until this is so, or for `most` milliseconds. Gives how long that took.
@@ -261,11 +279,11 @@ impl World {
 
     /// Looks whether all is done, and whether it was so at the last look, with the same members.
     fn look(&mut self) {
-        let is_done = invariants::everything_was_done(self).is_ok();
+        let is_done = jobs_end::everything_was_done(self).is_ok();
         let now_is = (self.plan(&Kinds::default()), self.store.table.clone());
         self.is_done = is_done && self.calm.as_ref().is_some_and(|(plan, _)| *plan == now_is.0);
         if !self.is_done {
-            let is_settled = is_done && invariants::everyone_has_what_is_theirs(self).is_ok();
+            let is_settled = is_done && slots_stay::everyone_has_what_is_theirs(self).is_ok();
             self.calm = is_settled.then_some(now_is);
             self.at(self.now + CALM, Event::Look);
         }
@@ -323,6 +341,7 @@ impl World {
                     self.hold(posted.map(drop).map_err(|why| format!("a letter was refused: {why:?}")));
                 }
             }
+            Event::Haste => self.haste(),
             Event::Look => self.look(),
             Event::Stop => {
                 let stopped = self.store.post(self.now, (2, "short"), "stop", Letter::Stop);
@@ -399,7 +418,7 @@ impl World {
             Ask::Drain(fence, to) => {
                 self.store.drain(fence, to, MOVING)?;
                 self.saw("handed over");
-                let result = invariants::few_slots_move_at_once(self);
+                let result = slots_stay::few_slots_move_at_once(self);
                 self.hold(result);
                 return Ok(Answer::Done);
             }
@@ -430,9 +449,12 @@ impl World {
             }
             Ask::Tick(fence, name) => (fence.slot, self.store.tick(now, fence, &name, &Zone::UTC)?),
         };
+        if let Some(fence) = ask.fence().filter(|_| !changes.is_empty()) {
+            self.hold(writes_are_fenced::was_current(self, fence));
+        }
         self.note(slot, &changes);
         if matches!(ask, Ask::Start(..) | Ask::Orphan(..)) {
-            let result = invariants::a_limit_is_kept(self);
+            let result = limits_hold::a_limit_is_kept(self);
             self.hold(result);
         }
         Ok(Answer::Done)
@@ -442,8 +464,9 @@ impl World {
     fn note(&mut self, slot: SlotId, changes: &[Change]) {
         for change in changes {
             self.changed.push((slot, change.id.clone()));
+            self.hold(ended_jobs_stay_ended::holds_after(self, change));
             if change.to == Phase::Ended && self.ended.insert(change.id.clone()) {
-                let result = invariants::a_key_keeps_its_order(self, slot, &change.id);
+                let result = order_is_kept::a_key_keeps_its_order(self, slot, &change.id);
                 self.hold(result);
             }
         }
@@ -464,6 +487,29 @@ impl World {
         let due = if key.is_none() && self.draw(4) == 0 { self.now + self.draw(2_000) } else { 0 };
         let tenant = if self.draw(3) == 0 { "small" } else { "large" }.into();
         self.add(slot, &format!("task-{number}"), Spec { key, tenant, due, ..spec("task") });
+    }
+
+    /// A task of a tenant, now.
+    pub(super) fn add_task(&mut self, slot: SlotId, id: &str, tenant: &str) {
+        self.add(slot, id, Spec { tenant: tenant.into(), ..spec("task") });
+    }
+
+    /// Nodes do not wait as they should: while a job runs, its owner gives the slot up, and all others claim it. The store has to refuse that.
+    fn haste(&mut self) {
+        let members: Vec<NodeId> = self.store.members.iter().map(|(node, _)| node).collect();
+        for slot in 0..SLOTS {
+            let Ok(&held) = self.store.table.slot(slot) else { continue };
+            let Some(node) = held.owner().filter(|owner| members.contains(owner)) else { continue };
+            let runs = |part: &Part| part.backlog.running().any(|(_, token)| token.epoch == held.epoch);
+            if self.store.part(slot).is_some_and(runs) {
+                self.saw("hasty");
+                _ = self.store.release(Fence { node, slot, epoch: held.epoch });
+                members
+                    .iter()
+                    .filter(|other| **other != node)
+                    .for_each(|other| _ = self.store.claim(*other, slot, (held.epoch, 0)));
+            }
+        }
     }
 
     /// Something goes wrong with a node.
