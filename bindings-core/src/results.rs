@@ -306,6 +306,7 @@ fn stopped(level: CancelLevel, Whose(operation, unwanted, taken): &Whose) -> Opt
     let error = match level {
         CancelLevel::Draining => return None,
         CancelLevel::Fenced => Error::new(ErrorKind::Fenced, *taken),
+        CancelLevel::Deadline => Error::new(ErrorKind::Timeout, "the time of the handler is over"),
         _ => Error::closed(*unwanted),
     };
     Some(error.at(operation, ""))

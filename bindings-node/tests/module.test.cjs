@@ -9,6 +9,7 @@ test("require gives the same classes and the same event loop as import", async (
   const names = [
     "PonosError",
     "Step",
+    "TaskKind",
     "bytes",
     "exactJson",
     "joinRing",

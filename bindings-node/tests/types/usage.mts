@@ -217,7 +217,7 @@ async function tasks(): Promise<void> {
   count.handler((order) => order.lines);
   await using _worker = await pool.work(count.handler(async (order) => order.lines.length));
   // @ts-expect-error: its payload is an order
-  await count.enqueue(pool, 7, { retries: 0 });
+  await count.enqueue(pool, 7, { delayMs: 3_600_000 });
   const lines = await (await count.enqueue(pool, { id: 1, lines: ["a", "b"] })).result();
   is<typeof lines, number>(true);
   if (lines !== 2) throw new Error(`${lines} lines`);
