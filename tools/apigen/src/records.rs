@@ -58,16 +58,18 @@ pub(crate) fn read(root: &Path, named: &[Named], surface: &mut Surface) -> Resul
     if lacking.is_empty() { Ok(()) } else { Err(lacking) }
 }
 
-/// What is found so far, and whether in the folder of the module that its name says.
-type Found = BTreeMap<String, bool>;
+/// What is found so far, and how near it is to the module that its name says.
+type Found = BTreeMap<String, u8>;
 
-/// Whether this is the one that is meant. Others may have its name elsewhere.
+/// Whether this is the one that is meant. Others may have its name elsewhere: the module itself comes first, then its model.
 fn is_meant(path: &Path, of: &Named, found: &mut Found) -> bool {
     let module = of.path.split("::").nth(1).unwrap_or_default();
-    let at_home = path.components().any(|part| part.as_os_str() == module);
-    let is_meant = found.get(&of.name).is_none_or(|known| at_home && !known);
+    let is_in =
+        |parent: &str| path.ancestors().any(|folder| folder.ends_with(Path::new(parent).join(module)));
+    let nearness = 2 * u8::from(is_in("core/src")) + u8::from(is_in("core/src/model"));
+    let is_meant = found.get(&of.name).is_none_or(|known| nearness > *known);
     if is_meant {
-        found.insert(of.name.clone(), at_home);
+        found.insert(of.name.clone(), nearness);
     }
     is_meant
 }
