@@ -63,6 +63,7 @@ async fn keep_open(
 ) {
     let (mut pause, mut has_warned) = (PAUSES.0, false);
     while !waiting.is_closed() {
+        shared.wait_to_try(&address).await;
         let executor = Executor::default();
         let connection = async {
             let (frames, answers) = connect(&address, &shared, &executor).await?;

@@ -4,7 +4,7 @@
 //! connection begins with a [`proof`] of each end that it knows the ring's secret. No message is sent or read before that.
 //!
 //! Guarantees: none but that what comes is whole, and from a peer that knows the secret. Messages are lost when a connection is, and
-//! when more than [`QUEUE`] wait: peers send them again.
+//! when too many wait ([`queue`]): peers send them again.
 
 mod convert;
 mod executor;
@@ -37,8 +37,9 @@ use crate::error::{Error, Result};
 use crate::model::ring::PeerId;
 use crate::model::ring::message::Message;
 use crate::rt::Tasks;
+use crate::time::{self, Instant};
 
-/// How many requests may wait for a connection, and how many messages of repair.
+/// How many messages of each class may wait for a connection.
 pub(crate) const QUEUE: usize = 16_384;
 
 /// The largest frame, in bytes: several times the largest value.
@@ -52,6 +53,9 @@ const WINDOW: u32 = 32 << 20;
 /// minutes after a network was down, and try again ever more seldom.
 const ASK: Duration = Duration::from_secs(2);
 const SILENT: Duration = Duration::from_secs(3);
+
+/// The time between two tries of addresses at which no peer is known, however many there are.
+const TRY: Duration = Duration::from_millis(5);
 
 /// What peers of a ring have in common, and where this one can be reached.
 #[derive(Clone)]
@@ -93,9 +97,25 @@ struct Shared {
     arrive: Arrive,
     /// Whether the program waits for exactly one call.
     has_lone_call: AtomicBool,
+    /// When the next address may be tried at which no peer is known.
+    next_try: Mutex<Instant>,
 }
 
 impl Shared {
+    /// Waits until an address may be tried. Those of known peers never wait behind a long list of dead ones.
+    async fn wait_to_try(&self, address: &str) {
+        if self.addresses.lock().values().any(|known| known == address) {
+            return;
+        }
+        let turn = {
+            let mut next = self.next_try.lock();
+            let turn = time::now().max(*next);
+            *next = turn + TRY;
+            turn
+        };
+        time::sleep_until(turn).await;
+    }
+
     /// Gives a frame to the peer, and returns its answers.
     fn receive(&self, Frame { from, address, messages, known }: Frame) -> Result<Vec<Message>, Status> {
         if !address.is_empty() {
@@ -142,8 +162,9 @@ impl Wire {
         let refused = |error| Error::invalid(format!("nobody can listen at {at}: {error}"));
         let listener = TcpListener::bind(at).await.map_err(refused)?;
         let settings = settings(listener.local_addr().map_err(refused)?)?;
-        let (me, addresses) = (Mutex::default(), Mutex::default());
-        let shared = Arc::new(Shared { settings, me, addresses, arrive, has_lone_call: false.into() });
+        let (me, addresses, next_try) = (Mutex::default(), Mutex::default(), Mutex::new(time::now()));
+        let shared =
+            Arc::new(Shared { settings, me, addresses, arrive, has_lone_call: false.into(), next_try });
         tasks.spawn(service::serve(listener, shared.clone(), tasks.clone()));
         Ok(Self { shared, links: BTreeMap::new(), links_of: HashMap::default(), tasks })
     }

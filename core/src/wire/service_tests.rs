@@ -348,3 +348,20 @@ async fn frames_that_arrive_with_the_end_of_their_connection_are_read() {
     member.socket.shutdown().await.unwrap();
     assert_eq!(port.next().await.from, 2);
 }
+
+#[tokio::test]
+async fn many_dead_addresses_are_tried_at_a_limited_rate() {
+    const ADDRESSES: u32 = 100;
+    let (mut port, mut dead) = (Port::new(settings()).await, Vec::new());
+    for _ in 0..ADDRESSES {
+        dead.push(TcpListener::bind("127.0.0.1:0").await.unwrap());
+    }
+    let (begun, message) = (std::time::Instant::now(), messages().remove(0));
+    for listener in &dead {
+        port.wire.send_to(&listener.local_addr().unwrap().to_string(), message.clone());
+    }
+    for listener in &dead {
+        soon("a try", listener.accept()).await.unwrap();
+    }
+    assert!(begun.elapsed() >= super::super::TRY * (ADDRESSES - 1), "{:?}", begun.elapsed());
+}
