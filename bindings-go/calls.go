@@ -978,8 +978,8 @@ func (r *Ring) Layout(ctx context.Context) ([]Owners, error) {
 	return do(ctx, r.handle, "ring.layout", all(readOwners))
 }
 
-// DeclareLost declares peers permanently lost, by their addresses, so that a ring that has lost most of its members
-// goes on without them. Otherwise it waits for them: they could still be there, in another part of a split network. If
+// DeclareLost declares peers permanently lost, by their addresses, so that a ring goes on without those that its status
+// lists in WaitingFor. Otherwise it waits for them: they could still be there, in another part of a split network. If
 // you can, start a lost peer again at its address instead: then the ring goes on by itself.
 //
 // Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two for one key only

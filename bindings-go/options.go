@@ -165,6 +165,7 @@ type ReadOption interface {
 	EditOption
 	PutOption
 	WriteOption
+	ExecuteOption
 	isReadOption()
 }
 
@@ -305,12 +306,7 @@ func (option) isRegisterOption() {}
 
 // ExecuteOption says options of a command.
 type ExecuteOption interface {
-	ReadOption
-	ValueOption
-	ReplaceOption
-	EditOption
-	PutOption
-	WriteOption
+	anyOption
 	isExecuteOption()
 }
 
@@ -462,8 +458,11 @@ func AtMost[N int | int64 | float64](sum N) Bound { return option{"max", sum} }
 // as the store says.
 func Answers(n int) StoreOption { return option{"answers", n} }
 
+// Level: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+func Level(level Consistency) StoreOption { return option{"level", string(level)} }
+
 // Timeout: how long it may take. Default: the "timeout" of the ring, 5 s.
-func Timeout(d time.Duration) ExecuteOption { return option{"timeout", d} }
+func Timeout(d time.Duration) ReadOption { return option{"timeout", d} }
 
 // Seen: the versions of the values that you have seen: exactly these are replaced. Default: all that the key has now,
 // which costs a read.
@@ -607,6 +606,10 @@ func Live() OwnersOption { return option{"live", true} }
 
 // IfVersion: only if nobody has written the key since it had this version.
 func IfVersion(name string) WriteOption { return option{"if_version", name} }
+
+// Fanout: how many of the peers that keep the key run the command: the first live ones. A Level counts among these.
+// Default: 1 if one answer is enough, or else all.
+func Fanout(n int) ExecuteOption { return option{"fanout", n} }
 
 // DedupID: an id against duplicates. If the stream already has an event with this id, nothing is published. Ids are
 // remembered for at least two minutes, unless a million newer ones come.

@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "86b0d71ae93f4a85"
+var schema = "91abcb8dffe89799"
 
 // CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after Late.
 type CatchUp string
@@ -122,6 +122,18 @@ const (
 	OverlapCancel Overlap = "cancel"
 	// OverlapAllow: both run.
 	OverlapAllow Overlap = "allow"
+)
+
+// Consistency says: how many of the peers that keep a key have to answer, however many there are.
+type Consistency string
+
+const (
+	// LevelOne: one of them.
+	LevelOne Consistency = "one"
+	// LevelQuorum: more than half of them.
+	LevelQuorum Consistency = "quorum"
+	// LevelAll: all of them.
+	LevelAll Consistency = "all"
 )
 
 // Reason says: why a map was loaded again instead of change by change.
@@ -559,6 +571,11 @@ type RingStatus struct {
 	Transferred uint64
 	// Repaired: how many missed writes it has got from hints and by anti-entropy since it joined.
 	Repaired uint64
+	// WaitingFor: the addresses of members that have been silent for 30 seconds, and without which the ring cannot go on
+	// for some keys or for all. Reconnect or restart them, or declare them lost.
+	WaitingFor []string
+	// Ignored: how many messages it has ignored since it joined, because the clock of their sender is too far from its own.
+	Ignored uint64
 }
 
 func readRingStatus(a *answer) (r RingStatus) {
@@ -574,6 +591,8 @@ func readRingStatus(a *answer) (r RingStatus) {
 	r.Outgoing = int(a.u64())
 	r.Transferred = a.u64()
 	r.Repaired = a.u64()
+	r.WaitingFor = all((*answer).text)(a)
+	r.Ignored = a.u64()
 	return r
 }
 

@@ -1603,11 +1603,12 @@ impl Options for api::DispatchOptions {
 
 impl Options for api::EditOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("answers", None), ("stand_in", None), ("timeout", None)];
+        &[("answers", None), ("level", None), ("stand_in", None), ("timeout", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
             answers: args.option("answers")?,
+            level: args.option("level")?,
             stand_in: args.option("stand_in")?,
             timeout: args.option("timeout")?,
         })
@@ -1615,10 +1616,16 @@ impl Options for api::EditOptions {
 }
 
 impl Options for api::ExecuteOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("answers", None), ("timeout", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("answers", None), ("level", None), ("fanout", None), ("timeout", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
-        Ok(Self { answers: args.option("answers")?, timeout: args.option("timeout")? })
+        Ok(Self {
+            answers: args.option("answers")?,
+            level: args.option("level")?,
+            fanout: args.option("fanout")?,
+            timeout: args.option("timeout")?,
+        })
     }
 }
 
@@ -1787,6 +1794,7 @@ impl Options for api::PutOptions {
         ("if_version", Some(<String as Argument>::WANTED)),
         ("if_value", None),
         ("answers", None),
+        ("level", None),
         ("stand_in", None),
         ("timeout", None),
     ];
@@ -1809,10 +1817,15 @@ impl Options for api::QueueOptions {
 }
 
 impl Options for api::ReadOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("answers", None), ("timeout", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("answers", None), ("level", None), ("timeout", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
-        Ok(Self { answers: args.option("answers")?, timeout: args.option("timeout")? })
+        Ok(Self {
+            answers: args.option("answers")?,
+            level: args.option("level")?,
+            timeout: args.option("timeout")?,
+        })
     }
 }
 
@@ -1841,6 +1854,7 @@ impl Options for api::ReplaceOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
         ("seen", Some(<String as Argument>::WANTED)),
         ("answers", None),
+        ("level", None),
         ("stand_in", None),
         ("timeout", None),
     ];
@@ -1979,10 +1993,10 @@ impl Options for api::SinkOptions {
 }
 
 impl Options for api::StoreOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("answers", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("answers", None), ("level", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
-        Ok(Self { answers: args.option("answers")? })
+        Ok(Self { answers: args.option("answers")?, level: args.option("level")? })
     }
 }
 
@@ -2069,6 +2083,7 @@ impl Options for api::ValueOptions {
         ("ttl", None),
         ("seen", Some(<String as Argument>::WANTED)),
         ("answers", None),
+        ("level", None),
         ("stand_in", None),
         ("timeout", None),
     ];
@@ -2107,6 +2122,7 @@ impl Options for api::WriteOptions {
         ("if_version", Some(<String as Argument>::WANTED)),
         ("if_value", None),
         ("answers", None),
+        ("level", None),
         ("stand_in", None),
         ("timeout", None),
     ];
@@ -2117,6 +2133,7 @@ impl Options for api::WriteOptions {
             if_version: args.option("if_version")?,
             if_value: args.option("if_value")?,
             answers: args.option("answers")?,
+            level: args.option("level")?,
             stand_in: args.option("stand_in")?,
             timeout: args.option("timeout")?,
         })
@@ -2283,6 +2300,8 @@ impl From<ponos::ring::RingStatus> for Plain {
             of.outgoing.into(),
             of.transferred.into(),
             of.repaired.into(),
+            Self::List(of.waiting_for.into_iter().map(Into::into).collect()),
+            of.ignored.into(),
         ])
     }
 }
@@ -2412,6 +2431,11 @@ impl Word for ponos::pool::CatchUp {
 impl Word for ponos::ClientStatus {
     const ALL: &'static [(&'static str, Self)] =
         &[("live", Self::Live), ("lost", Self::Lost), ("refused", Self::Refused), ("closed", Self::Closed)];
+}
+
+impl Word for api::Consistency {
+    const ALL: &'static [(&'static str, Self)] =
+        &[("one", Self::One), ("quorum", Self::Quorum), ("all", Self::All)];
 }
 
 impl Word for ponos::ErrorKind {

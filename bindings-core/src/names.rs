@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "86b0d71ae93f4a85";
+pub(crate) const SCHEMA: &str = "91abcb8dffe89799";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -38,6 +38,7 @@ pub(crate) const NAMES: &[&str] = &[
     "dead_letter",
     "dedup_id",
     "expect_last",
+    "fanout",
     "from",
     "group",
     "headers",
@@ -48,6 +49,7 @@ pub(crate) const NAMES: &[&str] = &[
     "if_value",
     "if_version",
     "key",
+    "level",
     "live",
     "max",
     "max_bytes",

@@ -3,7 +3,7 @@
 import type { Codec } from "./codec.js";
 import type { EventHeaders, StreamStart } from "./given.js";
 import type { CallOptions } from "./queue.js";
-import type { CatchUp, Moves, Ordering, Overlap, WhenBehind } from "./records.js";
+import type { CatchUp, Consistency, Moves, Ordering, Overlap, WhenBehind } from "./records.js";
 import type { Delivery } from "./sink.js";
 import type { Job } from "./tasks.js";
 
@@ -152,6 +152,8 @@ export interface ReadOptions extends CallOptions {
    * as the store says.
    */
   answers?: number | undefined;
+  /** How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`. */
+  level?: Consistency | undefined;
   /** How many milliseconds it may take. Default: the "timeout" of the ring, 5 s. */
   timeoutMs?: number | undefined;
 }
@@ -175,6 +177,8 @@ export interface ReplaceOptions extends EditOptions {
 export interface EditOptions extends CallOptions {
   /** How many peers have to have it. Default: as the store says. */
   answers?: number | undefined;
+  /** How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`. */
+  level?: Consistency | undefined;
   /**
    * Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
    * a while.
@@ -376,6 +380,8 @@ export interface StoreOptions<T = Uint8Array> extends CallOptions {
   codec?: Codec<T> | undefined;
   /** How many peers have to answer each call that says nothing else. Default: most of those that keep the key. */
   answers?: number | undefined;
+  /** How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`. */
+  level?: Consistency | undefined;
 }
 
 /** Which of the peers that keep a key are wanted. */
@@ -402,6 +408,8 @@ export interface WriteOptions<T> extends CallOptions {
   ifValue?: T;
   /** How many peers have to have it. Default: as the store says. */
   answers?: number | undefined;
+  /** How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`. */
+  level?: Consistency | undefined;
   /**
    * Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
    * a while.
@@ -421,11 +429,15 @@ export interface RegisterOptions<T> extends CallOptions {
 
 /** Options of a command. */
 export interface ExecuteOptions extends CallOptions {
-  /**
-   * How many of the peers that keep the key have to answer. Default: 1, the first one that is live. With more,
-   * all of them run the command.
-   */
+  /** How many of the peers that keep the key have to answer. Default: 1, the first one that is live. */
   answers?: number | undefined;
+  /** How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`. */
+  level?: Consistency | undefined;
+  /**
+   * How many of the peers that keep the key run the command: the first live ones. A `level` counts among
+   * these. Default: 1 if one answer is enough, or else all.
+   */
+  fanout?: number | undefined;
   /** How many milliseconds it may take. Default: the "timeout" of the ring, 5 s. */
   timeoutMs?: number | undefined;
 }

@@ -6,7 +6,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "86b0d71ae93f4a85";
+export const SCHEMA = "91abcb8dffe89799";
 
 /**
  * Why a handler should stop, mildest first.
@@ -37,6 +37,15 @@ export type CatchUp = "skip" | "once" | "all";
  * - `"closed"`: The client was closed.
  */
 export type ClientStatus = "live" | "lost" | "refused" | "closed";
+
+/**
+ * How many of the peers that keep a key have to answer, however many there are.
+ *
+ * - `"one"`: One of them.
+ * - `"quorum"`: More than half of them.
+ * - `"all"`: All of them.
+ */
+export type Consistency = "one" | "quorum" | "all";
 
 /**
  * The kind of an error: it says what the caller should do.
@@ -539,6 +548,16 @@ export interface RingStatus {
   readonly transferred: number;
   /** How many missed writes it has got from hints and by anti-entropy since it joined. */
   readonly repaired: number;
+  /**
+   * The addresses of members that have been silent for 30 seconds, and without which the ring cannot go on for
+   * some keys or for all. Reconnect or restart them, or declare them lost.
+   */
+  readonly waitingFor: string[];
+  /**
+   * How many messages it has ignored since it joined, because the clock of their sender is too far from its
+   * own.
+   */
+  readonly ignored: number;
 }
 
 /** @internal As it crosses the border. */
@@ -552,6 +571,8 @@ export type RingStatusFields = [
   outgoing: number,
   transferred: bigint,
   repaired: bigint,
+  waitingFor: string[],
+  ignored: bigint,
 ];
 
 /** @internal */
@@ -565,6 +586,8 @@ export const ringStatus = ([
   outgoing,
   transferred,
   repaired,
+  waitingFor,
+  ignored,
 ]: RingStatusFields): RingStatus =>
   data({
     members: members.map(memberInfo),
@@ -576,6 +599,8 @@ export const ringStatus = ([
     outgoing,
     transferred: Number(transferred),
     repaired: Number(repaired),
+    waitingFor,
+    ignored: Number(ignored),
   });
 
 /** The state of a schedule. */

@@ -18,6 +18,9 @@ const KEY: usize = 64 << 10;
 /// How long a call of a ring may take, in milliseconds. What comes later could meet a key whose deletion is forgotten.
 pub(crate) const RING_CALL: u64 = 150_000;
 
+/// How many partitions a ring has, unless its URL says otherwise.
+pub(crate) const RING_PARTITIONS: u16 = 256;
+
 /// Refuses a time that no call of a ring may take.
 ///
 /// # Errors

@@ -1,5 +1,7 @@
 //! What a ring promises when one thing happens to it, while clients work all the time.
 
+use std::ops::Range;
+
 use ponos::model::ring::layout::Sizes;
 use ponos::model::ring::peer::Rules;
 use ponos_sim::ring::case::{Beginning, Case};
@@ -118,19 +120,103 @@ fn both_parts_of_a_split_write_keys_with_several_values_and_lose_none() {
     assert!(calls.iter().all(|call| call.seen().is_some()), "one answer is enough");
 }
 
-/// Nobody can tell two dead peers from two that are cut off. So what only they may have is waited for, and then given up.
-#[test]
-fn a_ring_goes_on_when_it_has_given_up_what_is_lost() {
-    let dead = [1, 2].map(|seat| (THEN, Fault::Crash(seat, 300_000)));
-    let mut case = case(5, 0, 3, &[&dead[..], &[(THEN + 60_000, Fault::Loss(0, 0))]].concat());
-    (case.rules.remove_after, case.rules.abandon_after) = (10_000, 30_000);
-    let report = play(&case);
-    let after = |from: u64, to: u64| {
-        let within = report.history.calls.iter().filter(move |call| call.began > from && call.began < to);
-        within.filter(|call| call.seen().is_none()).count()
+/// How many calls that need a majority have failed between two times, of those that these seats have taken.
+fn failed(report: &Report, seats: &[usize], times: Range<u64>) -> usize {
+    let is_wanted = |call: &&Call| {
+        let is_plain = Way::of(call.key) == Way::Strict && !call.act.is_change();
+        is_plain && seats.contains(&call.seat) && times.contains(&call.began)
     };
-    assert!(after(THEN + 15_000, THEN + 25_000) > 0, "partitions with two dead owners wait");
-    assert_eq!(after(THEN + 50_000, case.active - 5_000), 0);
+    let calls: Vec<&Call> = report.history.calls.iter().filter(is_wanted).collect();
+    assert!(!calls.is_empty(), "no calls of {seats:?} in {times:?}");
+    calls.iter().filter(|call| call.seen().is_none()).count()
+}
+
+/// Plays a case in which some promises cannot be kept.
+fn play_without(case: &Case, promises: &[&str]) -> Report {
+    let mut report = run(case, Story::default());
+    report.broken.retain(|(promise, _)| !promises.contains(promise));
+    assert!(report.broken.is_empty(), "{:#?}", report.broken);
+    report
+}
+
+/// The smaller part may have acknowledged writes that nobody else has.
+#[test]
+fn a_long_split_never_makes_the_larger_part_give_up_what_the_smaller_one_has() {
+    const LONG: u64 = 420_000;
+    let split = case(5, 0, 3, &[(THEN, Fault::Split(vec![1, 2], LONG)), (THEN + LONG, Fault::Loss(0, 0))]);
+    let report = play(&Case { keeps: false, active: THEN + LONG + 20_000, ..split });
+    assert!(failed(&report, &[0, 3, 4], THEN + LONG - 60_000..THEN + LONG - 5_000) > 0, "they still wait");
+}
+
+/// Nobody can tell two dead peers from two that are cut off.
+#[test]
+fn a_ring_waits_for_two_dead_owners_until_they_are_declared_lost() {
+    let told = THEN + 90_000;
+    let dead = [1, 2].map(|seat| (THEN, Fault::Wipe(seat, 300_000)));
+    let case = case(5, 0, 3, &[&dead[..], &[(told, Fault::Forsake(0, vec![1, 2]))]].concat());
+    let report = play(&Case { keeps: false, ..case });
+    assert_eq!(report.history.probes.awaited, 2);
+    assert!(failed(&report, &[0, 3, 4], told - 20_000..told - 5_000) > 0);
+    assert_eq!(failed(&report, &[0, 3, 4], told + 10_000..told + 55_000), 0);
+}
+
+#[test]
+fn a_ring_waits_for_two_dead_owners_until_they_are_restarted() {
+    // By then the ring has removed both, one after the other.
+    let back = THEN + 90_000;
+    let dead = [1, 2].map(|seat| (THEN, Fault::Wipe(seat, back - THEN)));
+    let case = case(5, 0, 3, &[&dead[..], &[(back, Fault::Loss(0, 0))]].concat());
+    let report = play(&Case { keeps: false, ..case });
+    assert!(failed(&report, &[0, 3, 4], back - 20_000..back - 5_000) > 0);
+    assert_eq!(failed(&report, &[0, 1, 2, 3, 4], back + 15_000..back + 55_000), 0);
+}
+
+/// What a peer with a wrong clock writes without asking others has wrong versions.
+const TRUE_VERSIONS: &str = "clock skew is bounded";
+/// If it is heard, its values also expire at the wrong time, which a read cannot tell from a lost write.
+const NEED_CLOCKS: &[&str] = &[TRUE_VERSIONS, "lent values expire", "calls are in order"];
+
+#[test]
+fn a_peer_whose_clock_is_behind_holds_up_no_leave_and_comes_back_with_its_memory() {
+    let set = THEN + 80_000;
+    let faults = [
+        (THEN, Fault::Clock(1, -60_000)),
+        (THEN + 12_000, Fault::Leave(2, 1_000)),
+        (set, Fault::Clock(1, 0)),
+    ];
+    let report = play_without(&case(5, 0, 3, &faults), NEED_CLOCKS);
+    assert!(report.history.probes.ignored > 100);
+    assert_eq!(report.history.reached.get("left"), Some(&1));
+    assert!(report.history.probes.left < set, "it has left at {}", report.history.probes.left);
+    assert_eq!(report.history.reached.get("over"), None);
+    assert_eq!(failed(&report, &[1], set + 20_000..set + 55_000), 0);
+}
+
+#[test]
+fn a_peer_whose_clock_has_jumped_ahead_once_joins_again() {
+    for jump in [120_000, 86_400_000] {
+        let faults = [(THEN, Fault::Clock(1, jump)), (THEN + 2_000, Fault::Clock(1, 0))];
+        let jumps = Case { keeps: false, active: THEN + 80_000, ..case(4, 0, 3, &faults) };
+        let report = play_without(&jumps, &[TRUE_VERSIONS]);
+        assert!(report.history.probes.ignored > 10);
+        assert_eq!(report.history.reached.get("over"), Some(&1));
+        assert_eq!(failed(&report, &[0, 1, 2, 3], THEN + 55_000..THEN + 75_000), 0);
+    }
+}
+
+#[test]
+fn a_peer_whose_clock_has_jumped_ahead_keeps_what_only_it_has() {
+    let faults = [(THEN, Fault::Clock(1, 70_000)), (THEN + 1_000, Fault::Clock(1, 0))];
+    let jumps = Case { active: THEN + 100_000, ..case(3, 0, 1, &faults) };
+    let report = play_without(&jumps, &[TRUE_VERSIONS]);
+    assert_eq!((report.history.probes.awaited, report.history.reached.get("over")), (1, None));
+}
+
+#[test]
+fn a_ring_goes_on_when_all_its_clocks_are_set_back() {
+    let faults = [0, 1, 2].map(|seat| (THEN, Fault::Clock(seat, -3_600_000)));
+    let report = play_without(&case(3, 0, 3, &faults), NEED_CLOCKS);
+    assert_eq!(failed(&report, &[0, 1, 2], THEN..THEN + 55_000), 0);
 }
 
 #[test]

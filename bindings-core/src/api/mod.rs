@@ -59,8 +59,8 @@ pub use pool::{
     ScheduleOptions, Task, TaskCount, TaskInfo, TaskOptions, TenantOptions, WorkOptions, Worker, WorkerInfo,
 };
 pub use ring::{
-    ExecuteOptions, JoinOptions, Kept, OwnersOptions, PutOptions, ReadOptions, RegisterOptions, Ring,
-    SetResult, Store, StoreEntry, StoreOptions, WriteOptions, join_ring,
+    Consistency, ExecuteOptions, JoinOptions, Kept, OwnersOptions, PutOptions, ReadOptions, RegisterOptions,
+    Ring, SetResult, Store, StoreEntry, StoreOptions, WriteOptions, join_ring,
 };
 pub use serve::{ServeOptions, Serving};
 pub use sink::{NackOptions, Ordering, Sink, SinkOptions, Step};

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use ponos::ring::{Level, Version};
+use ponos::ring::Version;
 use ponos::{Error, Result};
 
-use super::{Kept, ReadOptions, StoreEntry};
+use super::ring::level_of;
+use super::{Consistency, Kept, ReadOptions, StoreEntry};
 use crate::args::{Needed, Sum, Value};
 
 /// How a key with several values is written.
@@ -13,6 +14,8 @@ use crate::args::{Needed, Sum, Value};
 pub struct EditOptions {
     /// How many peers have to have it. Default: as the store says.
     pub answers: Option<usize>,
+    /// How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+    pub level: Option<Consistency>,
     /// Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
     pub stand_in: bool,
     /// How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -38,11 +41,11 @@ pub struct ValueOptions {
 }
 
 impl EditOptions {
-    fn core(self) -> ponos::ring::EditOptions {
+    fn core(self) -> Result<ponos::ring::EditOptions> {
         let mut options = ponos::ring::EditOptions::default();
-        (options.answers, options.stand_in) = (self.answers.map(Level::Count), self.stand_in);
+        (options.answers, options.stand_in) = (level_of(self.answers, self.level)?, self.stand_in);
         options.timeout = self.timeout;
-        options
+        Ok(options)
     }
 }
 
@@ -53,7 +56,7 @@ impl ReplaceOptions {
                 Error::invalid(format!("seen must have versions that a store has returned, not {text:?}"))
             })
         };
-        let mut options = self.edit.core();
+        let mut options = self.edit.core()?;
         options.seen =
             self.seen.map(|seen| seen.into_iter().map(version).collect::<Result<_>>()).transpose()?;
         Ok(options)
@@ -77,14 +80,14 @@ impl Multistore {
     /// *Errors*: `Invalid` for a bad key (empty, over 64 KiB); `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: shows
     /// every write that had returned. *Cost*: one round trip to the peers that keep the key.
     pub async fn get(self, key: String, options: ReadOptions) -> Result<Vec<Value>> {
-        self.0.get_with(&key, options.core()).await
+        self.0.get_with(&key, options.core()?).await
     }
 
     /// Returns the values of a key with their versions. If several programs have written one value, it is there several times.
     ///
     /// *Errors*: as `get`. *Consistency*: as `get`. *Cost*: as `get`.
     pub async fn entries(self, key: String, options: ReadOptions) -> Result<Vec<StoreEntry>> {
-        let found = self.0.entries(&key, options.core()).await?;
+        let found = self.0.entries(&key, options.core()?).await?;
         Ok(found.into_iter().map(|sibling| StoreEntry::beside(key.clone(), sibling)).collect())
     }
 
@@ -92,7 +95,7 @@ impl Multistore {
     ///
     /// *Errors*: as `get`; `Invalid` if a value of the key is no whole number. *Consistency*: as `get`. *Cost*: as `get`.
     pub async fn count(self, key: String, options: ReadOptions) -> Result<i64> {
-        self.0.count_with(&key, options.core()).await
+        self.0.count_with(&key, options.core()?).await
     }
 
     /// Returns the values of up to 1,000 keys, with their versions: those of the keys that follow `after` in the ring's order, or of the first ones if
@@ -134,7 +137,7 @@ impl Multistore {
     ///
     /// *Errors*: as `set`. *Consistency*: if somebody removes the same value at the same time, it stays. *Cost*: two round trips to the peers that keep the key.
     pub async fn add(self, key: String, value: Value, options: EditOptions) -> Result<Kept> {
-        self.0.add_with(&key, value, options.core()).await.map(Into::into)
+        self.0.add_with(&key, value, options.core()?).await.map(Into::into)
     }
 
     /// Adds to a counter, and returns its sum as this peer knows it. An absent key counts as 0.
@@ -146,13 +149,13 @@ impl Multistore {
     /// *Consistency*: nothing that was added is lost, on whatever side of a split. If somebody deletes the key at the same time, this may
     /// stay with all that the process has added. *Cost*: two round trips to the peers that keep the key.
     pub async fn incr(self, key: String, by: Sum, options: EditOptions) -> Result<i64> {
-        self.0.incr_with(&key, by.whole(), options.core()).await
+        self.0.incr_with(&key, by.whole(), options.core()?).await
     }
 
     /// Removes a value from those of a key. If it is not among them, nothing changes.
     ///
     /// *Errors*: as `set`. *Consistency*: as `add`. *Cost*: two round trips to the peers that keep the key.
     pub async fn remove(self, key: String, value: Value, options: EditOptions) -> Result<Kept> {
-        self.0.remove_with(&key, value, options.core()).await.map(Into::into)
+        self.0.remove_with(&key, value, options.core()?).await.map(Into::into)
     }
 }

@@ -60,18 +60,41 @@ impl JoinOptions {
 #[doc(alias = "ring")]
 pub struct Ring(pub ponos::ring::Ring);
 
+/// How many of the peers that keep a key have to answer, however many there are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Consistency {
+    /// One of them.
+    One,
+    /// More than half of them.
+    Quorum,
+    /// All of them.
+    All,
+}
+
+pub(super) fn level_of(answers: Option<usize>, level: Option<Consistency>) -> Result<Option<Level>> {
+    match (answers, level) {
+        (answers, None) => Ok(answers.map(Level::Count)),
+        (Some(_), Some(_)) => Err(Error::invalid("answers and level say the same thing: give one")),
+        (None, Some(Consistency::One)) => Ok(Some(Level::Count(1))),
+        (None, Some(Consistency::Quorum)) => Ok(Some(Level::Quorum)),
+        (None, Some(Consistency::All)) => Ok(Some(Level::All)),
+    }
+}
+
 /// Options of a store.
 #[derive(Default)]
 pub struct StoreOptions {
     /// How many peers have to answer each call that says nothing else. Default: most of those that keep the key.
     pub answers: Option<usize>,
+    /// How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+    pub level: Option<Consistency>,
 }
 
 impl StoreOptions {
-    fn core(&self) -> ponos::ring::StoreOptions {
+    fn core(&self) -> Result<ponos::ring::StoreOptions> {
         let mut options = ponos::ring::StoreOptions::default();
-        options.answers = self.answers.map(Level::Count);
-        options
+        options.answers = level_of(self.answers, self.level)?;
+        Ok(options)
     }
 }
 
@@ -80,6 +103,8 @@ impl StoreOptions {
 pub struct ReadOptions {
     /// How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
     pub answers: Option<usize>,
+    /// How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+    pub level: Option<Consistency>,
     /// How long it may take. Default: the "timeout" of the ring, 5 s.
     pub timeout: Option<Duration>,
 }
@@ -176,6 +201,8 @@ pub struct WriteOptions {
     pub if_value: Option<Value>,
     /// How many peers have to have it. Default: as the store says.
     pub answers: Option<usize>,
+    /// How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+    pub level: Option<Consistency>,
     /// Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
     pub stand_in: bool,
     /// How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -194,10 +221,10 @@ pub struct PutOptions {
 }
 
 impl ReadOptions {
-    pub(super) fn core(self) -> ponos::ring::ReadOptions {
+    pub(super) fn core(self) -> Result<ponos::ring::ReadOptions> {
         let mut options = ponos::ring::ReadOptions::default();
-        (options.answers, options.timeout) = (self.answers.map(Level::Count), self.timeout);
-        options
+        (options.answers, options.timeout) = (level_of(self.answers, self.level)?, self.timeout);
+        Ok(options)
     }
 }
 
@@ -219,7 +246,7 @@ impl WriteOptions {
         if given.next().is_some() {
             return Err(Error::invalid("a write has one condition at most"));
         }
-        (options.answers, options.stand_in) = (self.answers.map(Level::Count), self.stand_in);
+        (options.answers, options.stand_in) = (level_of(self.answers, self.level)?, self.stand_in);
         options.timeout = self.timeout;
         Ok(options)
     }
@@ -230,14 +257,14 @@ impl Ring {
     ///
     /// *Errors*: `Invalid` for a bad name (empty, over 200 bytes, with control characters or braces). *Cost*: none.
     pub async fn store(self, name: String, _codec: String, options: StoreOptions) -> Result<Store> {
-        self.0.store_with(&name, options.core()).map(Store)
+        self.0.store_with(&name, options.core()?).map(Store)
     }
 
     /// Opens a store of this name whose keys can have several values. It has nothing in common with a `store` of the same name.
     ///
     /// *Errors*: `Invalid` for a bad name (empty, over 200 bytes, with control characters or braces). *Cost*: none.
     pub async fn multistore(self, name: String, _codec: String, options: StoreOptions) -> Result<Multistore> {
-        self.0.multistore_with(&name, options.core()).map(Multistore)
+        self.0.multistore_with(&name, options.core()?).map(Multistore)
     }
 
     /// Where others reach this peer: with the port that it has got, if the URL has port 0.
@@ -268,7 +295,7 @@ impl Ring {
         self.0.layout()
     }
 
-    /// Declares peers permanently lost, by their addresses, so that a ring that has lost most of its members goes on without them. Otherwise
+    /// Declares peers permanently lost, by their addresses, so that a ring goes on without those that its status lists in `waiting_for`. Otherwise
     /// it waits for them: they could still be there, in another part of a split network. If you can, start a lost peer again at its address
     /// instead: then the ring goes on by itself.
     ///
@@ -310,14 +337,14 @@ impl Store {
     /// *Errors*: `Invalid` for a bad key (empty, over 64 KiB); `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: shows
     /// every write that had returned. *Cost*: one round trip to the peers that keep the key.
     pub async fn get(self, key: String, options: ReadOptions) -> Result<Option<Value>> {
-        self.0.get_with(&key, options.core()).await.map(|found| found.value)
+        self.0.get_with(&key, options.core()?).await.map(|found| found.value)
     }
 
     /// Returns the value of a key with its version; nothing if it is absent.
     ///
     /// *Errors*: as `get`. *Consistency*: as `get`. *Cost*: as `get`.
     pub async fn entry(self, key: String, options: ReadOptions) -> Result<Option<StoreEntry>> {
-        let found = self.0.get_with(&key, options.core()).await?;
+        let found = self.0.get_with(&key, options.core()?).await?;
         Ok(StoreEntry::new(key, found))
     }
 
@@ -333,7 +360,7 @@ impl Store {
     /// *Errors*: as `get`. If one key cannot be read, there is an error for all. *Consistency*: as `get` for each key; others may write some of
     /// them between the reads. *Cost*: that of one `get`: the keys are asked for together.
     pub async fn get_many(self, keys: Vec<String>, options: ReadOptions) -> Result<Vec<StoreEntry>> {
-        let found = self.0.get_many(&keys, options.core()).await?;
+        let found = self.0.get_many(&keys, options.core()?).await?;
         Ok(keys.into_iter().zip(found).filter_map(|(key, found)| StoreEntry::new(key, found)).collect())
     }
 
@@ -431,9 +458,13 @@ pub struct RegisterOptions {
 /// Options of a command.
 #[derive(Default)]
 pub struct ExecuteOptions {
-    /// How many of the peers that keep the key have to answer. Default: 1, the first one that is live. With more, all of them run the
-    /// command.
+    /// How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
     pub answers: Option<usize>,
+    /// How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+    pub level: Option<Consistency>,
+    /// How many of the peers that keep the key run the command: the first live ones. A `level` counts among these. Default: 1 if one answer
+    /// is enough, or else all.
+    pub fanout: Option<usize>,
     /// How long it may take. Default: the "timeout" of the ring, 5 s.
     pub timeout: Option<Duration>,
 }
@@ -466,7 +497,8 @@ impl Store {
         options: ExecuteOptions,
     ) -> Result<Vec<Value>> {
         let mut given = ponos::ring::ExecuteOptions::default();
-        (given.answers, given.timeout) = (options.answers, options.timeout);
+        given.answers = level_of(options.answers, options.level)?;
+        (given.fanout, given.timeout) = (options.fanout, options.timeout);
         self.0.execute_with(&name, &key, payload, given).await
     }
 }

@@ -2293,12 +2293,18 @@ class Store(Held[V]):
     __slots__ = ()
 
     async def get(
-        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> V | None:
         """Returns the value of a key; nothing if it is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
@@ -2306,23 +2312,29 @@ class Store(Held[V]):
         Consistency: shows every write that had returned.
         Cost: one round trip to the peers that keep the key.
         """
-        found = await do(self._ask, "store.get", key, [answers, timeout])
+        found = await do(self._ask, "store.get", key, [answers, level, timeout])
         return None if found is None else found.decoded()
 
     async def entry(
-        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> StoreEntry[V] | None:
         """Returns the value of a key with its version; nothing if it is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`.
         Consistency: as `get`.
         Cost: as `get`.
         """
-        found = await do(self._ask, "store.entry", key, [answers, timeout])
+        found = await do(self._ask, "store.entry", key, [answers, level, timeout])
         return None if found is None else StoreEntry(*found)
 
     async def owners(self, key: str, *, live: bool | None = None) -> Owners:
@@ -2337,19 +2349,28 @@ class Store(Held[V]):
         return Owners(*await do(self._ask, "store.owners", key, [live]))
 
     async def get_many(
-        self, keys: Topics, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        keys: Topics,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> list[StoreEntry[V]]:
         """Returns those of up to 1,000 keys that are there, with their values and versions.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`. If one key cannot be read, there is an error for all.
         Consistency: as `get` for each key; others may write some of them between the reads.
         Cost: that of one `get`: the keys are asked for together.
         """
-        return [StoreEntry(*each) for each in await do(self._ask, "store.get_many", keys, [answers, timeout])]
+        return [
+            StoreEntry(*each)
+            for each in await do(self._ask, "store.get_many", keys, [answers, level, timeout])
+        ]
 
     async def count(self) -> int:
         """Returns how many keys the store has in the whole ring.
@@ -2399,6 +2420,7 @@ class Store(Held[V]):
         if_version: str | None = None,
         if_value: V | NotGiven = ...,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
@@ -2410,6 +2432,7 @@ class Store(Held[V]):
         - `if_version`: Only if nobody has written the key since it had this version.
         - `if_value`: Only if the key has exactly this value.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2435,6 +2458,7 @@ class Store(Held[V]):
                     if_version,
                     given(if_value, self._encode),
                     answers,
+                    level,
                     stand_in,
                     timeout,
                 ],
@@ -2452,6 +2476,7 @@ class Store(Held[V]):
         if_version: str | None = None,
         if_value: V | NotGiven = ...,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> list[SetResult]:
@@ -2464,6 +2489,7 @@ class Store(Held[V]):
         - `if_version`: Only if nobody has written the key since it had this version.
         - `if_value`: Only if the key has exactly this value.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2487,6 +2513,7 @@ class Store(Held[V]):
                     if_version,
                     given(if_value, self._encode),
                     answers,
+                    level,
                     stand_in,
                     timeout,
                 ],
@@ -2501,6 +2528,7 @@ class Store(Held[V]):
         if_version: str | None = None,
         if_value: V | NotGiven = ...,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
@@ -2510,6 +2538,7 @@ class Store(Held[V]):
         - `if_version`: Only if nobody has written the key since it had this version.
         - `if_value`: Only if the key has exactly this value.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2522,7 +2551,7 @@ class Store(Held[V]):
                 self._ask,
                 "store.delete",
                 key,
-                [if_present, if_version, given(if_value, self._encode), answers, stand_in, timeout],
+                [if_present, if_version, given(if_value, self._encode), answers, level, stand_in, timeout],
             )
         )
 
@@ -2574,13 +2603,17 @@ class Store(Held[V]):
         payload: V,
         *,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        fanout: int | None = None,
         timeout: float | timedelta | None = None,
     ) -> list[V]:
         """Runs a command where a key of this store is kept, and returns the results: one, or those of all peers that
         have answered if several have to. The key need not exist.
 
         - `answers`: How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
-          With more, all of them run the command.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+        - `fanout`: How many of the peers that keep the key run the command: the first live ones. A `level` counts
+          among these. Default: 1 if one answer is enough, or else all.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key, or a payload over "max_value"; `NotFoundError` if no peer that keeps the
@@ -2593,7 +2626,12 @@ class Store(Held[V]):
         return [
             each.decoded()
             for each in await do(
-                self._ask, "store.execute", name, key, self._encode(payload), [answers, timeout]
+                self._ask,
+                "store.execute",
+                name,
+                key,
+                self._encode(payload),
+                [answers, level, fanout, timeout],
             )
         ]
 
@@ -2632,12 +2670,18 @@ class Multistore(Held[V]):
     __slots__ = ()
 
     async def get(
-        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> list[V]:
         """Returns the values of a key, each once; none if it is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
@@ -2645,16 +2689,24 @@ class Multistore(Held[V]):
         Consistency: shows every write that had returned.
         Cost: one round trip to the peers that keep the key.
         """
-        return [each.decoded() for each in await do(self._ask, "multistore.get", key, [answers, timeout])]
+        return [
+            each.decoded() for each in await do(self._ask, "multistore.get", key, [answers, level, timeout])
+        ]
 
     async def entries(
-        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> list[StoreEntry[V]]:
         """Returns the values of a key with their versions. If several programs have written one value, it is there
         several times.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`.
@@ -2662,23 +2714,30 @@ class Multistore(Held[V]):
         Cost: as `get`.
         """
         return [
-            StoreEntry(*each) for each in await do(self._ask, "multistore.entries", key, [answers, timeout])
+            StoreEntry(*each)
+            for each in await do(self._ask, "multistore.entries", key, [answers, level, timeout])
         ]
 
     async def count(
-        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> int:
         """Returns the sum of a counter; 0 if the key is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`; `InvalidError` if a value of the key is no whole number.
         Consistency: as `get`.
         Cost: as `get`.
         """
-        return await do(self._ask, "multistore.count", key, [answers, timeout])
+        return await do(self._ask, "multistore.count", key, [answers, level, timeout])
 
     async def page(self, after: str) -> list[StoreEntry[V]]:
         """Returns the values of up to 1,000 keys, with their versions: those of the keys that follow `after` in the
@@ -2700,6 +2759,7 @@ class Multistore(Held[V]):
         ttl: float | timedelta | None = None,
         seen: Topics | None = None,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
@@ -2709,6 +2769,7 @@ class Multistore(Held[V]):
         - `seen`: The versions of the values that you have seen: exactly these are replaced. Default: all that the key
           has now, which costs a read.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2721,7 +2782,11 @@ class Multistore(Held[V]):
         """
         return Kept(
             *await do(
-                self._ask, "multistore.set", key, self._encode(value), [ttl, seen, answers, stand_in, timeout]
+                self._ask,
+                "multistore.set",
+                key,
+                self._encode(value),
+                [ttl, seen, answers, level, stand_in, timeout],
             )
         )
 
@@ -2731,6 +2796,7 @@ class Multistore(Held[V]):
         *,
         seen: Topics | None = None,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
@@ -2739,6 +2805,7 @@ class Multistore(Held[V]):
         - `seen`: The versions of the values that you have seen: exactly these are replaced. Default: all that the key
           has now, which costs a read.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2747,7 +2814,7 @@ class Multistore(Held[V]):
         Consistency: as `set`.
         Cost: as `set`.
         """
-        return Kept(*await do(self._ask, "multistore.delete", key, [seen, answers, stand_in, timeout]))
+        return Kept(*await do(self._ask, "multistore.delete", key, [seen, answers, level, stand_in, timeout]))
 
     async def add(
         self,
@@ -2755,12 +2822,14 @@ class Multistore(Held[V]):
         value: V,
         *,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
         """Adds a value to those of a key, unless it is among them.
 
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2770,7 +2839,9 @@ class Multistore(Held[V]):
         Cost: two round trips to the peers that keep the key.
         """
         return Kept(
-            *await do(self._ask, "multistore.add", key, self._encode(value), [answers, stand_in, timeout])
+            *await do(
+                self._ask, "multistore.add", key, self._encode(value), [answers, level, stand_in, timeout]
+            )
         )
 
     async def incr(
@@ -2779,6 +2850,7 @@ class Multistore(Held[V]):
         by: int = 1,
         *,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> int:
@@ -2789,6 +2861,7 @@ class Multistore(Held[V]):
         sets it back to 0.
 
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2799,7 +2872,7 @@ class Multistore(Held[V]):
         same time, this may stay with all that the process has added.
         Cost: two round trips to the peers that keep the key.
         """
-        return await do(self._ask, "multistore.incr", key, by, [answers, stand_in, timeout])
+        return await do(self._ask, "multistore.incr", key, by, [answers, level, stand_in, timeout])
 
     async def remove(
         self,
@@ -2807,12 +2880,14 @@ class Multistore(Held[V]):
         value: V,
         *,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
         """Removes a value from those of a key. If it is not among them, nothing changes.
 
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2822,7 +2897,9 @@ class Multistore(Held[V]):
         Cost: two round trips to the peers that keep the key.
         """
         return Kept(
-            *await do(self._ask, "multistore.remove", key, self._encode(value), [answers, stand_in, timeout])
+            *await do(
+                self._ask, "multistore.remove", key, self._encode(value), [answers, level, stand_in, timeout]
+            )
         )
 
     async def __aiter__(self) -> AsyncIterator[StoreEntry[V]]:
@@ -2858,13 +2935,32 @@ class Ring(Held[Any]):
     __slots__ = ()
 
     @overload
-    async def store(self, name: str, *, codec: None = ..., answers: int | None = ...) -> Store[bytes]: ...
+    async def store(
+        self,
+        name: str,
+        *,
+        codec: None = ...,
+        answers: int | None = ...,
+        level: Literal["one", "quorum", "all"] | None = ...,
+    ) -> Store[bytes]: ...
 
     @overload
-    async def store(self, name: str, *, codec: Codec[V], answers: int | None = ...) -> Store[V]: ...
+    async def store(
+        self,
+        name: str,
+        *,
+        codec: Codec[V],
+        answers: int | None = ...,
+        level: Literal["one", "quorum", "all"] | None = ...,
+    ) -> Store[V]: ...
 
     async def store(
-        self, name: str, *, codec: Codec[Any] | None = None, answers: int | None = None
+        self,
+        name: str,
+        *,
+        codec: Codec[Any] | None = None,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
     ) -> Store[Any]:
         """Opens a store of this name: a part of the ring's keys with names of its own.
 
@@ -2872,24 +2968,42 @@ class Ring(Held[Any]):
 
         - `answers`: How many peers have to answer each call that says nothing else. Default: most of those that keep
           the key.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces).
         Cost: none.
         """
         codec = known(codec)
-        handle = await do(self._ask, "ring.store", name, codec.name, [answers])
+        handle = await do(self._ask, "ring.store", name, codec.name, [answers, level])
         return Store(handle if codec is raw else Handle(handle, codec=codec), codec, name)
 
     @overload
     async def multistore(
-        self, name: str, *, codec: None = ..., answers: int | None = ...
+        self,
+        name: str,
+        *,
+        codec: None = ...,
+        answers: int | None = ...,
+        level: Literal["one", "quorum", "all"] | None = ...,
     ) -> Multistore[bytes]: ...
 
     @overload
-    async def multistore(self, name: str, *, codec: Codec[V], answers: int | None = ...) -> Multistore[V]: ...
+    async def multistore(
+        self,
+        name: str,
+        *,
+        codec: Codec[V],
+        answers: int | None = ...,
+        level: Literal["one", "quorum", "all"] | None = ...,
+    ) -> Multistore[V]: ...
 
     async def multistore(
-        self, name: str, *, codec: Codec[Any] | None = None, answers: int | None = None
+        self,
+        name: str,
+        *,
+        codec: Codec[Any] | None = None,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
     ) -> Multistore[Any]:
         """Opens a store of this name whose keys can have several values. It has nothing in common with a `store` of the
         same name.
@@ -2898,6 +3012,7 @@ class Ring(Held[Any]):
 
         - `answers`: How many peers have to answer each call that says nothing else. Default: most of those that keep
           the key.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces).
         Cost: none.
@@ -2913,7 +3028,7 @@ class Ring(Held[Any]):
             await ring.leave()
         """
         codec = known(codec)
-        handle = await do(self._ask, "ring.multistore", name, codec.name, [answers])
+        handle = await do(self._ask, "ring.multistore", name, codec.name, [answers, level])
         return Multistore(handle if codec is raw else Handle(handle, codec=codec), codec, name)
 
     @property
@@ -2951,9 +3066,9 @@ class Ring(Held[Any]):
         return [Owners(*each) for each in await do(self._ask, "ring.layout")]
 
     async def declare_lost(self, peers: Topics) -> None:
-        """Declares peers permanently lost, by their addresses, so that a ring that has lost most of its members goes on
-        without them. Otherwise it waits for them: they could still be there, in another part of a split network. If
-        you can, start a lost peer again at its address instead: then the ring goes on by itself.
+        """Declares peers permanently lost, by their addresses, so that a ring goes on without those that its status
+        lists in `waiting_for`. Otherwise it waits for them: they could still be there, in another part of a split
+        network. If you can, start a lost peer again at its address instead: then the ring goes on by itself.
 
         Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two for one
         key only the later one will count.

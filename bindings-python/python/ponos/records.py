@@ -17,7 +17,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "86b0d71ae93f4a85"
+SCHEMA = "91abcb8dffe89799"
 
 
 @dataclass(frozen=True)
@@ -213,6 +213,12 @@ class RingStatus(Data):
     """How many keys it has got by hand-over since it joined."""
     repaired: int
     """How many missed writes it has got from hints and by anti-entropy since it joined."""
+    waiting_for: list[str]
+    """The addresses of members that have been silent for 30 seconds, and without which the ring cannot go on for
+    some keys or for all. Reconnect or restart them, or declare them lost.
+    """
+    ignored: int
+    """How many messages it has ignored since it joined, because the clock of their sender is too far from its own."""
 
     @classmethod
     def _of(cls, found: Any) -> RingStatus:
@@ -226,6 +232,8 @@ class RingStatus(Data):
             found[6],
             found[7],
             found[8],
+            found[9],
+            found[10],
         )
 
 

@@ -8,7 +8,7 @@
 //! Guarantees, at [`quorum::Level::Quorum`]: calls for one key are linearizable, through any loss and delay of messages,
 //! partitions of the network, pauses, crashes and changes of the members. An acknowledged write survives the loss of all but one
 //! of the memories of those that acknowledged it, and then the ring makes new copies. Deleted keys stay deleted.
-//! Relies on: clocks less than [`stamp::AHEAD`] apart.
+//! Relies on: clocks less than [`stamp::AHEAD`] apart. A peer whose clock is further off counts as silent (`peer/skew.rs`).
 //!
 //! The simulation `sim/src/ring` shows it, with thousands of rings that go through faults: `tools/sim.sh ring`.
 //!
@@ -29,21 +29,13 @@
 //!   different things, and nobody could tell them before they meet.
 //! - **Of two rings that meet, the one that began first stays**, and takes in the peers of the other (`peer/meet.rs`). Any rule that
 //!   depends on how large they are could change while they meet, and peers would go to and fro.
+//! - **Silence never counts as a loss.** A partition waits for its silent owners until they are back, restarted or declared lost. With any
+//!   time limit, a longer split of the network would make reads miss acknowledged writes.
 //! - **An id names a memory, not a process.** Who comes back without its records is another member, which has to get them first.
 //! - **Members say to all others that they are there** ([`company`]), and which layout they have synced. Above some 30 peers SWIM costs
 //!   less; it would only replace what `company` knows.
 //! - **Reads ask as few owners as are enough**, and the others only when one of them is late ([`quorum::Owners::few`]). While partitions move,
 //!   those that own a key in both layouts are asked first: so a call costs hardly more than before.
-//!
-//! # Left to do
-//!
-//! - A number of copies of its own for each namespace.
-//! - A change takes three round trips. Two are enough if readers finish what they find agreed on and not written. Of several increments
-//!   that wait on one peer, the next one could add all.
-//! - A limit for calls under way.
-//! - Reads ask for the whole record; digests would cost less. Writes that begin together could share the round in which they hear the
-//!   clocks.
-//! - Views carry tables that each peer could compute. The sums of partitions need a hash with a secret key.
 
 pub mod agreement;
 pub mod change;

@@ -14,7 +14,8 @@ use crate::error::{Error, ErrorKind, Result};
 use crate::limits::check_key;
 use crate::model::name;
 use crate::model::ring::PeerId;
-use crate::model::ring::command::{Missed, Order, Outcome};
+use crate::model::ring::command::{Missed, Order, Outcome, Reach};
+use crate::model::ring::quorum::Level;
 use crate::rt::Tasks;
 use crate::stream::caught;
 use crate::time;
@@ -38,9 +39,11 @@ pub struct Command {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ExecuteOptions {
-    /// How many of the peers that keep the key have to answer. Default: 1, the first one that is live. With more, all of them run the
-    /// command.
-    pub answers: Option<usize>,
+    /// How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
+    pub answers: Option<Level>,
+    /// How many of the peers that keep the key run the command: the first live ones. A level of `answers` counts among these. Default: 1 if
+    /// one answer is enough, or else all.
+    pub fanout: Option<usize>,
     /// How long it may take. Default: the `timeout` of the ring.
     pub timeout: Option<Duration>,
 }
@@ -198,12 +201,40 @@ impl Store {
         executed.await.map_err(|error| error.at("store.execute", self.name()))
     }
 
+    /// As [`Store::execute_with`], and returns what `reconcile` makes of the results. It gets at least one.
+    ///
+    /// ```
+    /// # let runtime = tokio::runtime::Runtime::new()?;
+    /// # runtime.block_on(async {
+    /// use ponos::ring::{Command, ExecuteOptions, Level, Ring};
+    ///
+    /// let ring = Ring::join("ring://127.0.0.1:0").await?;
+    /// let users = ring.store("users")?;
+    /// users.register("last_seen", async |_: Command| Ok::<_, String>("2001-01-01"))?;
+    /// let mut options = ExecuteOptions::default();
+    /// options.answers = Some(Level::Quorum);
+    /// let latest = users.execute_reconciled("last_seen", "ann", "", options, |days| days.into_iter().max());
+    /// assert_eq!(latest.await?.as_deref(), Some(&b"2001-01-01"[..]));
+    /// # ring.leave().await?;
+    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub async fn execute_reconciled<T>(
+        &self,
+        name: &str,
+        key: &str,
+        payload: impl Into<Bytes>,
+        options: ExecuteOptions,
+        reconcile: impl FnOnce(Vec<Bytes>) -> T,
+    ) -> Result<T> {
+        self.execute_with(name, key, payload, options).await.map(reconcile)
+    }
+
     async fn send_command(
         &self,
         name: &str,
         key: &str,
         payload: Bytes,
-        ExecuteOptions { answers, timeout }: ExecuteOptions,
+        ExecuteOptions { answers, fanout, timeout }: ExecuteOptions,
     ) -> Result<Vec<Bytes>> {
         name::check(name)?;
         check_key(key)?;
@@ -214,13 +245,18 @@ impl Store {
                 format!("the payload has {length} bytes; the limit is {most}: raise it with max_value=");
             return Err(Error::invalid(message));
         }
-        let answers = answers.unwrap_or(1);
-        if answers == 0 {
-            return Err(Error::invalid("answers=0 must be at least 1"));
+        let answers = answers.unwrap_or(Level::Count(1));
+        match (answers, fanout) {
+            (Level::Count(0), _) => return Err(Error::invalid("answers=0 must be at least 1")),
+            (_, Some(0)) => return Err(Error::invalid("fanout=0 must be at least 1")),
+            (Level::Count(answers), Some(fanout)) if answers > fanout => {
+                return Err(Error::invalid(format!("answers={answers} must be at most fanout={fanout}")));
+            }
+            _ => {}
         }
         let patience = time::whole_ms(timeout.unwrap_or(url.timeout));
         let order = Order { name: name.to_owned(), key: self.key(key), payload };
-        let results = self.ring().peer(|peer| peer.execute(order, answers, patience))?;
+        let results = self.ring().peer(|peer| peer.execute(order, Reach { fanout, answers }, patience))?;
         let results = results.await.map_err(|_| super::closed().with_maybe_applied(true))?;
         results.map_err(|missed| explain(name, missed))
     }

@@ -9,6 +9,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 use crate::error::{Error, Result};
+use crate::rt::Tasks;
 use crate::time;
 use crate::url::RingUrl;
 
@@ -25,45 +26,72 @@ pub trait Discovery: Send + Sync + 'static {
 /// What was found last.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Found {
+    /// Those of all sources.
     pub(super) addresses: Vec<String>,
-    /// Why it is not newer.
-    pub(super) error: Option<String>,
+    sources: Vec<Source>,
 }
 
-/// Asks again and again, and keeps the result in `found`.
-pub(super) async fn look(discovery: Arc<dyn Discovery>, found: watch::Sender<Found>) {
-    loop {
-        let news = discovery.find().await;
-        found.send_modify(|found| match news {
-            Ok(addresses) => *found = Found { addresses, error: None },
+/// What one source has given last, and why that is not newer.
+#[derive(Clone, Debug, Default)]
+struct Source {
+    addresses: Vec<String>,
+    error: Option<String>,
+}
+
+impl Found {
+    /// Why sources have failed when they were asked last.
+    pub(super) fn errors(&self) -> impl Iterator<Item = &String> {
+        self.sources.iter().filter_map(|source| source.error.as_ref())
+    }
+
+    fn update(&mut self, source: usize, news: Result<Vec<String>>) {
+        match news {
+            Ok(addresses) => self.sources[source] = Source { addresses, error: None },
             Err(error) => {
-                tracing::debug!(target: "ponos::ring", %error, "the other peers cannot be looked up");
-                found.error = Some(error.to_string());
+                tracing::debug!(target: "ponos::ring", %error, "other peers cannot be looked up");
+                self.sources[source].error = Some(error.to_string());
             }
-        });
-        time::sleep(time::jitter(AGAIN)).await;
+        }
+        self.addresses = self.sources.iter().flat_map(|source| source.addresses.iter().cloned()).collect();
     }
 }
 
-/// The peers that a URL names: by their addresses, or by a name or a file that has them.
-pub(super) struct Named(pub(super) Vec<String>);
+/// Begins to ask the program's `discovery`, or else the entries of `peers`. Each is asked by itself, so that one that fails or hangs does
+/// not hide the others.
+pub(super) fn start(
+    discovery: Option<Arc<dyn Discovery>>,
+    peers: &[String],
+    tasks: &Tasks,
+) -> watch::Receiver<Found> {
+    let named = peers.iter().map(|entry| Arc::new(Named(entry.clone())) as Arc<dyn Discovery>);
+    let sources: Vec<Arc<dyn Discovery>> = discovery.into_iter().chain(named).collect();
+    let (sender, found) =
+        watch::channel(Found { addresses: Vec::new(), sources: vec![Source::default(); sources.len()] });
+    for (number, source) in sources.into_iter().enumerate() {
+        let sender = sender.clone();
+        tasks.spawn(async move {
+            loop {
+                let news = source.find().await;
+                sender.send_modify(|found| found.update(number, news));
+                time::sleep(time::jitter(AGAIN)).await;
+            }
+        });
+    }
+    found
+}
+
+/// An entry of `peers` in a URL: an address, or a name or a file that has addresses.
+struct Named(String);
 
 impl Discovery for Named {
     fn find(&self) -> Pin<Box<dyn Future<Output = Result<Vec<String>>> + Send + '_>> {
         Box::pin(async {
-            let mut addresses = Vec::new();
-            for peer in &self.0 {
-                if let Some(name) = peer.strip_prefix("dns:") {
-                    addresses.extend(resolve(name).await?);
-                } else if let Some(service) = peer.strip_prefix("srv:") {
-                    addresses.extend(serve(service).await?);
-                } else if let Some(path) = peer.strip_prefix("file:") {
-                    addresses.extend(read(Path::new(path))?);
-                } else {
-                    addresses.push(peer.clone());
-                }
+            match self.0.split_once(':') {
+                Some(("dns", name)) => resolve(name).await,
+                Some(("srv", service)) => serve(service).await,
+                Some(("file", path)) => read(Path::new(path)),
+                _ => Ok(vec![self.0.clone()]),
             }
-            Ok(addresses)
         })
     }
 }

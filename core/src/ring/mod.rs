@@ -101,6 +101,11 @@ pub struct RingStatus {
     pub transferred: u64,
     /// How many missed writes it has got from hints and by anti-entropy since it joined.
     pub repaired: u64,
+    /// The addresses of members that have been silent for 30 seconds, and without which the ring cannot go on for some keys or for all.
+    /// Reconnect or restart them, or declare them lost.
+    pub waiting_for: Vec<String>,
+    /// How many messages it has ignored since it joined, because the clock of their sender is too far from its own.
+    pub ignored: u64,
 }
 
 /// A peer of a ring.
@@ -250,7 +255,7 @@ impl Ring {
         self.peer(|peer| peer.layout()).map_err(|error| error.at("ring.layout", ""))
     }
 
-    /// Declares peers permanently lost, by their addresses, so that a ring that has lost most of its members goes on without them. Otherwise
+    /// Declares peers permanently lost, by their addresses, so that a ring goes on without those that its status lists in `waiting_for`. Otherwise
     /// it waits for them: they could still be there, in another part of a split network. Start a lost peer again at its address instead if you
     /// can: then the ring goes on by itself.
     ///

@@ -13,12 +13,12 @@ use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::command::{Handlers, Ran};
-use super::discovery::{self, Discovery, Found, Named};
+use super::discovery::{self, Discovery, Found};
 use super::events::Events;
 use super::{MemberInfo, Owners, RingStatus};
 use crate::error::{Error, Result};
 use crate::model::hash::stable;
-use crate::model::ring::command::{Order, Outcome, Results};
+use crate::model::ring::command::{Order, Outcome, Reach, Results};
 use crate::model::ring::layout::{Member, Sizes};
 use crate::model::ring::message::Message;
 use crate::model::ring::page::Place;
@@ -37,6 +37,9 @@ const ENDED: usize = 64;
 
 /// How many reads and writes of a peer may be in flight. More are refused, so that slow owners cannot fill its memory.
 pub(super) const IN_FLIGHT: usize = 65_536;
+
+/// How often a peer warns of a trouble that lasts.
+const WARN: Duration = Duration::from_secs(60);
 
 /// How a call has ended.
 pub(super) type Answer = Result<Done, Unmet>;
@@ -108,6 +111,10 @@ pub(super) struct Process {
     last: u64,
     leaving: Vec<oneshot::Sender<()>>,
     began: Instant,
+    /// When it may warn again of members that it waits for.
+    warns_of_members: Instant,
+    /// When it may warn again of clocks, and how many ignored messages it has reported.
+    warns_of_clocks: (Instant, u64),
 }
 
 impl Process {
@@ -130,9 +137,7 @@ impl Process {
             Ok(Settings { ring: url.name.clone(), secret: url.secret.clone(), address, tls })
         };
         let wire = Wire::listen(&url.listen, settings, Arc::new(arrive), tasks.clone()).await?;
-        let discovery = discovery.unwrap_or_else(|| Arc::new(Named(url.peers.clone())));
-        let (sender, found) = watch::channel(Found::default());
-        tasks.spawn(discovery::look(discovery, sender));
+        let found = discovery::start(discovery, &url.peers, &tasks);
         let name = if url.id.is_empty() { wire.address() } else { &url.id };
         let zone = if url.zone.is_empty() { name } else { &url.zone };
         let (name, zone) = (stable(name.as_bytes()), stable(zone.as_bytes()));
@@ -154,6 +159,8 @@ impl Process {
             last: 0,
             leaving: Vec::new(),
             began: time::now(),
+            warns_of_members: time::now(),
+            warns_of_clocks: (time::now(), 0),
         };
         let address = process.wire.address().to_owned();
         *peer.0.lock() = Some(process);
@@ -183,13 +190,13 @@ impl Process {
     pub(super) fn execute(
         &mut self,
         order: Order,
-        answers: usize,
+        reach: Reach,
         patience: u64,
     ) -> oneshot::Receiver<Results> {
         let (sender, results) = oneshot::channel();
         self.last += 1;
         self.commands.insert(self.last, sender);
-        self.step(Input::Execute(self.last, order, answers, patience));
+        self.step(Input::Execute(self.last, order, reach, patience));
         results
     }
 
@@ -231,7 +238,38 @@ impl Process {
     fn tick(&mut self) {
         self.step(Input::Tick);
         self.events.observe(&self.peer, |id| self.wire.address_of(id));
+        self.warn();
         self.forget();
+    }
+
+    /// Logs what does not end without an operator.
+    fn warn(&mut self) {
+        let (now, skew) = (time::now(), self.peer.skew());
+        if now >= self.warns_of_clocks.0 && skew.ignored > self.warns_of_clocks.1 {
+            let (peer, count) = (self.wire.address_of(skew.peer), skew.ignored - self.warns_of_clocks.1);
+            self.warns_of_clocks = (now + WARN, skew.ignored);
+            tracing::warn!(
+                target: "ponos::ring", peer, ahead_ms = skew.ahead, count,
+                "messages are ignored because clocks differ by more than ten seconds: set the clocks of both machines"
+            );
+        }
+        if now >= self.warns_of_members
+            && let awaited = self.awaited()
+            && !awaited.is_empty()
+        {
+            self.warns_of_members = now + WARN;
+            tracing::warn!(
+                target: "ponos::ring", peers = awaited.join(","),
+                "the ring cannot go on without silent members: reconnect or restart them, or call declare_lost"
+            );
+        }
+    }
+
+    fn awaited(&self) -> Vec<String> {
+        let mut awaited: Vec<String> =
+            self.peer.awaited().into_iter().filter_map(|id| self.wire.address_of(id)).collect();
+        awaited.sort_unstable();
+        awaited
     }
 
     fn left(&mut self) {
@@ -310,6 +348,10 @@ impl Process {
                 self.tasks.stop();
             }
             Output::Over => self.begin_anew(),
+            Output::ClockWasAhead => {
+                tracing::warn!(target: "ponos::ring", "the clock of this peer was far ahead: it joins again, without its data");
+                self.begin_anew();
+            }
         }
     }
 
@@ -327,19 +369,28 @@ impl Process {
         self.peer = begin(&self.wire, self.seat, self.rules);
         self.calls.clear();
         self.commands.clear();
+        self.leaving.clear();
+        self.warns_of_clocks.1 = 0;
     }
 
     /// Why this peer is in no ring.
     pub(super) fn missing(&self) -> Option<String> {
         let Some(view) = self.peer.view() else {
-            let Found { addresses, error } = &*self.found.borrow();
-            let others = || addresses.iter().filter(|address| *address != self.wire.address());
+            let found = self.found.borrow();
+            let others = || found.addresses.iter().filter(|address| *address != self.wire.address());
             let silent = others().filter(|address| !self.wire.is_open(address));
             let silent: Vec<&str> = silent.map(String::as_str).collect();
-            let why = match error {
-                Some(error) => error.clone(),
-                None if silent.is_empty() => format!("{} others are there", others().count()),
-                None => format!("these do not answer: {}", silent.join(", ")),
+            let mut why: Vec<String> = found.errors().cloned().collect();
+            if !silent.is_empty() {
+                why.push(format!("these do not answer: {}", silent.join(", ")));
+            }
+            if self.peer.skew().ignored > 0 {
+                why.push(format!("the clock of another peer differs by {} ms", self.peer.skew().ahead));
+            }
+            let why = if why.is_empty() {
+                format!("{} others are there", others().count())
+            } else {
+                why.join("; ")
             };
             let least = self.rules.min_members;
             return Some(format!(
@@ -383,7 +434,20 @@ impl Process {
         let (keys, bytes, hints) = (self.keys(), self.peer.bytes(), self.peer.hints());
         let (incoming, outgoing) = (self.peer.incoming(), self.peer.outgoing());
         let Pulled { transferred, repaired } = self.peer.pulled();
-        RingStatus { members, ready, keys, bytes, hints, incoming, outgoing, transferred, repaired }
+        let (waiting_for, ignored) = (self.awaited(), self.peer.skew().ignored);
+        RingStatus {
+            members,
+            ready,
+            keys,
+            bytes,
+            hints,
+            incoming,
+            outgoing,
+            transferred,
+            repaired,
+            waiting_for,
+            ignored,
+        }
     }
 
     fn keys(&self) -> usize {

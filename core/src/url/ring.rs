@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::{Parameters, TlsFiles, decode};
 use crate::error::{Error, Result};
-use crate::limits::check_timeout;
+use crate::limits::{RING_PARTITIONS, check_timeout};
 
 const KNOWN: &[&str] = &[
     "peers",
@@ -94,7 +94,8 @@ impl RingUrl {
             return Err(Error::invalid(format!("a ring url has a host and a port; {example}")));
         };
         let text = |name: &str| parameters.text(name).unwrap_or_default().to_owned();
-        let partitions = parameters.number("partitions", 1, 16_384)?.unwrap_or(256);
+        let partitions =
+            parameters.number("partitions", 1, 16_384)?.unwrap_or_else(|| RING_PARTITIONS.into());
         if !partitions.is_power_of_two() {
             return Err(Error::invalid(format!("partitions={partitions} must be a power of two")));
         }

@@ -32,8 +32,14 @@ impl From<Message> for frame::Message {
             since: 0,
         };
         let body = match body {
-            Body::Beat(Beat { member, synced, leaves, lacks_memory }) => {
-                frame::Body::Beat(frame::Beat { member: Some(member.into()), synced, leaves, lacks_memory })
+            Body::Beat(Beat { member, synced, leaves, lacks_memory, is_behind }) => {
+                frame::Body::Beat(frame::Beat {
+                    member: Some(member.into()),
+                    synced,
+                    leaves,
+                    lacks_memory,
+                    is_behind,
+                })
             }
             Body::View(view) => frame::Body::View((&*view).into()),
             Body::Hear(round, partition) => {
@@ -225,8 +231,8 @@ impl frame::Message {
     pub(crate) fn read(self) -> Option<Message> {
         let body = match self.body? {
             frame::Body::Beat(beat) => {
-                let frame::Beat { member, synced, leaves, lacks_memory } = beat;
-                Body::Beat(Beat { member: member?.read()?, synced, leaves, lacks_memory })
+                let frame::Beat { member, synced, leaves, lacks_memory, is_behind } = beat;
+                Body::Beat(Beat { member: member?.read()?, synced, leaves, lacks_memory, is_behind })
             }
             frame::Body::View(view) => Body::View(Arc::new(view.read()?)),
             frame::Body::Hear(asked) => Body::Hear(asked.round(), partition(asked.partition)?),

@@ -45,7 +45,7 @@ pub(crate) fn messages() -> Vec<Message> {
         ..Edit::default()
     };
     let bodies = vec![
-        Body::Beat(Beat { member: member(2), synced: 1, leaves: true, lacks_memory: true }),
+        Body::Beat(Beat { member: member(2), synced: 1, leaves: true, lacks_memory: true, is_behind: true }),
         Body::View(view()),
         Body::Hear(round, 3),
         Body::Read(round, key.clone()),
@@ -107,6 +107,21 @@ fn each_message_comes_as_it_was_sent() {
         let bytes = frame::Message::from(message.clone()).encode_to_vec();
         let read = frame::Message::decode(&*bytes).expect("it is one").read().expect("it makes sense");
         assert_eq!(format!("{read:?}"), format!("{message:?}"));
+    }
+}
+
+#[test]
+fn unknown_fields_are_ignored_and_an_unknown_kind_of_message_is_refused() {
+    // Field 100 with three bytes, as a later version may add it.
+    const UNKNOWN: &[u8] = &[0xa2, 0x06, 3, 1, 2, 3];
+    let read = |message: frame::Message| {
+        let bytes = [&message.encode_to_vec(), UNKNOWN].concat();
+        frame::Message::decode(&*bytes).expect("it is one").read()
+    };
+    for message in messages() {
+        let sent = frame::Message::from(message.clone());
+        assert_eq!(format!("{:?}", read(sent.clone())), format!("{:?}", Some(message)));
+        assert!(read(frame::Message { body: None, ..sent }).is_none());
     }
 }
 

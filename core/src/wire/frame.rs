@@ -132,6 +132,8 @@ pub(crate) struct Beat {
     pub leaves: bool,
     #[prost(bool, tag = "4")]
     pub lacks_memory: bool,
+    #[prost(bool, tag = "5")]
+    pub is_behind: bool,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

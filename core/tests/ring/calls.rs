@@ -349,3 +349,29 @@ async fn who_finds_nobody_says_why() {
     assert!(join("srv:_ring._tcp.nowhere.invalid@127.0.0.1:9").await.contains("has no address"));
     assert!(join("127.0.0.1:9").await.contains("these do not answer: 127.0.0.1:9"));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_entry_that_cannot_be_looked_up_does_not_hide_the_others() {
+    let first = Ring::join("ring://127.0.0.1:0?partitions=16").await.expect("a ring of one");
+    let peers = format!("file:/nowhere,{},dns:not-yet.invalid:7400", first.address());
+    let url = format!("ring://127.0.0.1:0?peers={peers}&min_members=2&join_timeout=20s");
+    let second = Ring::join(&url).await.expect("one address is enough");
+    assert_eq!(second.status().await.expect("a status").members.len(), 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_leave_that_ends_below_the_wanted_answers_loses_nothing_and_such_writes_are_refused() {
+    let first = Ring::join("ring://127.0.0.1:0?partitions=16").await.expect("a ring of one");
+    let second =
+        Ring::join(&format!("ring://127.0.0.1:0?peers={}", first.address())).await.expect("it joins");
+    until(&second, |status| status.ready).await;
+    let mut two = WriteOptions::default();
+    two.answers = Some(Level::Count(2));
+    let store = second.store("s").expect("a name");
+    store.set_with("k", "old", two.clone()).await.expect("two peers are there");
+    first.leave().await.expect("it leaves");
+    until(&second, |status| status.ready && status.members.len() == 1).await;
+    let refused = store.set_with("k", "new", two).await.expect_err("one peer is left");
+    assert_eq!((refused.kind(), refused.maybe_applied()), (ErrorKind::Quorum, false));
+    assert_eq!(store.get("k").await.expect("an answer").as_deref(), Some(&b"old"[..]));
+}

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use ponos::ErrorKind;
-use ponos::ring::{Command, ExecuteOptions, Ring, Store};
+use ponos::ring::{Command, ExecuteOptions, Level, Ring, Store};
 
 /// Peers that keep each key on so many of them.
 async fn ring(count: usize, copies: usize) -> Vec<Ring> {
@@ -46,7 +46,7 @@ fn register(peers: &[Store], name: &str) {
 
 fn options(answers: usize) -> ExecuteOptions {
     let mut options = ExecuteOptions::default();
-    (options.answers, options.timeout) = (Some(answers), Some(Duration::from_secs(5)));
+    (options.answers, options.timeout) = (Some(Level::Count(answers)), Some(Duration::from_secs(5)));
     options
 }
 
@@ -100,6 +100,10 @@ async fn several_answers_are_the_results_of_several_peers() {
     let mut results = peers[1].execute_with("all", "k", "", options(3)).await.expect("three results");
     results.sort();
     assert_eq!(results, ["0 k ", "1 k ", "2 k "]);
+    let mut two = options(1);
+    (two.answers, two.fanout) = (Some(Level::All), Some(2));
+    let count = peers[1].execute_reconciled("all", "k", "", two, |results| results.len());
+    assert_eq!(count.await.expect("two results"), 2);
     let refused = peers[1].execute_with("all", "k", "", options(4)).await.expect_err("there are three");
     assert_eq!((refused.kind(), refused.maybe_applied()), (ErrorKind::Quorum, false));
 }

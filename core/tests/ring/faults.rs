@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant, SystemTime};
 
-use ponos::ring::{Level, ReadOptions, Ring, RingStatus, Store, WriteOptions};
+use ponos::ring::{Command, Level, ReadOptions, Ring, RingStatus, Store, WriteOptions};
 use ponos::{ErrorKind, Result};
 use ponos_test_support::{Line, Victim, free_address, soon};
 
@@ -33,6 +33,10 @@ async fn a_peer() {
         }
     };
     let store = ring.store("s").expect("a name");
+    let (peer, own) = (ring.clone(), store.clone());
+    store
+        .register("look", move |command| look(peer.clone(), own.clone(), command))
+        .expect("it is registered");
     let mut number = 0;
     loop {
         let began = micros();
@@ -42,6 +46,24 @@ async fn a_peer() {
         }
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
+}
+
+/// What a peer knows by itself: whether it is ready, how many members it hears, and the value of its own copy of a key.
+async fn look(ring: Ring, store: Store, command: Command) -> Result<String> {
+    let (status, own) = (ring.status().await?, store.get_with(&command.key, one().0).await?);
+    let live = status.members.iter().filter(|member| member.live).count();
+    let value = own.value.map(|value| String::from_utf8_lossy(&value).into_owned());
+    Ok(format!("ready={} live={live} value={value:?}", status.ready))
+}
+
+/// Waits until the peer in the other process, the only one with the handler, answers [`look`] so.
+async fn looks(store: &Store, key: &str, wanted: &str) {
+    let seen = async {
+        while !store.execute("look", key, "").await.is_ok_and(|seen| seen == wanted) {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    soon(wanted, seen).await;
 }
 
 fn micros() -> u64 {
@@ -103,7 +125,8 @@ async fn no_call_fails_when_one_of_three_is_killed() {
     let victim = Victim::start("faults::a_peer", &url(&all[2], &all, "&copies=2"));
     let peers = join_all(&all[..2], &all, "&copies=2").await;
     let ends = Arc::new(AtomicBool::new(false));
-    let stores = ["a", "b", "c", "d"].map(|name| peers[name.len() % 2].store(name).expect("a name"));
+    let stores =
+        [(0, "a"), (1, "b"), (0, "c"), (1, "d")].map(|(at, name)| peers[at].store(name).expect("a name"));
     let loads = stores.clone().map(|store| tokio::spawn(load(store, ends.clone())));
     tokio::time::sleep(Duration::from_millis(500)).await;
     victim.kill();
@@ -138,6 +161,18 @@ async fn two_peers_may_die_one_after_the_other_with_two_copies() {
         let found = store.get_with(&key.to_string(), one().0).await.expect("an answer");
         assert!(found.value.is_some(), "{key} is lost");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_status_names_a_dead_peer_that_had_the_only_copies_until_it_is_declared_lost() {
+    let all: [String; 3] = addresses();
+    let peers = join_all(&all, &all, "&copies=1").await;
+    peers[2].close().await;
+    until(&peers[0], REMOVED * 3, |status| status.members.len() == 2 && !status.waiting_for.is_empty()).await;
+    let status = peers[0].status().await.expect("a status");
+    assert_eq!((&status.waiting_for[..], status.ready), (&all[2..], false));
+    peers[0].declare_lost(&status.waiting_for).await.expect("the others agree");
+    until(&peers[0], REMOVED, |status| status.ready && status.waiting_for.is_empty()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -190,12 +225,18 @@ async fn a_ring_that_was_split_heals_by_itself_and_deleted_keys_stay_deleted() {
     };
     store.set("counter", "old").await.expect("they are there");
     assert!(store.get_with("counter", everywhere).await.expect("all answer").value.is_some());
+    // No peer reads this key with others, so only hand-over or anti-entropy can bring its deletion.
+    store.set("unread", "old").await.expect("they are there");
+    looks(&store, "unread", r#"ready=true live=3 value=Some("old")"#).await;
     line.cut(true);
-    store.delete("counter").await.expect("two of three are there");
+    for key in ["counter", "unread"] {
+        store.delete(key).await.expect("two of three are there");
+    }
     tokio::time::sleep(Duration::from_secs(split)).await;
     line.cut(false);
     let healed = until(&peers[1], Duration::from_secs(15), is_whole(3)).await;
     println!("split for {split} s, whole again after {healed:?}");
+    looks(&store, "unread", "ready=true live=3 value=None").await;
     let found = soon("an answer of all", async {
         loop {
             if let Ok(found) = store.get_with("counter", everywhere).await {

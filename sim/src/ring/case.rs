@@ -79,16 +79,9 @@ impl Case {
         // Few partitions, so that each sees much.
         let sizes = Sizes { partitions: 16, copies };
         let clients = chance.between(3, 8) as usize;
-        // All is sooner than it is for users. But what a silent peer has is waited for, however long that takes.
+        // All is sooner than it is for users.
         let remove_after = *chance.pick(&[10_000, 10_000, 200_000]);
-        let rules = Rules {
-            min_members,
-            sizes,
-            remove_after,
-            abandon_after: 3_600_000,
-            remember,
-            ..Rules::default()
-        };
+        let rules = Rules { min_members, sizes, remove_after, remember, ..Rules::default() };
         let beginning = match seed % 10 {
             3 => Beginning::First,
             7 => Beginning::Apart(chance.between(5_000, active)),

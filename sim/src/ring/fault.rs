@@ -23,6 +23,8 @@ pub enum Fault {
     Crash(usize, u64),
     /// A process is killed, and its memory is lost. This waits until all others have what they should have.
     Lose(usize, u64),
+    /// The same at once, whatever the others have. No random case has this: acknowledged writes may be lost.
+    Wipe(usize, u64),
     /// A process leaves the ring, and another one comes later.
     Leave(usize, u64),
     /// All processes leave and come back, one after the other.

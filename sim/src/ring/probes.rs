@@ -49,6 +49,12 @@ pub struct Probes {
     pub oldest_hint: (u64, PeerId),
     /// How many hints there were at the end.
     pub hints_left: usize,
+    /// The most members that a peer has waited for at one time.
+    pub awaited: usize,
+    /// The most messages that a peer has ignored because of their stamps.
+    pub ignored: u64,
+    /// When a peer has left for the last time.
+    pub left: u64,
     /// Which writes the network has delivered to whom.
     pub(super) delivered: BTreeSet<(Version, PeerId)>,
     /// Since when a peer is seen with a partition that it does not own.
@@ -60,6 +66,8 @@ impl Probes {
     pub(super) fn sample<'a>(&mut self, now: u64, peers: impl Iterator<Item = &'a Peer>) {
         let mut copies = BTreeMap::new();
         for peer in peers {
+            self.awaited = self.awaited.max(peer.awaited().len());
+            self.ignored = self.ignored.max(peer.skew().ignored);
             let Some(view) = peer.view() else { continue };
             for (&partition, held) in peer.partitions() {
                 if !held.is_empty() && !view.owns(peer.id(), partition) {

@@ -258,7 +258,10 @@ impl World {
             // No client of the simulation has commands.
             Output::Results(..) | Output::Run { .. } => {}
             Output::ChangedRings(_) => self.reach("changed rings"),
-            Output::Left | Output::Over => {
+            Output::Left | Output::Over | Output::ClockWasAhead => {
+                if matches!(output, Output::Left) {
+                    self.history.probes.left = self.now;
+                }
                 let rests = matches!(output, Output::Left) && self.now < self.active;
                 let rest = if rests { self.seats[seat].rest } else { 100 };
                 self.reach(if matches!(output, Output::Left) { "left" } else { "over" });
@@ -319,9 +322,16 @@ impl World {
                     self.at(now + time, Event::Begin(seat));
                 }
             }
+            Fault::Wipe(seat, time) => self.wipe(seat, time),
             Fault::Roll(rest) => all.for_each(|seat| self.waiting.push_back(Fault::Leave(seat, rest))),
             Fault::Lose(..) | Fault::Leave(..) => self.waiting.push_back(fault),
         }
+    }
+
+    fn wipe(&mut self, seat: usize, time: u64) {
+        self.reach("lost memory");
+        self.seats[seat].peer = None;
+        self.at(self.now + time, Event::Begin(seat));
     }
 
     fn sample(&mut self) {
@@ -342,11 +352,7 @@ impl World {
         let Some(fault) = self.waiting.pop_front() else { return };
         self.tell(|| format!("now: {fault:?}"));
         match fault {
-            Fault::Lose(seat, time) => {
-                self.reach("lost memory");
-                self.seats[seat].peer = None;
-                self.at(self.now + time, Event::Begin(seat));
-            }
+            Fault::Lose(seat, time) => self.wipe(seat, time),
             Fault::Leave(seat, time) => {
                 self.seats[seat].rest = time;
                 self.seats[seat].leaves = true;

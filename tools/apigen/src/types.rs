@@ -23,6 +23,7 @@ const KNOWN: &[&str] = &[
     "Bytes",
     "CallEnd",
     "CatchUp",
+    "Consistency",
     "ClientStatus",
     "Compare",
     "Duration",

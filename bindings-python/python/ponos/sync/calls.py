@@ -2228,12 +2228,18 @@ class Store(Held[V]):
     __slots__ = ()
 
     def get(
-        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> V | None:
         """Returns the value of a key; nothing if it is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
@@ -2241,23 +2247,29 @@ class Store(Held[V]):
         Consistency: shows every write that had returned.
         Cost: one round trip to the peers that keep the key.
         """
-        found = do(self._ask, "store.get", key, [answers, timeout])
+        found = do(self._ask, "store.get", key, [answers, level, timeout])
         return None if found is None else found.decoded()
 
     def entry(
-        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> StoreEntry[V] | None:
         """Returns the value of a key with its version; nothing if it is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`.
         Consistency: as `get`.
         Cost: as `get`.
         """
-        found = do(self._ask, "store.entry", key, [answers, timeout])
+        found = do(self._ask, "store.entry", key, [answers, level, timeout])
         return None if found is None else StoreEntry(*found)
 
     def owners(self, key: str, *, live: bool | None = None) -> Owners:
@@ -2272,19 +2284,27 @@ class Store(Held[V]):
         return Owners(*do(self._ask, "store.owners", key, [live]))
 
     def get_many(
-        self, keys: Topics, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        keys: Topics,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> list[StoreEntry[V]]:
         """Returns those of up to 1,000 keys that are there, with their values and versions.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`. If one key cannot be read, there is an error for all.
         Consistency: as `get` for each key; others may write some of them between the reads.
         Cost: that of one `get`: the keys are asked for together.
         """
-        return [StoreEntry(*each) for each in do(self._ask, "store.get_many", keys, [answers, timeout])]
+        return [
+            StoreEntry(*each) for each in do(self._ask, "store.get_many", keys, [answers, level, timeout])
+        ]
 
     def count(self) -> int:
         """Returns how many keys the store has in the whole ring.
@@ -2334,6 +2354,7 @@ class Store(Held[V]):
         if_version: str | None = None,
         if_value: V | NotGiven = ...,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
@@ -2345,6 +2366,7 @@ class Store(Held[V]):
         - `if_version`: Only if nobody has written the key since it had this version.
         - `if_value`: Only if the key has exactly this value.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2370,6 +2392,7 @@ class Store(Held[V]):
                     if_version,
                     given(if_value, self._encode),
                     answers,
+                    level,
                     stand_in,
                     timeout,
                 ],
@@ -2387,6 +2410,7 @@ class Store(Held[V]):
         if_version: str | None = None,
         if_value: V | NotGiven = ...,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> list[SetResult]:
@@ -2399,6 +2423,7 @@ class Store(Held[V]):
         - `if_version`: Only if nobody has written the key since it had this version.
         - `if_value`: Only if the key has exactly this value.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2422,6 +2447,7 @@ class Store(Held[V]):
                     if_version,
                     given(if_value, self._encode),
                     answers,
+                    level,
                     stand_in,
                     timeout,
                 ],
@@ -2436,6 +2462,7 @@ class Store(Held[V]):
         if_version: str | None = None,
         if_value: V | NotGiven = ...,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
@@ -2445,6 +2472,7 @@ class Store(Held[V]):
         - `if_version`: Only if nobody has written the key since it had this version.
         - `if_value`: Only if the key has exactly this value.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2457,7 +2485,7 @@ class Store(Held[V]):
                 self._ask,
                 "store.delete",
                 key,
-                [if_present, if_version, given(if_value, self._encode), answers, stand_in, timeout],
+                [if_present, if_version, given(if_value, self._encode), answers, level, stand_in, timeout],
             )
         )
 
@@ -2507,13 +2535,17 @@ class Store(Held[V]):
         payload: V,
         *,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        fanout: int | None = None,
         timeout: float | timedelta | None = None,
     ) -> list[V]:
         """Runs a command where a key of this store is kept, and returns the results: one, or those of all peers that
         have answered if several have to. The key need not exist.
 
         - `answers`: How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
-          With more, all of them run the command.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+        - `fanout`: How many of the peers that keep the key run the command: the first live ones. A `level` counts
+          among these. Default: 1 if one answer is enough, or else all.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key, or a payload over "max_value"; `NotFoundError` if no peer that keeps the
@@ -2525,7 +2557,14 @@ class Store(Held[V]):
         """
         return [
             each.decoded()
-            for each in do(self._ask, "store.execute", name, key, self._encode(payload), [answers, timeout])
+            for each in do(
+                self._ask,
+                "store.execute",
+                name,
+                key,
+                self._encode(payload),
+                [answers, level, fanout, timeout],
+            )
         ]
 
     def _open(self, kind: Callable[[Any], T], *args: object) -> T:
@@ -2563,12 +2602,18 @@ class Multistore(Held[V]):
     __slots__ = ()
 
     def get(
-        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> list[V]:
         """Returns the values of a key, each once; none if it is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
@@ -2576,36 +2621,52 @@ class Multistore(Held[V]):
         Consistency: shows every write that had returned.
         Cost: one round trip to the peers that keep the key.
         """
-        return [each.decoded() for each in do(self._ask, "multistore.get", key, [answers, timeout])]
+        return [each.decoded() for each in do(self._ask, "multistore.get", key, [answers, level, timeout])]
 
     def entries(
-        self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
     ) -> list[StoreEntry[V]]:
         """Returns the values of a key with their versions. If several programs have written one value, it is there
         several times.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`.
         Consistency: as `get`.
         Cost: as `get`.
         """
-        return [StoreEntry(*each) for each in do(self._ask, "multistore.entries", key, [answers, timeout])]
+        return [
+            StoreEntry(*each) for each in do(self._ask, "multistore.entries", key, [answers, level, timeout])
+        ]
 
-    def count(self, key: str, *, answers: int | None = None, timeout: float | timedelta | None = None) -> int:
+    def count(
+        self,
+        key: str,
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        timeout: float | timedelta | None = None,
+    ) -> int:
         """Returns the sum of a counter; 0 if the key is absent.
 
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`; `InvalidError` if a value of the key is no whole number.
         Consistency: as `get`.
         Cost: as `get`.
         """
-        return do(self._ask, "multistore.count", key, [answers, timeout])
+        return do(self._ask, "multistore.count", key, [answers, level, timeout])
 
     def page(self, after: str) -> list[StoreEntry[V]]:
         """Returns the values of up to 1,000 keys, with their versions: those of the keys that follow `after` in the
@@ -2627,6 +2688,7 @@ class Multistore(Held[V]):
         ttl: float | timedelta | None = None,
         seen: Topics | None = None,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
@@ -2636,6 +2698,7 @@ class Multistore(Held[V]):
         - `seen`: The versions of the values that you have seen: exactly these are replaced. Default: all that the key
           has now, which costs a read.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2648,7 +2711,11 @@ class Multistore(Held[V]):
         """
         return Kept(
             *do(
-                self._ask, "multistore.set", key, self._encode(value), [ttl, seen, answers, stand_in, timeout]
+                self._ask,
+                "multistore.set",
+                key,
+                self._encode(value),
+                [ttl, seen, answers, level, stand_in, timeout],
             )
         )
 
@@ -2658,6 +2725,7 @@ class Multistore(Held[V]):
         *,
         seen: Topics | None = None,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
@@ -2666,6 +2734,7 @@ class Multistore(Held[V]):
         - `seen`: The versions of the values that you have seen: exactly these are replaced. Default: all that the key
           has now, which costs a read.
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2674,7 +2743,7 @@ class Multistore(Held[V]):
         Consistency: as `set`.
         Cost: as `set`.
         """
-        return Kept(*do(self._ask, "multistore.delete", key, [seen, answers, stand_in, timeout]))
+        return Kept(*do(self._ask, "multistore.delete", key, [seen, answers, level, stand_in, timeout]))
 
     def add(
         self,
@@ -2682,12 +2751,14 @@ class Multistore(Held[V]):
         value: V,
         *,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
         """Adds a value to those of a key, unless it is among them.
 
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2696,7 +2767,9 @@ class Multistore(Held[V]):
         Consistency: if somebody removes the same value at the same time, it stays.
         Cost: two round trips to the peers that keep the key.
         """
-        return Kept(*do(self._ask, "multistore.add", key, self._encode(value), [answers, stand_in, timeout]))
+        return Kept(
+            *do(self._ask, "multistore.add", key, self._encode(value), [answers, level, stand_in, timeout])
+        )
 
     def incr(
         self,
@@ -2704,6 +2777,7 @@ class Multistore(Held[V]):
         by: int = 1,
         *,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> int:
@@ -2714,6 +2788,7 @@ class Multistore(Held[V]):
         sets it back to 0.
 
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2724,7 +2799,7 @@ class Multistore(Held[V]):
         same time, this may stay with all that the process has added.
         Cost: two round trips to the peers that keep the key.
         """
-        return do(self._ask, "multistore.incr", key, by, [answers, stand_in, timeout])
+        return do(self._ask, "multistore.incr", key, by, [answers, level, stand_in, timeout])
 
     def remove(
         self,
@@ -2732,12 +2807,14 @@ class Multistore(Held[V]):
         value: V,
         *,
         answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
         stand_in: bool = False,
         timeout: float | timedelta | None = None,
     ) -> Kept:
         """Removes a value from those of a key. If it is not among them, nothing changes.
 
         - `answers`: How many peers have to have it. Default: as the store says.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
           miss it for a while.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
@@ -2747,7 +2824,7 @@ class Multistore(Held[V]):
         Cost: two round trips to the peers that keep the key.
         """
         return Kept(
-            *do(self._ask, "multistore.remove", key, self._encode(value), [answers, stand_in, timeout])
+            *do(self._ask, "multistore.remove", key, self._encode(value), [answers, level, stand_in, timeout])
         )
 
     def __iter__(self) -> Iterator[StoreEntry[V]]:
@@ -2783,34 +2860,75 @@ class Ring(Held[Any]):
     __slots__ = ()
 
     @overload
-    def store(self, name: str, *, codec: None = ..., answers: int | None = ...) -> Store[bytes]: ...
+    def store(
+        self,
+        name: str,
+        *,
+        codec: None = ...,
+        answers: int | None = ...,
+        level: Literal["one", "quorum", "all"] | None = ...,
+    ) -> Store[bytes]: ...
 
     @overload
-    def store(self, name: str, *, codec: Codec[V], answers: int | None = ...) -> Store[V]: ...
+    def store(
+        self,
+        name: str,
+        *,
+        codec: Codec[V],
+        answers: int | None = ...,
+        level: Literal["one", "quorum", "all"] | None = ...,
+    ) -> Store[V]: ...
 
-    def store(self, name: str, *, codec: Codec[Any] | None = None, answers: int | None = None) -> Store[Any]:
+    def store(
+        self,
+        name: str,
+        *,
+        codec: Codec[Any] | None = None,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+    ) -> Store[Any]:
         """Opens a store of this name: a part of the ring's keys with names of its own.
 
         `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
 
         - `answers`: How many peers have to answer each call that says nothing else. Default: most of those that keep
           the key.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces).
         Cost: none.
         """
         codec = known(codec)
-        handle = do(self._ask, "ring.store", name, codec.name, [answers])
+        handle = do(self._ask, "ring.store", name, codec.name, [answers, level])
         return Store(handle if codec is raw else Handle(handle, codec=codec), codec, name)
 
     @overload
-    def multistore(self, name: str, *, codec: None = ..., answers: int | None = ...) -> Multistore[bytes]: ...
+    def multistore(
+        self,
+        name: str,
+        *,
+        codec: None = ...,
+        answers: int | None = ...,
+        level: Literal["one", "quorum", "all"] | None = ...,
+    ) -> Multistore[bytes]: ...
 
     @overload
-    def multistore(self, name: str, *, codec: Codec[V], answers: int | None = ...) -> Multistore[V]: ...
+    def multistore(
+        self,
+        name: str,
+        *,
+        codec: Codec[V],
+        answers: int | None = ...,
+        level: Literal["one", "quorum", "all"] | None = ...,
+    ) -> Multistore[V]: ...
 
     def multistore(
-        self, name: str, *, codec: Codec[Any] | None = None, answers: int | None = None
+        self,
+        name: str,
+        *,
+        codec: Codec[Any] | None = None,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
     ) -> Multistore[Any]:
         """Opens a store of this name whose keys can have several values. It has nothing in common with a `store` of the
         same name.
@@ -2819,6 +2937,7 @@ class Ring(Held[Any]):
 
         - `answers`: How many peers have to answer each call that says nothing else. Default: most of those that keep
           the key.
+        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces).
         Cost: none.
@@ -2834,7 +2953,7 @@ class Ring(Held[Any]):
             ring.leave()
         """
         codec = known(codec)
-        handle = do(self._ask, "ring.multistore", name, codec.name, [answers])
+        handle = do(self._ask, "ring.multistore", name, codec.name, [answers, level])
         return Multistore(handle if codec is raw else Handle(handle, codec=codec), codec, name)
 
     @property
@@ -2872,9 +2991,9 @@ class Ring(Held[Any]):
         return [Owners(*each) for each in do(self._ask, "ring.layout")]
 
     def declare_lost(self, peers: Topics) -> None:
-        """Declares peers permanently lost, by their addresses, so that a ring that has lost most of its members goes on
-        without them. Otherwise it waits for them: they could still be there, in another part of a split network. If
-        you can, start a lost peer again at its address instead: then the ring goes on by itself.
+        """Declares peers permanently lost, by their addresses, so that a ring goes on without those that its status
+        lists in `waiting_for`. Otherwise it waits for them: they could still be there, in another part of a split
+        network. If you can, start a lost peer again at its address instead: then the ring goes on by itself.
 
         Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two for one
         key only the later one will count.

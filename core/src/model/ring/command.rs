@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
+use super::quorum::Level;
 use super::record::Key;
 use super::{AGAIN, PeerId};
 
@@ -51,12 +52,29 @@ pub enum Missed {
 /// What the program is told: a result for each owner that has answered.
 pub type Results = Result<Vec<Bytes>, Missed>;
 
+/// How many owners a command needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Reach {
+    /// How many run it (N). If that is not said: one if one answer is enough, or else all.
+    pub fanout: Option<usize>,
+    /// How many of those have to answer.
+    pub answers: Level,
+}
+
+impl Reach {
+    /// How many of so many owners run it, and how many have to answer.
+    fn of(self, owners: usize) -> (usize, usize) {
+        let usual = if self.answers == Level::Count(1) { 1 } else { owners };
+        let fanout = self.fanout.unwrap_or(usual).min(owners);
+        (fanout, self.answers.of(fanout))
+    }
+}
+
 /// A command that is under way.
 #[derive(Clone, Debug)]
 pub struct Command {
     order: Arc<Order>,
-    /// How many owners have to answer.
-    answers: usize,
+    reach: Reach,
     /// When it is given up, in milliseconds by the clock here.
     end: u64,
     /// When each owner was asked last.
@@ -67,8 +85,8 @@ pub struct Command {
 impl Command {
     /// One that was not asked for yet.
     #[must_use]
-    pub const fn new(order: Arc<Order>, answers: usize, end: u64) -> Self {
-        Self { order, answers, end, asked: BTreeMap::new(), ended: BTreeMap::new() }
+    pub const fn new(order: Arc<Order>, reach: Reach, end: u64) -> Self {
+        Self { order, reach, end, asked: BTreeMap::new(), ended: BTreeMap::new() }
     }
 
     /// What is to be run.
@@ -83,14 +101,21 @@ impl Command {
         self.end.saturating_sub(now)
     }
 
-    /// Who is to be asked now, of these owners: one after the other if one answer is enough, or else all.
+    /// Who is to be asked now, of these owners: the first live ones that have not answered.
     pub fn asks(&mut self, owners: &[PeerId], now: u64, is_there: impl Fn(PeerId) -> bool) -> Vec<PeerId> {
         let open = owners.iter().copied().filter(|owner| !self.ended.contains_key(owner) && is_there(*owner));
-        let open: Vec<PeerId> = open.take(if self.answers == 1 { 1 } else { owners.len() }).collect();
+        let open: Vec<PeerId> = open.take(self.places(owners)).collect();
         let is_due = |owner: &PeerId| self.asked.get(owner).is_none_or(|asked| now >= asked + AGAIN);
         let due: Vec<PeerId> = open.into_iter().filter(is_due).collect();
         self.asked.extend(due.iter().map(|owner| (*owner, now)));
         due
+    }
+
+    /// How many more owners may run it.
+    fn places(&self, owners: &[PeerId]) -> usize {
+        let ran =
+            self.ended.values().filter(|outcome| matches!(outcome, Outcome::Done(_) | Outcome::Failed(_)));
+        self.reach.of(owners.len()).0.saturating_sub(ran.count())
     }
 
     /// An owner has answered.
@@ -108,7 +133,7 @@ impl Command {
             _ => None,
         });
         let results: Vec<Bytes> = results.collect();
-        let (count, wanted) = (results.len(), self.answers);
+        let (count, wanted) = (results.len(), self.reach.of(owners.len()).1);
         if count >= wanted {
             return Some(Ok(results));
         }
@@ -116,11 +141,8 @@ impl Command {
             return Some(Err(Missed::TooFew(owners.len(), wanted)));
         }
         let open = owners.iter().filter(|owner| !self.ended.contains_key(owner)).count();
-        let refusal = self.refusal();
-        // With one answer, what a handler says of its failure is the answer.
-        let has_failed = wanted == 1 && matches!(refusal, Some(Outcome::Failed(_)));
-        match refusal {
-            Some(refusal) if has_failed || count + open < wanted => {
+        match self.refusal() {
+            Some(refusal) if count + open.min(self.places(owners)) < wanted => {
                 Some(Err(Missed::Refused(refusal.clone())))
             }
             _ => (now >= self.end).then_some(Err(Missed::Late(count, wanted))),

@@ -6,8 +6,12 @@ const OWNERS: [PeerId; 3] = [1, 2, 3];
 
 /// A command that waits for so many answers until 1,000.
 fn command(answers: usize) -> Command {
+    reaching(None, Level::Count(answers))
+}
+
+fn reaching(fanout: Option<usize>, answers: Level) -> Command {
     let order = Order { name: "greet".to_owned(), key: Key::from_static(b"ann"), payload: Bytes::new() };
-    Command::new(Arc::new(order), answers, 1_000)
+    Command::new(Arc::new(order), Reach { fanout, answers }, 1_000)
 }
 
 fn done(result: &'static str) -> Outcome {
@@ -62,4 +66,23 @@ fn what_cannot_get_its_answers_any_more_is_given_up_at_once() {
     two.ended(2, Outcome::Unknown);
     assert_eq!(two.results(&OWNERS, 0), Some(Err(Missed::Refused(failed()))));
     assert_eq!(command(4).results(&OWNERS, 0), Some(Err(Missed::TooFew(3, 4))));
+}
+
+#[test]
+fn the_fanout_says_how_many_owners_run_it_and_a_level_counts_among_those() {
+    let mut two = reaching(Some(2), Level::All);
+    assert_eq!(two.asks(&OWNERS, 0, |_| true), [1, 2]);
+    two.ended(1, done("a"));
+    assert_eq!(two.asks(&OWNERS, 200, |_| true), [2], "the third owner is not needed");
+    two.ended(2, Outcome::Unknown);
+    assert_eq!(two.asks(&OWNERS, 200, |_| true), [3], "the second one has no handler");
+    two.ended(3, done("c"));
+    assert_eq!(two.results(&OWNERS, 300), Some(Ok(vec!["a".into(), "c".into()])));
+
+    let mut first = reaching(Some(9), Level::Count(1));
+    assert_eq!(first.asks(&OWNERS, 0, |_| true), OWNERS);
+    first.ended(1, Outcome::Failed("not here".to_owned()));
+    assert_eq!(first.results(&OWNERS, 0), None, "others still run it");
+    first.ended(3, done("c"));
+    assert_eq!(first.results(&OWNERS, 0), Some(Ok(vec!["c".into()])));
 }

@@ -103,7 +103,7 @@ mod tests {
         let member = Member { id: 2, seat: Seat { name: 2, weight: 1, zone: 2 } };
         for (leaves, silence) in [(true, THERE), (false, MAYBE_THERE)] {
             let mut company = Company::default();
-            company.beat(Beat { member, synced: 0, leaves, lacks_memory: false }, None, 0);
+            company.beat(Beat { member, synced: 0, leaves, lacks_memory: false, is_behind: false }, None, 0);
             company.forget(&BTreeSet::new(), silence - 1);
             assert_eq!([silence - 1, silence].map(|now| company.is_last(1, now)), [false, true]);
         }

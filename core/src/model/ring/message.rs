@@ -111,6 +111,8 @@ pub struct Beat {
     pub leaves: bool,
     /// Whether its records take all the memory that they may take.
     pub lacks_memory: bool,
+    /// Whether it has lately ignored a peer whose clock is too far ahead of its own.
+    pub is_behind: bool,
 }
 
 /// A question for records.

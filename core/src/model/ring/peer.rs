@@ -11,13 +11,16 @@ mod meet;
 mod progress;
 mod repair;
 mod serve;
+mod skew;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use self::list::OpenListing;
 pub use self::progress::Pulled;
-use super::command::{Command, Order, Outcome, Results};
+pub use self::skew::Skew;
+use self::skew::Verdict;
+use super::command::{Command, Order, Outcome, Reach, Results};
 use super::company::{BEAT, Company};
 use super::layout::{Member, Sizes};
 use super::message::{Beat, Body, Message};
@@ -33,7 +36,7 @@ use super::turns::Turns;
 use super::view::{View, ViewId};
 use super::vote::{Proposal, Voter};
 use super::{PartitionId, PeerId};
-use crate::limits::RING_CALL;
+use crate::limits::{RING_CALL, RING_PARTITIONS};
 
 /// How often a peer needs a tick, in milliseconds.
 pub const TICK: u64 = 100;
@@ -50,8 +53,6 @@ pub struct Rules {
     pub sizes: Sizes,
     /// How long a member may be silent before others get its partitions.
     pub remove_after: u64,
-    /// How long a ring waits for a silent member that may be the last one to have something. Then that is lost.
-    pub abandon_after: u64,
     /// How long a deleted key is remembered at least. For half of it a peer keeps what it does not own and the owners have not
     /// taken, or what it had when it was cut off from the others: later that could bring back what was deleted.
     pub remember: u64,
@@ -61,13 +62,11 @@ pub struct Rules {
 
 impl Default for Rules {
     fn default() -> Self {
-        let sizes = Sizes { partitions: 1_024, copies: 3 };
         Self {
             min_members: 1,
             is_unknown: false,
-            sizes,
+            sizes: Sizes { partitions: RING_PARTITIONS, copies: 3 },
             remove_after: 30_000,
-            abandon_after: 300_000,
             remember: 4 * RING_CALL,
             max_memory: usize::MAX,
         }
@@ -93,7 +92,7 @@ pub enum Input {
     /// The program calls. The number names the call in its [reply](Output::Reply).
     Call(u64, Key, Op, Options),
     /// The program wants the owners of a key to run a command: so many have to answer, in so many milliseconds.
-    Execute(u64, Order, usize, u64),
+    Execute(u64, Order, Reach, u64),
     /// The program has [run](Output::Run) a command of this peer, with this number. There is no outcome if it took too long.
     Ran(PeerId, u64, Option<Outcome>),
     /// The program says that these members are gone for good, with all that they had.
@@ -130,6 +129,8 @@ pub enum Output {
     Left,
     /// This life of the peer is over: there is a later one.
     Over,
+    /// This life of the peer is over: its clock was far ahead, and the ring has gone on without it. Begin another one.
+    ClockWasAhead,
 }
 
 /// A request under way.
@@ -148,6 +149,7 @@ pub struct Peer {
     me: Member,
     now: Moment,
     clock: Clock,
+    skew: Skew,
     view: Option<Arc<View>>,
     /// Since when it hears others; none as long as it has not begun.
     awake: Option<u64>,
@@ -210,6 +212,7 @@ impl Peer {
             me,
             now: Moment::default(),
             clock: Clock::default(),
+            skew: Skew::default(),
             view: None,
             awake: None,
             woke: 0,
@@ -278,7 +281,7 @@ impl Peer {
             Input::Message(from, message) => self.hear(from, message),
             Input::Call(call, _, Op::List(wanted), options) => self.list(call, wanted, options),
             Input::Call(call, key, op, options) => self.call(call, key, op, options),
-            Input::Execute(call, order, answers, patience) => self.execute(call, order, answers, patience),
+            Input::Execute(call, order, reach, patience) => self.execute(call, order, reach, patience),
             Input::Ran(from, call, outcome) => self.ran(from, call, outcome),
             Input::Lost(peers) => self.lost.extend(peers),
             Input::Leave => {
@@ -315,22 +318,21 @@ impl Peer {
     }
 
     fn hear(&mut self, from: PeerId, message: Message) {
-        // What is very old could bring back what was deleted and is forgotten.
-        let is_old = message.stamp.ms() + self.rules.remember / 2 < self.clock.now(self.now.wall).ms();
-        if is_old || !self.clock.hear(message.stamp, self.now.wall) {
-            return;
-        }
-        let mine = self.view_id();
+        let (mine, theirs) = (self.view_id(), message.view);
+        let verdict = self.check_clock(from, &message);
         match message.body {
-            Body::Beat(beat) => self.has_news |= self.company.beat(beat, message.view, self.now.here),
+            // A peer with a wrong clock still has to learn that the ring has gone on.
+            Body::Beat(_) if verdict == Verdict::Skewed && theirs < mine => {}
+            _ if verdict != Verdict::Accepted => return,
+            Body::Beat(beat) => self.has_news |= self.company.beat(beat, theirs, self.now.here),
             Body::View(view) => return self.turn(view),
-            body if message.view == mine => return self.answer(from, body),
+            body if theirs == mine => return self.answer(from, body),
             _ => {}
         }
         // Who is behind gets the view of the other, and then sends again what it wants.
-        if let Some(view) = self.view.clone().filter(|_| message.view < mine) {
+        if let Some(view) = self.view.clone().filter(|_| theirs < mine) {
             self.send(from, Body::View(view));
-        } else if message.view > mine {
+        } else if theirs > mine {
             self.send(from, Body::Beat(self.hello()));
         }
     }
@@ -384,7 +386,8 @@ impl Peer {
             layouts.into_iter().find(|layout| self.sync.is_whole(layout)).map(|layout| layout.number())
         });
         let lacks_memory = self.bytes() >= self.rules.max_memory;
-        Beat { member: self.me, synced: whole.unwrap_or(0), leaves: self.leaves, lacks_memory }
+        let is_behind = self.now.here < self.skew.behind_until;
+        Beat { member: self.me, synced: whole.unwrap_or(0), leaves: self.leaves, lacks_memory, is_behind }
     }
 
     fn partition_of(&self, key: &Key) -> PartitionId {

@@ -6,8 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::super::super::hash::stable;
 use super::*;
-
-const PARTITIONS: u16 = 1_024;
+use crate::limits::RING_PARTITIONS as PARTITIONS;
 
 fn seat(name: &str, weight: u8, zone: &str) -> Seat {
     Seat { name: stable(name.as_bytes()), weight, zone: stable(zone.as_bytes()) }
@@ -53,28 +52,31 @@ fn no_member_has_more_than_a_tenth_above_the_mean() {
         for count in 3..=10 {
             for copies in 1..=3 {
                 let loads = loads(&equal(draw, count), copies);
-                let mean = usize::from(PARTITIONS) * copies / count;
-                assert!(loads.iter().all(|load| load * 10 <= mean * 11), "{count} members: {loads:?}");
+                let all = usize::from(PARTITIONS) * copies;
+                assert!(loads.iter().all(|load| load * count * 10 <= all * 11), "{count} members: {loads:?}");
             }
         }
     }
 }
 
+/// The least that can move is the share of the newcomer: 1 / (n + 1) of all copies.
 #[test]
-fn little_more_moves_than_what_a_newcomer_gets() {
-    let (mut moved, mut least) = (0, 0);
-    for draw in 0..10 {
-        for count in 3..=10 {
-            let (before, after) = (equal(draw, count), equal(draw, count + 1));
-            for (old, new) in place(&before, PARTITIONS, 3).iter().zip(&place(&after, PARTITIONS, 3)) {
-                let old: BTreeSet<&usize> = old[..3].iter().collect();
-                moved += new[..3].iter().filter(|at| !old.contains(at)).count();
-                least += usize::from(new[..3].contains(&count));
-            }
+fn little_more_moves_than_the_share_of_a_newcomer() {
+    for copies in 1..=3 {
+        let mut ratios = Vec::new();
+        for (draw, count) in (0..10).flat_map(|draw| (3..=10).map(move |count| (draw, count))) {
+            let [before, after] =
+                [count, count + 1].map(|count| place(&equal(draw, count), PARTITIONS, copies));
+            let new = |(old, new): (&Vec<usize>, &Vec<usize>)| {
+                new[..copies].iter().filter(|at| !old[..copies].contains(at)).count()
+            };
+            let moved: usize = before.iter().zip(&after).map(new).sum();
+            ratios.push(moved * (count + 1) * 100 / (usize::from(PARTITIONS) * copies));
         }
+        let (mean, worst) = (ratios.iter().sum::<usize>() / ratios.len(), ratios.iter().max());
+        println!("{copies} copies: {mean} % of the share on average, {worst:?} % at most");
+        assert!(mean <= 115 && worst <= Some(&150), "{copies} copies: {ratios:?}");
     }
-    println!("{moved} copies moved, {least} of them to newcomers");
-    assert!(moved * 100 <= least * 110, "{moved} copies moved, {least} of them to newcomers");
 }
 
 #[test]
@@ -103,7 +105,8 @@ fn each_owns_as_much_as_it_weighs() {
         (0_u8..6).map(|at| seat(&at.to_string(), [1, 1, 2, 2, 4, 4][usize::from(at)], "")).collect();
     let loads = loads(&seats, 1);
     for (load, seat) in loads.iter().zip(&seats) {
-        let share = usize::from(PARTITIONS) * usize::from(seat.weight) / 14;
+        // Both are multiplied by the sum of the weights.
+        let (load, share) = (load * 14, usize::from(PARTITIONS) * usize::from(seat.weight));
         assert!(load * 10 >= share * 8 && load * 10 <= share * 11, "{loads:?}");
     }
 }

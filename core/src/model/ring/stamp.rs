@@ -120,11 +120,14 @@ impl FromStr for Version {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Clock {
     last: Stamp,
+    /// The latest time that the machine's clock has shown: peers whose clocks are set back together still accept each other's stamps.
+    latest: u64,
 }
 
 impl Clock {
     /// A new stamp. `wall` is what the machine's clock shows.
     pub fn next(&mut self, wall: u64) -> Stamp {
+        self.latest = self.latest.max(wall);
         self.last = Stamp(self.last.0 + 1).max(Stamp::at(wall));
         self.last
     }
@@ -135,9 +138,16 @@ impl Clock {
         self.last.max(Stamp::at(wall))
     }
 
+    /// Whether its stamps are too far ahead of the machine's clock, because that was set back.
+    #[must_use]
+    pub const fn is_ahead(&self, wall: u64) -> bool {
+        self.last.ms() > wall + AHEAD
+    }
+
     /// Takes in a stamp of another. Whether it is credible: else one wrong clock would set those of all.
     pub fn hear(&mut self, stamp: Stamp, wall: u64) -> bool {
-        let is_credible = stamp.ms() <= wall + AHEAD;
+        self.latest = self.latest.max(wall);
+        let is_credible = stamp.ms() <= self.latest + AHEAD;
         if is_credible {
             self.last = self.last.max(stamp);
         }

@@ -283,6 +283,7 @@ pub(super) fn taken(name: &str, kind: &Type) -> Option<(&'static str, &'static s
             "WhenBehind" => ("what Behind", "string(what)"),
             "CatchUp" => ("how CatchUp", "string(how)"),
             "Moves" => ("when Moves", "string(when)"),
+            "Consistency" => ("level Consistency", "string(level)"),
             "Overlap" => ("how Overlap", "string(how)"),
             "f64" => ("factor float64", "factor"),
             "u64" | "usize" | "u32" | "u16" | "u8" => ("n int", "n"),

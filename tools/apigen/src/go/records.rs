@@ -30,6 +30,7 @@ const CHOICES: &[(&str, &str, &str, bool)] = &[
     ("Moves", "Moves", "Moves", false),
     ("Ordering", "Order", "Order", false),
     ("Overlap", "Overlap", "Overlap", false),
+    ("Consistency", "Consistency", "Level", false),
     ("Reason", "Reason", "Reason", true),
     ("RingEventKind", "RingEventKind", "Ring", false),
     ("Shape", "Shape", "Shape", true),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::super::PeerId;
-use super::super::command::{Command, Missed, Order, Outcome};
+use super::super::command::{Command, Missed, Order, Outcome, Reach};
 use super::super::message::Body;
 use super::{Output, Peer};
 
@@ -11,8 +11,8 @@ use super::{Output, Peer};
 const MOST: usize = 1_024;
 
 impl Peer {
-    pub(super) fn execute(&mut self, call: u64, order: Order, answers: usize, patience: u64) {
-        let command = Command::new(Arc::new(order), answers, self.now.here + patience);
+    pub(super) fn execute(&mut self, call: u64, order: Order, reach: Reach, patience: u64) {
+        let command = Command::new(Arc::new(order), reach, self.now.here + patience);
         self.commands.insert(call, command);
         self.go_on_with(call);
     }

@@ -149,7 +149,11 @@ impl Peer {
         let mut members: Vec<Member> =
             newest.members().iter().filter(|member| !self.is_gone(member)).copied().collect();
         let is_told = !self.lost.is_subset(view.lost());
-        if view.is_moving() && members.len() == newest.members().len() && !is_told {
+        if view.is_moving()
+            && members.len() == newest.members().len()
+            && !is_told
+            && !self.has_successor(view)
+        {
             return None;
         }
         let last = members.first().copied();
@@ -162,6 +166,40 @@ impl Peer {
         members.sort_by_key(|member| member.id);
         let before = if is_told { &view.without(&self.lost) } else { view };
         (!members.is_empty() && (is_told || members != newest.members())).then(|| before.moving(members))
+    }
+
+    /// Whether a member that the ring waits for was restarted. Once its successor is a member, nobody waits for its memory.
+    fn has_successor(&self, view: &View) -> bool {
+        let is_restarted = |id: &PeerId| {
+            let mut staying = self.company.there(self.now.here).filter(|beat| !beat.leaves);
+            staying.any(|beat| view.follows(&beat.member, *id))
+        };
+        self.awaited().iter().any(is_restarted)
+    }
+
+    /// The members that have long been silent, and without which there can be no next view, or no hand-over of some partition.
+    #[must_use]
+    pub fn awaited(&self) -> BTreeSet<PeerId> {
+        let Some(view) = &self.view else { return BTreeSet::new() };
+        let (old, now) = (view.oldest(), self.now.here);
+        let voters = || old.members().iter().map(|member| member.id);
+        let is_silent = |id: &PeerId| {
+            let heard = self.company.heard(*id).or(self.awake).unwrap_or(now);
+            *id != self.me.id && now >= heard + self.rules.remove_after && !view.is_lost(*id)
+        };
+        let silent: BTreeSet<PeerId> = voters().filter(is_silent).collect();
+        if silent.is_empty() {
+            return silent;
+        }
+        let lacking = |mut group: Vec<PeerId>, quorum: fn(usize) -> usize| {
+            let needed = quorum(group.len());
+            group.retain(|id| !view.is_lost(*id));
+            let has_quorum = group.iter().filter(|id| !silent.contains(id)).count() >= needed;
+            group.retain(|id| !has_quorum && silent.contains(id));
+            group
+        };
+        let owners = (0..old.sizes().partitions).flat_map(|id| lacking(old.owners(id).collect(), enough));
+        owners.chain(lacking(voters().collect(), majority)).collect()
     }
 
     fn leaves(&self, peer: PeerId) -> bool {

@@ -17,10 +17,8 @@ impl Peer {
     pub(super) fn repair(&mut self) {
         let Some(view) = self.view.clone() else { return };
         let now = self.now.here;
-        let silent =
-            |peer| self.company.heard(peer).unwrap_or(0).max(self.turned) + self.rules.abandon_after < now;
-        let is_lost = |peer| view.is_lost(peer) || silent(peer);
-        self.sync.go_on(&view, now, |peer| self.company.is_there(peer, now), is_lost);
+        // Silence is no proof of a loss, however long it lasts: the others may be in another part of a split network.
+        self.sync.go_on(&view, now, |peer| self.company.is_there(peer, now), |peer| view.is_lost(peer));
         if now >= self.offer {
             self.offer = now + OFFER;
             self.mix(&view);
