@@ -23,16 +23,15 @@ use ponos_tests::soak::ring::peers::Peers;
 /// Says to the program that it runs in a network of its own.
 const IS_APART: &str = "PONOS_SOAK_APART";
 
-/// How long a fault lasts, and how long there is none after it, in seconds.
-const LASTS: (u64, u64) = (1, 12);
-const CALM: (u64, u64) = (6, 10);
+/// How long there is no fault after one has ended, in seconds.
+const CALM: (u64, u64) = (5, 9);
 
 /// Calls may take longer for so long after a fault.
 const AFTER: Duration = Duration::from_secs(3);
 
-/// A run shows too little with fewer calls in a second, or with more seconds from one fault to the next.
+/// A run shows too little with fewer successful calls in a second, or with fewer faults in an hour.
 const RATE: u64 = 2_000;
-const BETWEEN: u64 = 20;
+const FAULTS: u64 = 200;
 
 /// Both are averages, which are checked from this length of a run on: in a shorter one, a few long faults decide them.
 const AVERAGED: Duration = Duration::from_secs(600);
@@ -94,7 +93,7 @@ async fn soak(duration: Duration, seed: u64) -> Result<Vec<String>, String> {
         load.is_calm.store(false, Ordering::Relaxed);
         let fault = Fault::roll(&mut dice);
         let failed = |what| format!("{fault:?} after {:?}: {what}", begun.elapsed());
-        fault.happen(&mut peers, seconds(&mut dice, LASTS)).await.map_err(failed)?;
+        fault.happen(&mut peers, seconds(&mut dice, fault.lasts())).await.map_err(failed)?;
         slowest = slowest.max(peers.healed().await.map_err(failed)?);
         let kind = format!("{fault:?}").chars().take_while(char::is_ascii_alphabetic).collect();
         *faults.entry(kind).or_default() += 1;
@@ -108,7 +107,7 @@ async fn soak(duration: Duration, seed: u64) -> Result<Vec<String>, String> {
             println!("{:>5} s, {faults:?}: {}", begun.elapsed().as_secs(), load.told());
         }
     }
-    let weak = check_load(begun.elapsed(), load.calls(), faults.values().sum());
+    let weak = check_load(begun.elapsed(), load.succeeded(), faults.values().sum());
     load.ends.store(true, Ordering::Relaxed);
     for caller in callers {
         caller.await.map_err(|error| error.to_string())?;
@@ -120,13 +119,13 @@ async fn soak(duration: Duration, seed: u64) -> Result<Vec<String>, String> {
         begun.elapsed().as_secs()
     );
     println!("{}", load.told());
-    Ok(load.broken().into_iter().chain(weak).collect())
+    Ok(load.broken().into_iter().chain(load.exceeded()).chain(weak).collect())
 }
 
 /// Prints how hard a run was, and complains if it was too easy.
 fn check_load(time: Duration, calls: u64, faults: u64) -> Option<String> {
-    let (rate, between) = (calls / time.as_secs().max(1), time.as_secs().div_ceil(faults.max(1)));
-    println!("{rate} calls/s, a fault every {between} s");
-    (time >= AVERAGED && (rate < RATE || between > BETWEEN))
-        .then(|| format!("a run needs {RATE} calls/s and a fault every {BETWEEN} s"))
+    let [rate, hourly] = [calls, faults * 3_600].map(|count| count / time.as_secs().max(1));
+    println!("{rate} successful calls/s, {faults} faults, {hourly} in an hour");
+    (time >= AVERAGED && (rate < RATE || hourly < FAULTS))
+        .then(|| format!("a run needs {RATE} successful calls/s and {FAULTS} faults in an hour"))
 }

@@ -23,21 +23,30 @@ pub enum Fault {
     Deafen(usize),
     /// Little reaches it, and late.
     Slow(usize),
+    /// A fifth of the packets to it are lost.
+    Loss(usize),
 }
 
 impl Fault {
     /// Rolls one.
     pub const fn roll(dice: &mut Chance) -> Self {
         let peer = dice.below(PEERS as u64) as usize;
-        match dice.below(20) {
+        match dice.below(22) {
             0..=4 => Self::Kill(peer),
             5..=7 => Self::Leave(peer),
             8 => Self::Roll,
             9..=11 => Self::Pause(peer),
             12..=15 => Self::Split(peer, dice.percent(70)),
             16 | 17 => Self::Deafen(peer),
-            _ => Self::Slow(peer),
+            18 | 19 => Self::Slow(peer),
+            _ => Self::Loss(peer),
         }
+    }
+
+    /// How long it may last, in seconds. The longest pauses reach the time after which a member is replaced.
+    #[must_use]
+    pub const fn lasts(self) -> (u64, u64) {
+        if matches!(self, Self::Pause(_)) { (1, 30) } else { (1, 12) }
     }
 
     /// Has it happen, and ends it after a while.
@@ -76,6 +85,11 @@ impl Fault {
                 peers.port(peer).slow();
                 tokio::time::sleep(lasts).await;
                 peers.port(peer).free();
+            }
+            Self::Loss(peer) => {
+                peers.port(peer).lose(true);
+                tokio::time::sleep(lasts).await;
+                peers.port(peer).lose(false);
             }
         }
         Ok(())

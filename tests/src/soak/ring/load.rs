@@ -27,6 +27,13 @@ const EVERY: Duration = Duration::from_millis(25);
 /// How long a call may be in vain at the end.
 const PATIENCE: Duration = Duration::from_secs(30);
 
+/// In percent: how many of all calls may end without a known outcome, and how many calls in calm times have to succeed.
+const UNKNOWN: u64 = 5;
+const AVAILABLE: u64 = 99;
+
+/// What a driver answers, or why it does not.
+type Answer = Result<Result<Value, Value>, String>;
+
 /// What the callers and those who look on have in common.
 #[derive(Debug, Default)]
 pub struct Load {
@@ -36,7 +43,11 @@ pub struct Load {
     pub ends: AtomicBool,
     /// Whether nothing is wrong, and nothing was a moment ago.
     pub is_calm: AtomicBool,
-    calls: AtomicU64,
+    succeeded: AtomicU64,
+    /// How many writes have failed that may have been applied.
+    unknown: AtomicU64,
+    /// How many calls each peer has.
+    in_flight: [AtomicU64; PEERS],
     /// How calls have ended that were not done, by their errors; those in calm times apart.
     failed: Mutex<BTreeMap<(bool, String), u64>>,
     /// How many calls in calm times took how many milliseconds.
@@ -51,9 +62,41 @@ impl Load {
         (0..CALLERS).map(caller).collect()
     }
 
-    /// How many calls have ended.
-    pub fn calls(&self) -> u64 {
-        self.calls.load(Ordering::Relaxed)
+    /// How many calls have succeeded.
+    pub fn succeeded(&self) -> u64 {
+        self.succeeded.load(Ordering::Relaxed)
+    }
+
+    /// How many calls have failed, in calm times or beside faults.
+    fn failed(&self, is_calm: bool) -> u64 {
+        self.failed.lock().iter().filter(|((calm, _), _)| *calm == is_calm).map(|(_, count)| count).sum()
+    }
+
+    /// Which limits on failed calls the run has exceeded.
+    #[must_use]
+    pub fn exceeded(&self) -> Vec<String> {
+        let (all, unknown) =
+            (self.succeeded() + self.failed(true) + self.failed(false), self.unknown.load(Ordering::Relaxed));
+        let served: u64 = self.took.lock().values().sum();
+        let calm = served + self.failed(true);
+        let mut exceeded = Vec::new();
+        if unknown * 100 > all * UNKNOWN {
+            exceeded
+                .push(format!("{unknown} of {all} calls have an unknown outcome; the limit is {UNKNOWN} %"));
+        }
+        if served == 0 || served * 100 < calm * AVAILABLE {
+            exceeded.push(format!(
+                "{served} of {calm} calls in calm times have succeeded; {AVAILABLE} % have to"
+            ));
+        }
+        exceeded
+    }
+
+    /// The peer with the fewest calls, as a load balancer chooses it. Otherwise all callers would soon wait for a peer with a fault.
+    fn choose(&self, dice: &mut Chance) -> usize {
+        let first = dice.below(PEERS as u64) as usize;
+        let peers = (first..first + PEERS).map(|peer| peer % PEERS);
+        peers.min_by_key(|peer| self.in_flight[*peer].load(Ordering::Relaxed)).unwrap_or(first)
     }
 
     async fn call(self: Arc<Self>, askers: Askers, mut dice: Chance) {
@@ -61,14 +104,17 @@ impl Load {
         next.set_missed_tick_behavior(MissedTickBehavior::Delay);
         while !self.ends.load(Ordering::Relaxed) {
             next.tick().await;
-            let peer = askers.lock()[dice.below(PEERS as u64) as usize].clone();
+            let number = self.choose(&mut dice);
+            let peer = askers.lock()[number].clone();
+            self.in_flight[number].fetch_add(1, Ordering::Relaxed);
             let (begun, was_calm) = (Instant::now(), self.is_calm.load(Ordering::Relaxed));
             let done = match dice.below(10) {
                 0 => self.count(&peer, &format!("counter {}", dice.below(COUNTERS))).await,
                 1..=4 => self.write(&peer, &format!("key {}", dice.below(KEYS)), dice.next()).await,
                 _ => self.read(&peer, &format!("key {}", dice.below(KEYS))).await,
             };
-            self.calls.fetch_add(1, Ordering::Relaxed);
+            self.in_flight[number].fetch_sub(1, Ordering::Relaxed);
+            self.succeeded.fetch_add(u64::from(done.is_ok()), Ordering::Relaxed);
             let is_calm = was_calm && self.is_calm.load(Ordering::Relaxed);
             if let Err(why) = done {
                 *self.failed.lock().entry((is_calm, why)).or_default() += 1;
@@ -88,18 +134,24 @@ impl Load {
     async fn write(&self, peer: &Asker, key: &str, value: u64) -> Result<(), String> {
         let before = self.ledger.newest(key);
         let set = json!({"key": key, "value": format!("{value:0100}")});
-        let kept = done(peer.ask("store.set", "store", &set).await)?;
+        let kept = self.written(peer.ask("store.set", "store", &set).await)?;
         self.check(self.ledger.told(key, before, version(&kept), true));
         Ok(())
     }
 
     async fn count(&self, peer: &Asker, key: &str) -> Result<(), String> {
         let counted = peer.ask("store.incr", "store", &json!({"key": key, "by": 1})).await;
-        let may_be = !matches!(&counted, Ok(Err(error)) if error["maybe_applied"] != true);
-        if may_be {
+        if may_be_applied(&counted) {
             self.ledger.counted(key, matches!(counted, Ok(Ok(_))));
         }
-        done(counted).map(drop)
+        self.written(counted).map(drop)
+    }
+
+    /// As [`done`], for a write.
+    fn written(&self, answer: Answer) -> Result<Value, String> {
+        let is_unknown = may_be_applied(&answer) && !matches!(answer, Ok(Ok(_)));
+        self.unknown.fetch_add(u64::from(is_unknown), Ordering::Relaxed);
+        done(answer)
     }
 
     fn check(&self, told: Result<(), String>) {
@@ -152,14 +204,15 @@ impl Load {
         let count = |was_calm| of(was_calm).map(|(_, count)| count).sum::<u64>();
         let why: Vec<String> = of(true).map(|((_, why), count)| format!("{count} {why}")).collect();
         format!(
-            "{} calls; in calm times {} of {} failed ({}), half took {} ms, 99 % {} ms; {} failed beside faults",
-            self.calls.load(Ordering::Relaxed),
+            "{} calls have succeeded; in calm times {} of {} failed ({}), half took {} ms, 99 % {} ms; {} failed beside faults; {} writes are unknown",
+            self.succeeded(),
             count(true),
             calm + count(true),
             why.join(", "),
             within(0.5),
             within(0.99),
             count(false),
+            self.unknown.load(Ordering::Relaxed),
         )
     }
 }
@@ -176,8 +229,12 @@ async fn answer(peer: &Asker, operation: &str, args: &Value) -> Result<Value, St
     }
 }
 
+fn may_be_applied(answer: &Answer) -> bool {
+    !matches!(answer, Ok(Err(error)) if error["maybe_applied"] != true)
+}
+
 /// The answer, or the kind of its error.
-fn done(answer: Result<Result<Value, Value>, String>) -> Result<Value, String> {
+fn done(answer: Answer) -> Result<Value, String> {
     let kind = |error: Value| error["kind"].as_str().unwrap_or("unknown").to_owned();
     answer.map_err(|_| "gone".to_owned())?.map_err(kind)
 }

@@ -9,6 +9,9 @@ const BRIDGES: [&str; 2] = ["whole", "split"];
 const NOTHING: &[&str] = &["tbf", "rate", "8bit", "burst", "1b", "limit", "1b"];
 const LITTLE: &[&str] = &["tbf", "rate", "1mbit", "burst", "5kb", "latency", "300ms"];
 
+/// A classic BPF program that drops a packet if a random 32-bit number is in the lowest fifth. Not every kernel has `netem`.
+const LOSSY: &str = "4,32 0 0 4294963256,53 1 0 858993459,6 0 0 2,6 0 0 0";
+
 /// Makes the bridges, in the network of this process.
 pub fn begin() {
     for bridge in BRIDGES {
@@ -60,6 +63,14 @@ impl Port {
     /// Lets little of it come, and late.
     pub fn slow(&self) {
         self.limit(LITTLE);
+    }
+
+    /// Has a fifth of the packets to it dropped, or none any more.
+    pub fn lose(&self, loses: bool) {
+        run(&["tc", "qdisc", if loses { "add" } else { "delete" }, "dev", &self.name, "clsact"]);
+        if loses {
+            run(&["tc", "filter", "add", "dev", &self.name, "egress", "bpf", "da", "bytecode", LOSSY]);
+        }
     }
 
     fn limit(&self, how: &[&str]) {
