@@ -45,6 +45,9 @@ pub(crate) const BARS: &[Bar] = &[
     within("processor time of a set, 3 copies", RUST, SET_3, 45_000.0),
     within("processor time of a get, 3 copies", RUST, READ_3, 35_000.0),
     at_most("a fourth peer joins, 1,000,000 keys", (RUST, "join keys=1000000", "ms"), 20_000.0).shown(),
+    // A tenth of the keys of the join, in a fifth of its time: this also has the vote on the next view.
+    at_most("new copies after a peer is lost, 100,000 keys", (RUST, "replicate keys=100000", "ms"), 4_000.0)
+        .shown(),
     bar(
         "get while that peer joins",
         (RUST, "served joining=true", RATE),
