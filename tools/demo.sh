@@ -11,8 +11,8 @@
 # With "all" languages, processes share one server: Node publishes, a consumer in each language counts, each is killed
 # (kill -9) in the middle of its work and another takes its place, Rust has the board. Without --url a redis-server of
 # our own runs for as long as the demo does. Fails unless the totals are exactly those of the file.
-# With --ring it is the other demo: four peers in four languages count the same flights on a ring, without a server, and
-# each is killed and started again.
+# With --ring it is the other demo: four peers in four languages write the same flights to a ring, without a server.
+# The fourth joins late, and each is killed and started again. Fails if a flight is missing whose write was acknowledged.
 # PONOS_PROFILE is cargo's profile for what is still to be built. With PONOS_BUILT=1 the programs in Rust are built already.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -123,6 +123,11 @@ start() {
     shift 2
     program "$language" --data "$data" "$@" >"$logs/$name" 2>&1 &
     running[$name]=$!
+    joined "$name"
+}
+
+joined() {
+    local name=$1
     for _ in $(seq 600); do
         if grep -qs joins "$logs/$name"; then return; fi
         sleep 0.05
@@ -184,16 +189,19 @@ all_languages() {
 }
 
 ring() {
-    local at
-    for at in "${!languages[@]}"; do
+    local at name after
+    for at in 0 1 2; do
         program "${languages[at]}" --data "$data" --peer "$at" >"$logs/${languages[at]}-1" 2>&1 &
         running[${languages[at]}-1]=$!
     done
+    for at in 0 1 2; do joined "${languages[at]}-1"; done
+    start "${languages[3]}-1" "${languages[3]}" --peer 3
+    # A peer says that it has joined when it has its data: so no write is ever only on peers that are killed.
     for at in "${!languages[@]}"; do
-        # What is killed too early has done nothing yet, and what only two have must not be lost.
-        sleep 2
-        kill_at_work "${languages[at]}-1"
-        start "${languages[at]}-2" "${languages[at]}" --peer "$at"
+        name=${languages[at]}-1
+        kill_at_work "$name"
+        after=$(awk '$1 == "wrote" { last = $2 } END { print last + 0 }' "$logs/$name")
+        start "${languages[at]}-2" "${languages[at]}" --peer "$at" --after "$after"
     done
 }
 

@@ -1,49 +1,65 @@
-// Departures on a ring: peers keep how many flights have left each airport, without a server. There are four, in any
-// languages, and each counts the flights of a quarter of the airports. One that was killed goes on, when it is started
-// again, where the ring says that it was.
+// Departures on a ring: four peers, in any languages, keep the flights of the file without a server. Each writes a quarter
+// of them, once, and says which was acknowledged last. One that was killed is started again behind that flight, so nobody
+// repeats a write that the ring has lost. At the end each peer counts the flights of every airport, and compares with the file.
 //
-//   ring.mjs --peer 0|1|2|3 [--data DIR]
+//   ring.mjs --peer 0|1|2|3 [--after FLIGHT] [--data DIR]
 import { readFileSync } from "node:fs";
 import { join as path } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseArgs } from "node:util";
-import { joinRing, json } from "@ponos/ponos";
+import { isDeepStrictEqual, parseArgs } from "node:util";
+import { joinRing, text } from "@ponos/ponos";
 
 const PEERS = [7411, 7412, 7413, 7414].map((port) => `127.0.0.1:${port}`);
+/** Milliseconds between two writes: so there is time to kill peers while flights are written. */
+const PAUSE = 3;
 
-/** How many flights have left each airport. */
-function readFlights(folder) {
+/** The airport that each flight has left. */
+function readOrigins(folder) {
   const lines = readFileSync(path(folder, "flights-2001q1.csv"), "utf8").trimEnd().split("\n").slice(1);
-  const flights = new Map();
-  for (const line of lines) {
-    const origin = line.split(",")[3];
-    flights.set(origin, (flights.get(origin) ?? 0) + 1);
-  }
-  return flights;
+  return lines.map((line) => line.split(",")[3]);
 }
 
-async function count(number, flights) {
+/** How many flights have left each airport. */
+function totals(origins) {
+  const counts = new Map();
+  for (const origin of origins) counts.set(origin, (counts.get(origin) ?? 0) + 1);
+  return counts;
+}
+
+/** Writes the flights of this peer, and returns the origins of all flights that the ring has. */
+async function load(number, after, origins) {
   const ring = await joinRing(`ring://${PEERS[number]}/departures?peers=${PEERS}`);
+  while (!(await ring.status()).ready) await sleep(20);
   console.log("a peer joins");
-  const airports = await ring.store("airports", { codec: json() });
-  const own = [...flights.keys()].sort().filter((_, at) => at % PEERS.length === number);
-  for (const airport of own) {
-    for (let counted = (await airports.get(airport)) ?? 0; counted < flights.get(airport); ) {
-      counted += 1;
-      await airports.set(airport, counted);
-    }
+  const flights = await ring.store("flights", { codec: text });
+  const done = await ring.store("done", { codec: text });
+  for (let flight = after + 1; flight <= origins.length; flight += 1) {
+    if (flight % PEERS.length !== number) continue;
+    await flights.set(String(flight), origins[flight - 1]);
+    console.log(`wrote ${flight}`);
+    await sleep(PAUSE);
   }
-  console.log("its airports are counted");
-  for (const [airport, all] of flights) {
-    while ((await airports.get(airport)) !== all) await sleep(100); // another peer still counts
-  }
-  const all = [...flights.values()].reduce((sum, flights) => sum + flights);
-  console.log(`Exact: ${all} flights from ${flights.size} airports`);
+  await done.set(String(number), "yes");
+  while ((await done.count()) < PEERS.length) await sleep(100); // another peer still writes
+  const kept = [];
+  for await (const entry of flights) kept.push(entry.value);
   await ring.leave();
   await ring.close();
+  return kept;
 }
 
 const { values } = parseArgs({
-  options: { peer: { type: "string" }, data: { type: "string", default: "examples/data" } },
+  options: {
+    peer: { type: "string" },
+    after: { type: "string", default: "0" },
+    data: { type: "string", default: "examples/data" },
+  },
 });
-await count(Number(values.peer), readFlights(values.data));
+const origins = readOrigins(values.data);
+const kept = await load(Number(values.peer), Number(values.after), origins);
+if (!isDeepStrictEqual(totals(kept), totals(origins))) {
+  throw new Error(
+    `the totals differ from the file; the ring has ${kept.length} of ${origins.length} flights`,
+  );
+}
+console.log(`Exact: ${kept.length} flights from ${totals(kept).size} airports`);

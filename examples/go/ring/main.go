@@ -1,8 +1,8 @@
-// Ring counts departures on a ring: peers keep how many flights have left each airport, without a server. There are four,
-// in any languages, and each counts the flights of a quarter of the airports. One that was killed goes on, when it is
-// started again, where the ring says that it was.
+// Ring has departures on a ring: four peers, in any languages, keep the flights of the file without a server. Each writes a quarter
+// of them, once, and says which was acknowledged last. One that was killed is started again behind that flight, so nobody
+// repeats a write that the ring has lost. At the end each peer counts the flights of every airport, and compares with the file.
 //
-//	ring --peer 0|1|2|3 [--data DIR]
+//	ring --peer 0|1|2|3 [--after FLIGHT] [--data DIR]
 package main
 
 import (
@@ -14,7 +14,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,13 +23,17 @@ import (
 
 var peers = []string{"127.0.0.1:7411", "127.0.0.1:7412", "127.0.0.1:7413", "127.0.0.1:7414"}
 
+// pause is the time between two writes: so there is time to kill peers while flights are written.
+const pause = 3 * time.Millisecond
+
 func main() {
 	number := flag.Int("peer", 0, "which of the four it is")
+	after := flag.Int("after", 0, "the last flight that it has written before it was killed")
 	data := flag.String("data", "examples/data", "where the flights are")
 	flag.Parse()
-	flights, err := readFlights(*data)
+	origins, err := readOrigins(*data)
 	if err == nil {
-		err = count(context.Background(), *number, flights)
+		err = run(context.Background(), *number, *after, origins)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "ring:", err)
@@ -37,47 +41,89 @@ func main() {
 	}
 }
 
-func count(ctx context.Context, number int, flights map[string]int) (err error) {
+func run(ctx context.Context, number, after int, origins []string) (err error) {
 	ring, err := ponos.JoinRing(ctx, fmt.Sprintf("ring://%s/departures?peers=%s", peers[number], strings.Join(peers, ",")))
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, ring.Close()) }()
-	fmt.Println("a peer joins")
-	airports, err := ponos.StoreOf(ctx, ring, "airports", ponos.JSON[int]())
+	err = until(func() (bool, error) {
+		status, err := ring.Status(ctx)
+		return status.Ready, err
+	})
 	if err != nil {
 		return err
 	}
-	all := slices.Sorted(maps.Keys(flights))
-	for at := number; at < len(all); at += len(peers) {
-		counted, _, err := airports.Get(ctx, all[at])
-		for err == nil && counted < flights[all[at]] {
-			counted++
-			_, err = airports.Set(ctx, all[at], counted)
+	fmt.Println("a peer joins")
+	flights, err := ponos.StoreOf(ctx, ring, "flights", ponos.Text())
+	if err != nil {
+		return err
+	}
+	for flight := after + 1; flight <= len(origins); flight++ {
+		if flight%len(peers) != number {
+			continue
 		}
-		if err != nil {
+		if _, err := flights.Set(ctx, strconv.Itoa(flight), origins[flight-1]); err != nil {
 			return err
 		}
+		fmt.Println("wrote", flight)
+		time.Sleep(pause)
 	}
-	fmt.Println("its airports are counted")
-	sum := 0
-	for _, airport := range all {
-		counted, _, err := airports.Get(ctx, airport)
-		for err == nil && counted != flights[airport] {
-			time.Sleep(100 * time.Millisecond) // another peer still counts
-			counted, _, err = airports.Get(ctx, airport)
-		}
-		if err != nil {
-			return err
-		}
-		sum += counted
+	if err := waitForOthers(ctx, ring, number); err != nil {
+		return err
 	}
-	fmt.Printf("Exact: %d flights from %d airports\n", sum, len(all))
+	if err := compare(ctx, flights, origins); err != nil {
+		return err
+	}
 	return ring.Leave(ctx)
 }
 
-// readFlights returns how many flights have left each airport.
-func readFlights(folder string) (map[string]int, error) {
+// waitForOthers says that this peer has written its flights, and waits until all have.
+func waitForOthers(ctx context.Context, ring *ponos.Ring, number int) error {
+	done, err := ponos.StoreOf(ctx, ring, "done", ponos.Text())
+	if err != nil {
+		return err
+	}
+	if _, err := done.Set(ctx, strconv.Itoa(number), "yes"); err != nil {
+		return err
+	}
+	return until(func() (bool, error) {
+		count, err := done.Count(ctx)
+		return count == len(peers), err
+	})
+}
+
+// compare checks that the ring has as many flights of each airport as the file.
+func compare(ctx context.Context, flights *ponos.Store[string], origins []string) error {
+	wanted, kept, sum := map[string]int{}, map[string]int{}, 0
+	for _, origin := range origins {
+		wanted[origin]++
+	}
+	for entry, err := range flights.All(ctx) {
+		if err != nil {
+			return err
+		}
+		kept[string(entry.Value)]++
+		sum++
+	}
+	if !maps.Equal(kept, wanted) {
+		return fmt.Errorf("the totals differ from the file; the ring has %d of %d flights", sum, len(origins))
+	}
+	fmt.Printf("Exact: %d flights from %d airports\n", sum, len(kept))
+	return nil
+}
+
+func until(holds func() (bool, error)) error {
+	for {
+		if is, err := holds(); is || err != nil {
+			return err
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
+}
+
+// readOrigins returns the airport that each flight has left.
+func readOrigins(folder string) ([]string, error) {
 	file, err := os.Open(filepath.Join(folder, "flights-2001q1.csv"))
 	if err != nil {
 		return nil, err
@@ -87,9 +133,9 @@ func readFlights(folder string) (map[string]int, error) {
 	if err != nil {
 		return nil, err
 	}
-	flights := map[string]int{}
+	var origins []string
 	for _, row := range rows[1:] {
-		flights[row[3]]++
+		origins = append(origins, row[3])
 	}
-	return flights, nil
+	return origins, nil
 }

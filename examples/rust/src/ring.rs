@@ -1,111 +1,135 @@
-//! Departures on a ring: peers keep how many flights have left each airport, without a server. There are four, in any languages,
-//! and each counts the flights of a quarter of the airports. One that was killed goes on, when it is started again, where the
-//! ring says that it was.
+//! Departures on a ring: four peers, in any languages, keep the flights of the file without a server. Each writes a quarter
+//! of them, once, and says which was acknowledged last. One that was killed is started again behind that flight, so nobody
+//! repeats a write that the ring has lost. At the end each peer counts the flights of every airport, and compares with the file.
 //!
-//! `ponos-example-ring --peer 0|1|2|3 [--data DIR]`, or without `--peer` all four in this process, killed one after the other.
+//! `ponos-example-ring --peer 0|1|2|3 [--after FLIGHT] [--data DIR]`. Without `--peer` all four are in this process, and one loader
+//! writes through them in turn while the fourth joins and each is killed and restarted.
 #![allow(clippy::disallowed_methods, clippy::print_stdout, reason = "a program with a clock that prints")]
 
 mod flights;
 
 use std::collections::BTreeMap;
 use std::error::Error;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::path::PathBuf;
 use std::time::Duration;
 
-use ponos::ring::{Ring, Store};
-use tokio::sync::Mutex;
+use ponos::ErrorKind;
+use ponos::ring::Ring;
+use tokio::sync::watch;
+use tokio::time::sleep;
+
+use self::flights::Flight;
 
 /// Where the peers are.
 const PEERS: [&str; 4] = ["127.0.0.1:7411", "127.0.0.1:7412", "127.0.0.1:7413", "127.0.0.1:7414"];
 
-/// How long a peer works before it is killed, with all in one process.
-const LIVES: Duration = Duration::from_millis(500);
-
-/// How many flights have left each airport.
-type Flights = Arc<BTreeMap<String, u64>>;
+/// The time between two writes of a peer: so there is time to kill peers while flights are written.
+const PAUSE: Duration = Duration::from_millis(3);
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
-    let (mut peer, mut data) = (None, PathBuf::from("examples/data"));
+    let (mut peer, mut after, mut data) = (None, 0, PathBuf::from("examples/data"));
     let mut words = std::env::args().skip(1);
     while let Some(name) = words.next() {
         let value = words.next().ok_or_else(|| format!("{name} wants a value"))?;
         match name.as_str() {
             "--peer" => peer = Some(value.parse().ok().filter(|peer| *peer < PEERS.len()).ok_or("0 to 3")?),
+            "--after" => after = value.parse()?,
             "--data" => data = PathBuf::from(value),
             _ => return Err(format!("there is no {name}").into()),
         }
     }
-    let flights = Arc::new(read(&data)?);
+    let flights = flights::read(&data)?;
     match peer {
-        Some(peer) => {
-            let ring = join(peer).await?;
-            count(&ring, peer, &flights).await?;
-            ring.leave().await?;
-        }
-        None => all(&flights).await?,
+        Some(peer) => one(peer, after, &flights).await,
+        None => all(&flights).await,
     }
-    Ok(())
 }
 
-fn read(data: &Path) -> Result<BTreeMap<String, u64>, String> {
-    let totals = flights::totals(&flights::read(data)?);
-    Ok(totals.into_iter().map(|(airport, counts)| (airport, counts.flights.unsigned_abs())).collect())
-}
-
+/// Returns when the peer has its data. Only then may the next one be killed.
 async fn join(number: usize) -> ponos::Result<Ring> {
     let ring = Ring::join(&format!("ring://{}/departures?peers={}", PEERS[number], PEERS.join(","))).await?;
+    while !ring.status().await?.ready {
+        sleep(Duration::from_millis(20)).await;
+    }
     println!("peer {number} joins");
     Ok(ring)
 }
 
-async fn counted(store: &Store, airport: &str) -> ponos::Result<u64> {
-    let found = store.get(airport).await?;
-    Ok(found.and_then(|count| String::from_utf8_lossy(&count).parse().ok()).unwrap_or(0))
-}
-
-/// Counts the flights of a peer's airports, and waits until the others have counted theirs.
-async fn count(ring: &Ring, number: usize, flights: &Flights) -> ponos::Result<()> {
-    let airports = ring.store("airports")?;
-    for (airport, all) in flights.iter().skip(number).step_by(PEERS.len()) {
-        for next in counted(&airports, airport).await? + 1..=*all {
-            airports.set(airport, next.to_string()).await?;
-        }
+/// Checks that the ring has as many flights of each airport as the file.
+async fn compare(ring: &Ring, flights: &[Flight]) -> Result<(), Box<dyn Error>> {
+    let (mut entries, mut kept) = (ring.store("flights")?.entries(), BTreeMap::<String, i64>::new());
+    while let Some((_, found)) = entries.next().await? {
+        *kept.entry(String::from_utf8(found.value.unwrap_or_default().into())?).or_default() += 1;
     }
-    println!("the airports of peer {number} are counted");
-    for (airport, all) in flights.iter() {
-        while counted(&airports, airport).await? != *all {
-            tokio::time::sleep(Duration::from_millis(100)).await; // another peer still counts
-        }
+    let wanted = flights::totals(flights).into_iter().map(|(airport, counts)| (airport, counts.flights));
+    let (sum, all) = (kept.values().sum::<i64>(), flights.len());
+    if kept != wanted.collect() {
+        return Err(format!("the totals differ from the file; the ring has {sum} of {all} flights").into());
     }
-    println!("Exact: {} flights from {} airports", flights.values().sum::<u64>(), flights.len());
+    println!("Exact: {sum} flights from {} airports", kept.len());
     Ok(())
 }
 
-/// Runs all peers in this process, and kills each of them once in the middle of its work.
-async fn all(flights: &Flights) -> Result<(), Box<dyn Error>> {
-    // One at a time: what only the killed one and the next had would be lost.
-    let turn = Arc::new(Mutex::new(()));
-    let peers = [0, 1, 2, 3].map(|number| tokio::spawn(live_twice(number, flights.clone(), turn.clone())));
-    for peer in peers {
-        peer.await??.close().await;
+/// Runs one peer, which writes its quarter of the flights.
+async fn one(number: usize, after: usize, flights: &[Flight]) -> Result<(), Box<dyn Error>> {
+    let ring = join(number).await?;
+    let (store, done) = (ring.store("flights")?, ring.store("done")?);
+    for (at, flight) in (1..).zip(flights).skip(after).filter(|(at, _)| at % PEERS.len() == number) {
+        store.set(&at.to_string(), flight.origin.clone()).await?;
+        println!("wrote {at}");
+        sleep(PAUSE).await;
     }
+    done.set(&number.to_string(), "yes").await?;
+    while done.count().await? < PEERS.len() {
+        sleep(Duration::from_millis(100)).await; // another peer still writes
+    }
+    compare(&ring, flights).await?;
+    Ok(ring.leave().await?)
+}
+
+/// Runs all peers in this process.
+async fn all(flights: &[Flight]) -> Result<(), Box<dyn Error>> {
+    let (first, second, third) = tokio::try_join!(join(0), join(1), join(2))?;
+    let peers = watch::Sender::new(vec![first, second, third]);
+    tokio::try_join!(load(&peers, flights), disturb(&peers))?;
+    let ring = peers.borrow()[0].clone();
+    compare(&ring, flights).await
+}
+
+/// Writes each flight through the next peer. Only a write that was not acknowledged is repeated.
+async fn load(peers: &watch::Sender<Vec<Ring>>, flights: &[Flight]) -> ponos::Result<()> {
+    for (at, flight) in (1..).zip(flights) {
+        for turn in at.. {
+            let running = peers.borrow().clone();
+            match running[turn % running.len()]
+                .store("flights")?
+                .set(&at.to_string(), flight.origin.clone())
+                .await
+            {
+                Ok(_) => break,
+                Err(error) if error.kind() == ErrorKind::Closed => {}
+                Err(error) => return Err(error),
+            }
+        }
+        if at % PEERS.len() == 0 {
+            sleep(PAUSE).await;
+        }
+    }
+    println!("all flights are written");
     Ok(())
 }
 
-async fn live_twice(number: usize, flights: Flights, turn: Arc<Mutex<()>>) -> ponos::Result<Ring> {
-    let ring = join(number).await?;
-    let turn = tokio::select! {
-        counted = count(&ring, number, &flights) => return counted.map(|()| ring),
-        turn = async { (turn.lock().await, tokio::time::sleep(LIVES).await).0 } => turn,
-    };
-    ring.close().await;
-    println!("peer {number} is killed");
-    let ring = join(number).await?;
-    while !ring.status().await?.ready {
-        tokio::time::sleep(Duration::from_millis(20)).await;
+/// Has the fourth peer join, then kills and restarts each peer.
+async fn disturb(peers: &watch::Sender<Vec<Ring>>) -> ponos::Result<()> {
+    let fourth = join(3).await?;
+    peers.send_modify(|peers| peers.push(fourth));
+    for number in 0..PEERS.len() {
+        let killed = peers.borrow()[number].clone();
+        killed.close().await;
+        println!("peer {number} is killed");
+        let restarted = join(number).await?;
+        peers.send_modify(|peers| peers[number] = restarted);
     }
-    drop(turn);
-    count(&ring, number, &flights).await.map(|()| ring)
+    Ok(())
 }
