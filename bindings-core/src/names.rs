@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "f696b05726edb4db";
+pub(crate) const SCHEMA: &str = "13f571167f173d25";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -42,6 +42,7 @@ pub(crate) const NAMES: &[&str] = &[
     "dead_letter",
     "dedup_id",
     "expect_last",
+    "fanout",
     "from",
     "group",
     "headers",
@@ -54,6 +55,7 @@ pub(crate) const NAMES: &[&str] = &[
     "keep_dead",
     "keep_done",
     "key",
+    "level",
     "live",
     "max",
     "max_bytes",
