@@ -19,17 +19,23 @@ def main() -> None:
                     figures[name][side] += figure["all"]
     lines = [
         f"Written by `tools/compare.sh {commit}`: medians of {rounds} rounds beside those of that commit. The ratio is the median of",
-        "those of each round, because machines change their speed; above 1 is better than before.\n",
-        "| program | what | before | now | ratio |",
-        "|---|---|---:|---:|---:|",
+        "those of each round, because machines change their speed; above 1 is better than before. Half of the rounds have a ratio",
+        "between the quartiles. Other load only slows a round down, so the last column compares the best round of each side.\n",
+        "| program | what | before | now | ratio | quartiles | best rounds |",
+        "|---|---|---:|---:|---:|---:|---:|",
     ]
     for (program, bench, unit), sides in sorted(figures.items()):
         if not (program.startswith("ponos") and sides["before"] and sides["now"]):
             continue
         before, now = (statistics.median(sides[side]) for side in ("before", "now"))
         pairs = zip(sides["before"], sides["now"], strict=True)
-        better = statistics.median(b / a if unit == "ops_per_s" else a / b for a, b in pairs)
-        lines.append(f"| {program} | {bench}, {unit} | {before:,.0f} | {now:,.0f} | {better:.3f} |")
+        is_rate = unit == "ops_per_s"
+        ratios = [b / a if is_rate else a / b for a, b in pairs]
+        low, _, high = statistics.quantiles(ratios) if rounds > 1 else ratios * 3
+        old, new = sides["before"], sides["now"]
+        best = max(new) / max(old) if is_rate else min(old) / min(new)
+        shown = f"{statistics.median(ratios):.3f} | {low:.2f} to {high:.2f} | {best:.3f}"
+        lines.append(f"| {program} | {bench}, {unit} | {before:,.0f} | {now:,.0f} | {shown} |")
     table = "\n".join(lines) + "\n"
     Path("benches/results", f"since-{commit}.md").write_text(table)
     print(table)
