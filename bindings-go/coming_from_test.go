@@ -78,7 +78,7 @@ func TestTheLinesForUsersOfAsynq(t *testing.T) {
 	must(t, err)
 	_, err = jobs.Enqueue(ctx, "send", ann, ponos.Unique("ann"), ponos.UniqueFor(time.Hour))
 	must(t, err)
-	_, err = jobs.Enqueue(ctx, "send", ann, ponos.Expires(time.Hour))
+	_, err = jobs.Enqueue(ctx, "send", ann, ponos.Expires(time.Hour), ponos.TimeLimit(time.Minute))
 	must(t, err)
 	err = jobs.Schedule(ctx, "nightly", "send", ann, ponos.Cron("30 3 * * *"), ponos.Zone("Europe/Berlin"))
 	must(t, err)

@@ -494,7 +494,8 @@ func Delay(d time.Duration) Place { return option{"delay", d} }
 // NotBefore: the earliest time at which it may start. With a Delay, the later of both counts.
 func NotBefore(t time.Time) TaskOption { return option{"not_before", t.UnixMilli()} }
 
-// Expires: the task is given up if it has not ended after this time. Default: no limit.
+// Expires: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+// handler: see TimeLimit. Default: no limit.
 func Expires(d time.Duration) TaskOption { return option{"expires", d} }
 
 // TimeLimit: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Default: no

@@ -207,7 +207,10 @@ export interface TaskOptions extends CallOptions {
   delayMs?: number | undefined;
   /** The earliest time at which it may start. With a `delayMs`, the later of both counts. */
   notBefore?: Date | number | undefined;
-  /** The task is given up if it has not ended after this time. Default: no limit. */
+  /**
+   * After this time the task is given up if it still waits, and is not retried. It does not stop a running
+   * handler: see `timeLimitMs`. Default: no limit.
+   */
   expiresMs?: number | undefined;
   /**
    * How many milliseconds one attempt may run. Then its handler is cancelled, and the attempt has failed.

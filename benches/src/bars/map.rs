@@ -70,7 +70,7 @@ pub(crate) const BARS: &[Bar] = &[
         false,
     ),
     bar(
-        "join of 100,000 keys",
+        "open a map of 100,000 keys",
         (RUST, "join keys=100000", "ms"),
         ("pulse", "join keys=100000 runs=3", "ms"),
         0.8,
@@ -78,7 +78,7 @@ pub(crate) const BARS: &[Bar] = &[
     )
     .shown(),
     bar(
-        "join of 100,000 keys whose log was trimmed",
+        "open a map of 100,000 keys whose log was trimmed",
         (RUST, "join_scan keys=100000", "ms"),
         ("pulse", "join keys=100000 runs=3", "ms"),
         0.8,

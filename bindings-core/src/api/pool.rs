@@ -48,7 +48,8 @@ pub struct TaskOptions {
     pub delay: Option<Duration>,
     /// The earliest time at which it may start. With a `delay`, the later of both counts.
     pub not_before: Option<Timestamp>,
-    /// The task is given up if it has not ended after this time. Default: no limit.
+    /// After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`.
+    /// Default: no limit.
     pub expires: Option<Duration>,
     /// How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Default: no limit.
     pub time_limit: Option<Duration>,

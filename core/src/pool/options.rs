@@ -100,7 +100,7 @@ pub struct TaskOptions {
     pub delay: Duration,
     /// The earliest time at which it may start, in milliseconds since 1970 by the clock of the engine.
     pub not_before: Option<u64>,
-    /// It is given up if it has not ended after this time.
+    /// After this time it is given up if it still waits, and is not retried. A running handler is not stopped.
     pub expires: Option<Duration>,
     /// How long one attempt may run. Then its handler is stopped, and the attempt has failed. Default: no limit.
     pub time_limit: Option<Duration>,
@@ -175,7 +175,7 @@ impl TaskOptions {
         self
     }
 
-    /// Sets after which time it is given up if it has not ended.
+    /// Sets after which time it is given up if it still waits.
     #[must_use]
     pub const fn expires(mut self, time: Duration) -> Self {
         self.expires = Some(time);

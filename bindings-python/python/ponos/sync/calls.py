@@ -1149,7 +1149,8 @@ class Pool(Held[V]):
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
         - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
+          not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
           failed. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
@@ -1255,7 +1256,8 @@ class Pool(Held[V]):
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
         - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
+          not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
           failed. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
@@ -1357,7 +1359,8 @@ class Pool(Held[V]):
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
         - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
+          not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
           failed. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
@@ -1598,7 +1601,8 @@ class Pool(Held[V]):
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
         - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
+          not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
           failed. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
@@ -2185,7 +2189,8 @@ class Job(Held[V]):
           minute of waiting.
         - `delay`, in seconds: How long to wait before it may start.
         - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: The task is given up if it has not ended after this time. Default: no limit.
+        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
+          not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
           failed. Default: no limit.
         - `retries`: How often it is retried after a failure. Default: 5.
