@@ -853,7 +853,8 @@ func (j *Job[T]) Fence() uint64 {
 
 // Progress reports the progress of the task; Info and WatchProgress of the task show it.
 //
-// Errors: [ErrFenced] if another worker has the task by now: stop; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Errors: [ErrFenced] if another worker has the task by now: stop; [ErrInvalid] above max_value; [ErrClosed],
+// [ErrTimeout], [ErrUnavailable].
 // Cost: one round trip, which concurrent calls share.
 func (j *Job[T]) Progress(ctx context.Context, text string) error {
 	return tell(ctx, j.handle, "job.progress", text)

@@ -164,7 +164,8 @@ export class Job<T> extends Held<T> {
   /**
    * Reports the progress of the task; `info` and `watchProgress` of the task show it.
    *
-   * *Errors*: `fenced` if another worker has the task by now: stop; `closed`, `timeout`, `unavailable`.
+   * *Errors*: `fenced` if another worker has the task by now: stop; `invalid` above `max_value`; `closed`,
+   * `timeout`, `unavailable`.
    * *Cost*: one round trip, which concurrent calls share.
    */
   async progress(text: string, options?: CallOptions): Promise<void> {

@@ -85,8 +85,8 @@ impl Job {
 impl Job {
     /// Reports the progress of the task; `info` and `watch_progress` of the task show it.
     ///
-    /// *Errors*: `Fenced` if another worker has the task by now: stop; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip, which
-    /// concurrent calls share.
+    /// *Errors*: `Fenced` if another worker has the task by now: stop; `Invalid` above `max_value`; `Closed`, `Timeout`,
+    /// `Unavailable`. *Cost*: one round trip, which concurrent calls share.
     pub async fn progress(self, text: String) -> Result<()> {
         self.0.job()?.progress(text).await
     }

@@ -2210,8 +2210,8 @@ class Job(Held[V]):
     async def progress(self, text: str) -> None:
         """Reports the progress of the task; `info` and `watch_progress` of the task show it.
 
-        Errors: `FencedError` if another worker has the task by now: stop; `ClosedError`, `TimeoutError`,
-        `UnavailableError`.
+        Errors: `FencedError` if another worker has the task by now: stop; `InvalidError` above `max_value`;
+        `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip, which concurrent calls share.
         """
         await do(self._ask, "job.progress", text)

@@ -126,7 +126,7 @@ impl Pool {
         if kind.is_empty() {
             return Err(Error::invalid("the kind of a task must not be empty"));
         }
-        self.shared.check_size(payload.len())?;
+        self.shared.check_size("the payload", &payload)?;
         let now = self.shared.engine.now();
         let due = now.saturating_add(time::whole_ms(options.delay)).max(options.not_before.unwrap_or(0));
         Ok(Spec {

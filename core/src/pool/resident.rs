@@ -179,7 +179,7 @@ impl Pool {
         let _pass = self.shared.enter()?;
         check_name("key", key)?;
         if let Letter::Notify(payload) | Letter::Ask(payload) = &letter {
-            self.shared.check_size(payload.len())?;
+            self.shared.check_size("the payload", payload)?;
         }
         let now = self.shared.engine.now();
         let post = |store: &mut Store| {

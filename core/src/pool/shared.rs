@@ -364,10 +364,13 @@ impl Shared {
         }
     }
 
-    /// Refuses a payload that is too large.
-    pub(super) fn check_size(&self, bytes: usize) -> Result<()> {
-        if bytes > self.max_value {
-            let message = format!("the payload has {bytes} bytes and the limit is {}", self.max_value);
+    /// Refuses a payload, a result or another value that is too large.
+    pub(super) fn check_size(&self, what: &str, value: &[u8]) -> Result<()> {
+        let (bytes, most) = (value.len(), self.max_value);
+        if bytes > most {
+            let message = format!(
+                "{what} has {bytes} bytes and the limit is {most}: store it elsewhere, or raise max_value"
+            );
             return Err(Error::invalid(message));
         }
         Ok(())

@@ -148,6 +148,7 @@ fn end(record: Option<Record>) -> Option<Result<Bytes>> {
         State::Cancelled(_) => Some(Err(Error::conflict("the task was cancelled"))),
         State::Dead(_, cause) => {
             let why = match cause {
+                Cause::Failed if record.failures == 1 => format!("it failed with: {said}"),
                 Cause::Failed => format!("it failed {} times, the last time with: {said}", record.failures),
                 Cause::Crashed => format!("{} workers died under it", record.crashes),
                 Cause::Deadline => "its time was over".to_owned(),
@@ -191,7 +192,7 @@ impl Pool {
             let Task { slot, id, .. } = self.task(&format!("{slot}.{id}")).map_err(|_| wrong())?;
             let outcome = match end {
                 Ok(result) => {
-                    self.shared.check_size(result.len())?;
+                    self.shared.check_size("the result", &result)?;
                     Outcome::Done(result.to_vec())
                 }
                 Err(error) => Outcome::Failed { error, pause: None, for_good: false },
@@ -426,7 +427,7 @@ impl Task {
         let now = self.shared.engine.now();
         payload
             .iter()
-            .try_for_each(|payload| self.shared.check_size(payload.len()))
+            .try_for_each(|payload| self.shared.check_size("the payload", payload))
             .map_err(self.at("task.resume"))?;
         let payload = payload.map(|payload| payload.to_vec());
         self.change("task.resume", |store| store.resume(now, 0, &self.id, payload.clone())).await

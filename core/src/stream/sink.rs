@@ -423,7 +423,7 @@ impl<'a> Answer<'a> {
     }
 
     /// Gives the event up, because it can never be processed. It goes to the dead-letter stream of the group
-    /// at once; if there is none, it is dropped.
+    /// at once, with the first 1,000 bytes of `reason`; if there is none, it is dropped.
     pub async fn term(self, reason: &str) -> Result<()> {
         let fate = AckKind::Dead { reason: reason.to_owned(), error: String::new() };
         self.inner.answer("sink.term", [self.ticket], fate).await

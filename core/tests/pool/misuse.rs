@@ -72,6 +72,54 @@ async fn bad_names_and_payloads_are_refused_with_the_limit() {
 }
 
 #[tokio::test]
+async fn what_a_handler_stores_has_the_same_limit_as_a_payload() {
+    const TOO_MUCH: &str = "has 2097152 bytes and the limit is 1048576";
+    let large = || vec![0; 2 << 20];
+    everywhere(async |client| {
+        let client = client.scope("s");
+        let (pool, map) = (client.pool("p").await?, client.map("m").await?);
+        let writes = move |job: Job| {
+            let step = map.txn().set("k", "v");
+            async move {
+                told(job.progress(large()).await, ErrorKind::Invalid, TOO_MUCH);
+                told(job.remember("part", large()).await, ErrorKind::Invalid, TOO_MUCH);
+                told(job.remember(&"x".repeat(201), "").await, ErrorKind::Invalid, "the name has 201 bytes");
+                told(job.done_with(step, large()).await, ErrorKind::Invalid, TOO_MUCH);
+                Ok::<_, Infallible>(large())
+            }
+        };
+        let stays = move |mut resident: Resident| async move {
+            let mut turn = resident.turn().await.expect("the first turn");
+            turn.keep(large());
+            told(resident.done(turn).await, ErrorKind::Invalid, TOO_MUCH);
+            while let Some(mut turn) = resident.turn().await {
+                for letter in turn.letters() {
+                    let mut too_much = turn.clone();
+                    too_much.answer(&letter, large());
+                    told(resident.done(too_much).await, ErrorKind::Invalid, TOO_MUCH);
+                    turn.answer(&letter, "short");
+                }
+                resident.done(turn).await?;
+            }
+            Ok::<_, Error>(())
+        };
+        let quotes = async |_: Job| Err::<(), _>("€".repeat(1 << 20));
+        let handlers = Handlers::new().on("writes", writes).resident("stays", stays).on("quotes", quotes);
+        let _worker = pool.work(handlers).await?;
+
+        let task = pool.enqueue("writes", "").await?;
+        told(task.result().await, ErrorKind::Conflict, &format!("it failed with: the result {TOO_MUCH}"));
+        pool.dispatch("stays", "k", "").await?;
+        assert_eq!(pool.ask("k", "", Duration::from_secs(10)).await?, "short");
+        let task = pool.enqueue_with("quotes", "", TaskOptions::default().retries(0)).await?;
+        let said = task.result().await.expect_err("it fails").to_string();
+        assert!(said.len() < 17 << 10 && said.contains("€…"), "{} bytes", said.len());
+        Ok(())
+    })
+    .await;
+}
+
+#[tokio::test]
 async fn a_pool_has_the_same_options_in_all_programs() {
     everywhere(async |client| {
         let pool = client.pool_with("p", PoolOptions::default().slots(64)).await?;

@@ -27,6 +27,9 @@ use super::{JobId, Refused};
 /// How many failures of a job are kept: the last ones.
 const HISTORY: usize = 8;
 
+/// How many bytes of the text of a failure are kept. An error can quote a whole payload.
+const ERROR_TEXT: usize = 16 << 10;
+
 /// How a run ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
@@ -216,7 +219,10 @@ impl Record {
         };
     }
 
-    fn note(&mut self, failure: Failure) {
+    fn note(&mut self, mut failure: Failure) {
+        if failure.error.len() > ERROR_TEXT {
+            failure.error.replace_range(failure.error.floor_char_boundary(ERROR_TEXT).., "…");
+        }
         if self.history.len() == HISTORY {
             self.history.remove(0);
         }

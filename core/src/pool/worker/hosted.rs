@@ -303,16 +303,18 @@ impl HostedJob {
     /// Answers the last letter.
     ///
     /// # Errors
-    /// `Invalid` if it was no request.
+    /// `Invalid` if it was no request, or above `max_value`.
     pub fn answer(&self, answer: Bytes) -> Result<()> {
+        self.job()?.check_size("job.answer", "the answer", &answer)?;
         self.mailbox()?.answer(answer)
     }
 
     /// Stores the state of a resident, together with what was said to its letters.
     ///
     /// # Errors
-    /// `Invalid` before the first letter, or for a task that is no resident.
+    /// `Invalid` before the first letter, for a task that is no resident, or above `max_value`.
     pub fn keep(&self, state: Bytes) -> Result<()> {
+        self.job()?.check_size("job.keep", "the state", &state)?;
         self.mailbox()?.keep(state)
     }
 

@@ -14,6 +14,7 @@ use crate::model::pool::fence::Fence;
 use crate::model::pool::job::{Outcome, Record, Token};
 use crate::model::pool::store::Store;
 use crate::model::pool::{JobId, Refused};
+use crate::pool::options::check_name;
 use crate::pool::shared::error;
 use crate::pool::{BatchCounts, Pool, Task, TaskOptions};
 use crate::step::StepBuilder;
@@ -24,7 +25,7 @@ use crate::time;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Done {
-    /// The task is done, with this result.
+    /// The task is done, with this result. If it is larger than `max_value`, the task is given up instead.
     Result(Bytes),
     /// The task goes back to the queue for this time, for any worker. This uses up no retry.
     Back(Duration),
@@ -167,10 +168,11 @@ impl Job {
 
     /// Reports progress, which [`Task::info`] and [`Task::next_progress`] return.
     ///
-    /// *Errors*: `Fenced` if another worker owns the task now: stop. *Cost*: one round trip, shared with
-    /// others.
+    /// *Errors*: `Fenced` if another worker owns the task now: stop; `Invalid` above `max_value`. *Cost*: one
+    /// round trip, shared with others.
     pub async fn progress(&self, progress: impl Into<Bytes>) -> Result<()> {
         let progress = progress.into().to_vec();
+        self.check_size("job.progress", "the progress", &progress)?;
         let written = self.write(move |store, fence, run, _| {
             Ok(((), store.progress(fence, run, progress.clone())?, Vec::new()))
         });
@@ -240,9 +242,12 @@ impl Job {
 
     /// Stores the result of a finished part of the task until the task is done: see [`Job::once`].
     ///
-    /// *Errors*: `Fenced` if another worker owns the task now. *Cost*: one round trip, shared with others.
+    /// *Errors*: `Fenced` if another worker owns the task now; `Invalid` above `max_value`. *Cost*: one round
+    /// trip, shared with others.
     pub async fn remember(&self, name: &str, result: impl Into<Bytes>) -> Result<()> {
         let (step, kept) = (name.to_owned(), result.into().to_vec());
+        check_name("the name", name).map_err(|error| error.at("job.remember", self.kind()))?;
+        self.check_size("job.remember", "the result", &kept)?;
         let written = self.write(move |store, fence, run, _| {
             Ok(((), store.step(fence, run, &step, kept.clone())?, Vec::new()))
         });
@@ -276,7 +281,9 @@ impl Job {
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub async fn done_with(&self, step: impl Into<StepBuilder>, result: impl Into<Bytes>) -> Result<()> {
-        let outcome = Outcome::Done(result.into().to_vec());
+        let result = result.into().to_vec();
+        self.check_size("job.done_with", "the result", &result)?;
+        let outcome = Outcome::Done(result);
         let done = self.write_with(Some(step.into()), move |store, fence, run, now| {
             if store.has_ended(fence.slot, run) {
                 return Err(Refused::Conflict);
@@ -284,6 +291,11 @@ impl Job {
             Ok(((), store.finish(now, fence, run, (outcome.clone(), 0))?, Vec::new()))
         });
         done.await.map_err(|error| error.at("job.done_with", self.kind()))
+    }
+
+    /// Refuses a value that is too large to be stored with the task.
+    pub(super) fn check_size(&self, operation: &'static str, what: &str, value: &[u8]) -> Result<()> {
+        self.node.pool.check_size(what, value).map_err(|error| error.at(operation, self.kind()))
     }
 
     /// Writes something for the task, at the engine's time. What is begun is ended also if the handler does not wait for it.

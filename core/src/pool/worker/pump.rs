@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tracing::Instrument;
 
-use super::job::Job;
+use super::job::{Done, Job};
 use super::node::{Node, State};
 use super::run::{Ears, Run, stopped};
 use crate::model::call::CancelLevel;
@@ -238,7 +238,7 @@ impl Node {
                 (!is_fenced).then_some(Outcome::HandedBack(0))
             }
             ended = caught(async { (handler.call)(job).await }).instrument(span("pool.work", &self.name)) => match ended {
-                Ok(Ok(done)) => Some(done.outcome(self.engine.now())),
+                Ok(Ok(done)) => Some(self.storable(id, done).outcome(self.engine.now())),
                 Ok(Err(error)) => {
                     tracing::warn!(id, attempt, error, "the handler failed");
                     failed(error)
@@ -253,6 +253,14 @@ impl Node {
                 failed(format!("the handler ran for longer than its time limit of {limit:?}"))
             }
         }
+    }
+
+    /// Gives a task up whose result is too large: a retry would do the same work for the same result.
+    fn storable(&self, id: &str, done: Done) -> Done {
+        let Done::Result(result) = &done else { return done };
+        let Err(error) = self.pool.check_size("the result", result) else { return done };
+        tracing::warn!(id, %error, "the task is given up");
+        Done::GiveUp(error.message().to_owned())
     }
 
     /// Waits until a handler has run for its limit, if it has one, and tells it so.

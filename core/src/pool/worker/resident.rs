@@ -125,7 +125,8 @@ impl Resident {
     /// step.
     ///
     /// *Errors*: `Fenced` if another worker owns the resident now: then the turn has no effect, and that
-    /// worker gets the messages. *Cost*: one round trip, shared with others.
+    /// worker gets the messages; `Invalid` if the state or an answer is larger than `max_value`. *Cost*: one
+    /// round trip, shared with others.
     pub async fn done(&mut self, turn: Turn) -> Result<()> {
         self.accept(turn, None).await.map_err(|error| error.at("resident.done", self.job.kind()))
     }
@@ -143,6 +144,9 @@ impl Resident {
     }
 
     async fn accept(&mut self, turn: Turn, step: Option<StepBuilder>) -> Result<()> {
+        let (pool, Reply { checkpoint, answers, .. }) = (&self.job.node.pool, &turn.reply);
+        checkpoint.iter().try_for_each(|state| pool.check_size("the state", state))?;
+        answers.iter().try_for_each(|(_, answer)| pool.check_size("the answer", answer))?;
         let (is_last, kept) = (turn.is_last(), turn.reply.checkpoint.clone());
         let (cell, Turn { turn, reply }) = (inbox_cell(&self.job.id), turn);
         let is_whole = step.is_some();

@@ -19,8 +19,8 @@ use crate::time;
 
 /// Why an event is given up that was delivered as often as it may be.
 pub(super) const EXHAUSTED: &str = "max_deliver";
-/// How many bytes of a handler's error are kept with an event that is given up.
-const LONGEST_ERROR: usize = 1_000;
+/// How many bytes of the reason, and of a handler's error, are kept with an event that is given up.
+const LONGEST_TEXT: usize = 1_000;
 
 impl Task {
     /// Sends all answers that there are.
@@ -71,8 +71,7 @@ impl Task {
             let comes_again = ack.fate.comes_again();
             let worn = ack.events.extract_if(.., |event| comes_again && event.count >= most);
             let error = if let AckKind::Failed(error) = &ack.fate { error.as_str() } else { "" };
-            let error = error[..error.floor_char_boundary(LONGEST_ERROR)].to_owned();
-            let fate = AckKind::Dead { reason: EXHAUSTED.to_owned(), error };
+            let fate = AckKind::Dead { reason: EXHAUSTED.to_owned(), error: error.to_owned() };
             let events: Vec<Handed> = worn.collect();
             // The caller that gave the event back learns that it is dealt with.
             let told = if ack.events.is_empty() { ack.told.take() } else { None };
@@ -193,7 +192,9 @@ impl Task {
             let theirs = event.headers().filter(|(name, _)| !name.starts_with(OURS));
             let headers = theirs.map(|(name, value)| (name.to_owned(), value));
             let why = why.into_iter().filter(|(_, text)| !text.is_empty());
-            let about = why.map(|(name, text)| (name, text.clone())).chain(about);
+            let why =
+                why.map(|(name, text)| (name, text[..text.floor_char_boundary(LONGEST_TEXT)].to_owned()));
+            let about = why.chain(about);
             let about = about.map(|(name, value)| (name.to_owned(), value.into_bytes().into()));
             let headers: Vec<_> = headers.chain(about).collect();
             let draft = Draft {
