@@ -4,7 +4,9 @@ use std::path::Path;
 use std::{env, fs};
 
 fn main() {
-    let readme = Path::new(env!("CARGO_MANIFEST_DIR")).join("../README.md");
+    // Asked when it runs: two checkouts that share a target folder also share this program.
+    let package = env::var_os("CARGO_MANIFEST_DIR").expect("cargo names the package");
+    let readme = Path::new(&package).join("../README.md");
     println!("cargo::rerun-if-changed={}", readme.display());
     let text = fs::read_to_string(readme).expect("the tree has a README");
     let program = text.split_once("```rust\n").and_then(|(_, rest)| rest.split_once("```"));
