@@ -54,7 +54,7 @@ impl Companion {
             Ok(Outcome::PoolRefuses(verdict)) => return Some(verdict),
             Ok(Outcome::Done { maps, .. }) => Ok(maps),
             Ok(refusal) => Err(self.step.refusal(refusal)),
-            // Whoever writes looks what became of it.
+            // The outcome is unknown: the caller has to check whether the write was applied.
             Err(error) if error.maybe_applied() || error.kind() == ErrorKind::Unavailable => return None,
             Err(error) => Err(error),
         };

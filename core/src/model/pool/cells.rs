@@ -1,7 +1,8 @@
 //! What an engine keeps of a pool: cells of bytes with names, and the conditions under which they are written.
 //!
-//! Guarantees: a request changes all of its cells or none. Whoever writes as the owner of a slot is it in that epoch, is a
-//! member, and, if it changes cells there, has heard of all that others have changed. Whoever writes as anybody has seen the cells as they are.
+//! Guarantees: a request changes all of its cells or none. A write as the owner of a slot is accepted only from a member that
+//! owns the slot in that epoch. If it changes cells there, the owner must also have seen all changes by others. Any other write is accepted
+//! only if the cells that it has read are unchanged.
 //! Changes that are not the owner's are numbered for each slot, and told to it. The board changes from one version to the
 //! next, or not at all.
 //! Relies on: the cell of a slot on the board begins with its [owner](owner), and that of a node is called as

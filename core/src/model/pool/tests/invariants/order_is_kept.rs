@@ -4,7 +4,7 @@ use super::{Holds, check};
 use crate::model::pool::SlotId;
 use crate::model::pool::tests::world::World;
 
-/// Letters reach a resident once each and in order, whoever runs it.
+/// A resident gets each message once and in order, on any worker.
 pub(in super::super) fn letters_come_in_order(last: u64, next: u64) -> Holds {
     check(next == last + 1, || format!("letter {next} came after {last}"))
 }
