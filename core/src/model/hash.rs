@@ -1,5 +1,8 @@
 //! Hashes that are the same in every process: which lane a key belongs to, and which consumer should own it.
 
+/// A hash map whose order depends only on what was done with it, so that a seed replays a simulation.
+pub type FixedMap<K, V> = std::collections::HashMap<K, V, foldhash::fast::FixedState>;
+
 /// FNV-1a of 64 bits, with its bits mixed once more so that short keys differ in all of them.
 #[must_use]
 pub fn stable(bytes: &[u8]) -> u64 {

@@ -1,7 +1,5 @@
 //! Many tasks that are added together, and a task that starts when all of them have ended.
 
-use std::borrow::Cow;
-
 use bytes::Bytes;
 use smol_str::format_smolstr;
 
@@ -14,8 +12,7 @@ use crate::limits::{CALL, PARTS};
 use crate::model::pool::assign::slot_of;
 use crate::model::pool::cells::Verdict;
 use crate::model::pool::fence::Fence;
-use crate::model::pool::groups::Groups;
-use crate::model::pool::job::{Batch as Part, Spec};
+use crate::model::pool::job::{Batch as Part, Record, Spec};
 use crate::model::pool::visit::{add_all, as_owner};
 use crate::model::pool::{JobId, Refused, SlotId};
 use crate::retry::Attempts;
@@ -68,16 +65,18 @@ pub struct BatchCounts {
     pub failed: u64,
 }
 
-/// A new task: its id, what is asked for, and what decides its slot.
-pub(super) type New = (JobId, Spec, String);
+/// A new task that has no unique name and waits for no others.
+pub(super) struct NewTask {
+    id: JobId,
+    record: Record,
+    /// What decides its slot, unless it has a key.
+    place_by: JobId,
+}
 
-/// These new tasks, marked for the limits of their keys and of the pool, if there are any.
-fn metered<'a>(new: &'a [New], groups: &Groups) -> Cow<'a, [New]> {
-    let mut new = Cow::Borrowed(new);
-    if groups.limits_on_demand() > 0 {
-        new.to_mut().iter_mut().for_each(|(_, spec, _)| spec.metered = groups.metered(spec));
+impl NewTask {
+    pub(super) fn new(now: u64, id: JobId, spec: Spec) -> Self {
+        Self { place_by: id.clone(), id, record: Record::new(now, 0, spec, false) }
     }
-    new
 }
 
 impl Pool {
@@ -117,8 +116,8 @@ impl Pool {
         let add = || async {
             let _pass = self.shared.enter()?;
             let (is_named, has_end) = (options.task.id.is_some(), options.then.is_some());
-            let new = self.batch(kind, payloads.clone(), options.clone())?;
-            let mut tasks = self.add_many(&new, is_named, None).await?;
+            let mut new = self.batch(kind, payloads.clone(), options.clone())?;
+            let mut tasks = self.add_many(&mut new, is_named, None).await?;
             let last = if has_end { tasks.pop() } else { None };
             Ok(Batch { tasks, last })
         };
@@ -128,7 +127,7 @@ impl Pool {
     }
 
     /// The tasks of a batch, and at last the one that waits for their end.
-    fn batch(&self, kind: &str, payloads: Vec<Bytes>, options: BatchOptions) -> Result<Vec<New>> {
+    fn batch(&self, kind: &str, payloads: Vec<Bytes>, options: BatchOptions) -> Result<Vec<NewTask>> {
         let (count, bytes) = (payloads.len(), payloads.iter().map(Bytes::len).sum::<usize>());
         if count == 0 || count > PARTS || bytes > CALL {
             let message = format!(
@@ -141,19 +140,18 @@ impl Pool {
             return Err(Error::invalid("a task of a batch has no unique name, and waits for no others"));
         }
         let id = task.id.clone().map_or_else(|| self.shared.new_id(), JobId::from);
-        let name = |id: &JobId, spec: &Spec| spec.key.clone().unwrap_or_else(|| id.to_string());
+        let now = self.shared.engine.now();
         let end = then.as_ref().map(|(kind, payload)| {
             let options = TaskOptions::default().tenant(task.tenant.clone());
             let spec = self.spec(kind, payload.clone(), options)?;
             let batch = Some(Part::End(id.to_string(), count as u64));
-            Ok((format_smolstr!("{id}-then"), Spec { batch, ..spec }, id.to_string()))
+            let end = NewTask::new(now, format_smolstr!("{id}-then"), Spec { batch, ..spec });
+            Ok(NewTask { place_by: id.clone(), ..end })
         });
         let part = |(number, payload): (usize, Bytes)| {
             let spec = self.spec(kind, payload, task.clone())?;
             let spec = Spec { batch: then.is_some().then(|| Part::Part(id.to_string())), ..spec };
-            let id = format_smolstr!("{id}-{number}");
-            let name = name(&id, &spec);
-            Ok((id, spec, name))
+            Ok(NewTask::new(now, format_smolstr!("{id}-{number}"), spec))
         };
         payloads.into_iter().enumerate().map(part).chain(end).collect()
     }
@@ -162,27 +160,30 @@ impl Pool {
     /// With an `owner`, they are added only if that still owns its slot.
     pub(super) async fn add_many(
         &self,
-        new: &[New],
+        new: &mut [NewTask],
         mut is_named: bool,
         owner: Option<Fence>,
     ) -> Result<Vec<Task>> {
         let mut attempts = Attempts::until(time::now() + self.shared.timeout);
         loop {
             let groups = self.shared.groups();
-            let new = &*metered(new, &groups);
-            let tenant = new.first().map_or("", |(_, spec, _)| &spec.tenant);
+            for NewTask { record, .. } in &mut *new {
+                record.spec.metered = groups.metered(&record.spec);
+            }
+            let new = &*new;
+            let tenant = new.first().map_or("", |new| &new.record.spec.tenant);
             let mut places = groups.places(tenant).into_iter();
             let tasks = |place| new.iter().map(move |new| self.placed(new, &place)).collect::<Vec<Task>>();
             let now = places.next().map(tasks).unwrap_or_default();
             for before in places.filter(|_| is_named) {
                 let before = tasks(before);
                 let Some(first) = before.first() else { continue };
-                if self.shared.job(first.slot, &first.id).await?.is_some() {
+                if Box::pin(self.shared.job(first.slot, &first.id)).await?.is_some() {
                     return Ok(before); // the tenant had another group when they were added
                 }
             }
-            let jobs = now.iter().zip(new).map(|(task, (id, spec, _))| (task.slot, id, spec));
-            let write = add_all(self.shared.engine.now(), jobs, groups.version());
+            let jobs = now.iter().zip(new).map(|(task, new)| (task.slot, &new.id, &new.record));
+            let write = add_all(jobs, groups.version());
             let write = write.ok_or_else(|| Error::internal("there are no tasks to add"))?;
             let write = if let Some(fence) = owner { as_owner(write, fence) } else { write };
             let limits: Vec<_> = write.counts.iter().map(|count| count.name.clone()).collect();
@@ -193,14 +194,15 @@ impl Pool {
                     return Err(error(&Refused::Limited { name, until, freed }));
                 }
                 Some(Verdict::Fenced) => return Err(error(&Refused::Fenced)),
-                Some(Verdict::Moved) => drop(self.shared.look().await?),
+                Some(Verdict::Moved) => drop(Box::pin(self.shared.look()).await?),
                 _ => {}
             }
             is_named = true; // an attempt may have added them
         }
     }
 
-    fn placed(&self, (id, _, name): &New, place: &std::ops::Range<SlotId>) -> Task {
-        Task { shared: self.shared.clone(), slot: slot_of(name, place), id: id.clone() }
+    fn placed(&self, new: &NewTask, place: &std::ops::Range<SlotId>) -> Task {
+        let name = new.record.spec.key.as_deref().unwrap_or(&new.place_by);
+        Task { shared: self.shared.clone(), slot: slot_of(name, place), id: new.id.clone() }
     }
 }

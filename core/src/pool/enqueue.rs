@@ -4,6 +4,7 @@ use bytes::Bytes;
 use tracing::Instrument;
 
 use super::Pool;
+use super::batch::NewTask;
 use super::options::{TaskOptions, check_name};
 use super::patience::with_room;
 use super::place::Placed;
@@ -15,6 +16,14 @@ use crate::model::pool::job::{Kind, Spec};
 use crate::model::pool::{JobId, SlotId};
 use crate::rt::span;
 use crate::time;
+
+/// A task that is to be added.
+enum Wanted {
+    /// Nothing has to be read for it.
+    Plain(Box<NewTask>),
+    /// It has a unique name, or waits for other tasks.
+    Tied(Box<Placed>),
+}
 
 impl Pool {
     /// Enqueues a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
@@ -83,25 +92,42 @@ impl Pool {
             .await
     }
 
-    async fn want(
+    /// Adds a task. The future of the usual case is kept small: it is moved several times in each call.
+    fn want(
         &self,
         kind: &str,
         payload: Bytes,
         options: TaskOptions,
         owner: Option<Fence>,
-    ) -> Result<Task> {
-        let shared = &self.shared;
-        // Handlers go on while their pool closes, and closing waits for them.
-        let _pass = owner.is_none().then(|| shared.enter()).transpose()?;
-        let id = options.id.clone().map_or_else(|| self.shared.new_id(), JobId::from);
+    ) -> impl Future<Output = Result<Task>> {
+        let is_named = options.id.is_some();
+        let wanted = self.wanted(kind, payload, options);
+        async move {
+            // Handlers go on while their pool closes, and closing waits for them.
+            let _pass = owner.is_none().then(|| self.shared.enter()).transpose()?;
+            match wanted? {
+                Wanted::Tied(placed) => Box::pin(self.add(*placed)).await,
+                Wanted::Plain(mut new) => {
+                    let mut added = self.add_many(std::slice::from_mut(&mut new), is_named, owner).await?;
+                    added.pop().ok_or_else(|| Error::internal("nothing was added"))
+                }
+            }
+        }
+    }
+
+    fn wanted(&self, kind: &str, payload: Bytes, options: TaskOptions) -> Result<Wanted> {
+        let id = options.id.as_deref().map_or_else(|| self.shared.new_id(), JobId::from);
         let before: Vec<Task> = options.after.iter().map(|id| self.task(id)).collect::<Result<_>>()?;
         let is_named = options.id.is_some() || options.unique.is_some();
         let mut spec = self.spec(kind, payload, options)?;
+        if before.is_empty() && spec.unique.is_none() {
+            return Ok(Wanted::Plain(Box::new(NewTask::new(self.shared.engine.now(), id, spec))));
+        }
         // Whatever must find it again decides where it is.
         let unique = spec.unique.as_ref().map(|unique| &unique.name);
         let name = spec.key.as_ref().or(unique).cloned().unwrap_or_else(|| id.to_string());
         let slot = before.first().map(|first| first.slot);
-        let places = shared.groups().places(&spec.tenant);
+        let places = self.shared.groups().places(&spec.tenant);
         let may_be = |slot: SlotId| {
             let mut own = places.iter().filter(|place| place.contains(&slot));
             own.any(|place| spec.key.is_none() || slot_of(&name, place) == slot)
@@ -111,12 +137,8 @@ impl Pool {
                 "a task can wait only for tasks of its key, or for some that wait for each other, in the same group of workers",
             ));
         }
-        if before.is_empty() && spec.unique.is_none() {
-            let mut added = self.add_many(&[(id, spec, name)], is_named, owner).await?;
-            return added.pop().ok_or_else(|| Error::internal("nothing was added"));
-        }
         spec.after = before.into_iter().map(|task| task.id).collect();
-        self.add(Placed { id, spec, name, slot, is_named }).await
+        Ok(Wanted::Tied(Box::new(Placed { id, spec, name, slot, is_named })))
     }
 
     /// What is asked for by these options.
@@ -138,7 +160,7 @@ impl Pool {
             } else {
                 options.tenant.into()
             },
-            payload: payload.to_vec(),
+            payload: payload.into(),
             priority: options.priority,
             due: if due > now { due } else { 0 },
             deadline: options.expires.map(|time| now + time::whole_ms(time)),

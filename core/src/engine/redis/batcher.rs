@@ -287,7 +287,7 @@ impl<F: BatchKind> Queue<F> {
     /// The requests of the next call: those that came first, as many as fit.
     fn take(&mut self) -> Vec<Waiting<F>> {
         let (mut bytes, mut work) = (0, 0);
-        let mut batch = Vec::new();
+        let mut batch = Vec::with_capacity(self.waiting.len().min(BATCH));
         while let Some(next) = self.waiting.front() {
             let alone = F::alone(&next.request);
             bytes += F::size(&next.request);

@@ -13,6 +13,7 @@ mod ended;
 mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 pub use self::change::{Change, announced, counts};
 use self::ended::Ended;
@@ -20,6 +21,7 @@ pub use self::ended::{Keep, Retention};
 use self::names::Names;
 use super::job::{Outcome, Phase, Record, Spec, State, Taken, Token, Unique, While};
 use super::{JobId, Refused};
+use crate::model::hash::FixedMap;
 
 /// How many jobs are told in one step that others have ended.
 const AT_ONCE: usize = 100;
@@ -40,8 +42,8 @@ pub enum Added {
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 #[cfg_attr(feature = "json", derive(serde::Serialize, serde::Deserialize))]
 pub struct Backlog {
-    /// In boxes: a tree moves what it has, and keeps room for more.
-    records: BTreeMap<JobId, Box<Record>>,
+    /// Shared with the handlers that run them. A record is copied only if it changes meanwhile.
+    records: FixedMap<JobId, Arc<Record>>,
     names: Names,
     /// Which jobs wait for each.
     dependents: BTreeMap<JobId, BTreeSet<JobId>>,
@@ -58,10 +60,16 @@ impl Backlog {
     /// A job by its id.
     #[must_use]
     pub fn get(&self, id: &str) -> Option<&Record> {
-        self.records.get(id).map(Box::as_ref)
+        self.records.get(id).map(Arc::as_ref)
     }
 
-    /// All jobs that are kept, by id.
+    /// A job as it is now, for a handler to keep.
+    #[must_use]
+    pub fn snapshot(&self, id: &str) -> Option<Arc<Record>> {
+        self.records.get(id).cloned()
+    }
+
+    /// All jobs that are kept, in no particular order.
     pub fn iter(&self) -> impl Iterator<Item = (&JobId, &Record)> {
         self.records.iter().map(|(id, record)| (id, record.as_ref()))
     }
@@ -125,7 +133,7 @@ impl Backlog {
         let record = Record::new(now, self.next, spec, !before.is_empty());
         self.next += 1;
         changes.push(Change::of(id, &record, None));
-        self.records.insert(id.into(), Box::new(record));
+        self.records.insert(id.into(), Arc::new(record));
         self.wait(id, &before);
         self.settle(now, AT_ONCE, changes);
         Ok(Added::New)
@@ -159,8 +167,8 @@ impl Backlog {
         spec: &Spec,
         changes: &mut Vec<Change>,
     ) -> Result<Added, Refused> {
-        let record =
-            self.records.get_mut(&other).filter(|record| record.is_fresh()).ok_or(Refused::Conflict)?;
+        let record = self.records.get_mut(&other).filter(|record| record.is_fresh());
+        let record = record.map(Arc::make_mut).ok_or(Refused::Conflict)?;
         match spec.unique.as_ref().map(|unique| unique.taken) {
             Some(Taken::Replace) => {}
             Some(Taken::Debounce { delay, longest }) => {
@@ -200,7 +208,7 @@ impl Backlog {
         changes: &mut Vec<Change>,
         step: impl FnOnce(&mut Record) -> Result<T, Refused>,
     ) -> Result<T, Refused> {
-        let record = self.records.get_mut(id).ok_or(Refused::NotFound)?;
+        let record = self.records.get_mut(id).map(Arc::make_mut).ok_or(Refused::NotFound)?;
         let before = record.state;
         let result = step(record)?;
         let after = record.state;
@@ -371,13 +379,14 @@ impl Backlog {
             removed.push(id);
         }
         self.names.sweep(now, most, |id| self.records.contains_key(id));
+        self.records.shrink_to(4 * self.records.len()); // after a burst
         removed
     }
 
     fn forget(&mut self, id: &str) {
         let Some(record) = self.records.remove(id) else { return };
         self.ended.remove(id, record.state);
-        if let Some(unique) = record.spec.unique {
+        if let Some(unique) = &record.spec.unique {
             self.names.free(id, &unique.name);
         }
     }

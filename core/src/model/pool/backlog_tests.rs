@@ -220,11 +220,11 @@ fn a_job_is_not_resumed_beside_another_of_its_name() {
 
 /// What the backlog keeps beside its records has to say the same as they do.
 fn check(backlog: &Backlog) {
-    let of = |wanted: &dyn Fn(&Record) -> bool| -> Vec<JobId> {
+    let of = |wanted: &dyn Fn(&Record) -> bool| -> BTreeSet<JobId> {
         backlog.records.iter().filter(|(_, record)| wanted(record)).map(|(id, _)| id.clone()).collect()
     };
     let running = of(&|record| matches!(record.state, State::Running(..)));
-    assert!(backlog.running.iter().eq(&running));
+    assert_eq!(backlog.running, running);
     let ended = backlog.records.iter().filter_map(|(id, record)| Some((record.state.ended()?, id.clone())));
     assert_eq!(ended.collect::<BTreeSet<_>>(), &backlog.ended.done | &backlog.ended.dead);
     assert_eq!(backlog.dead(), of(&|record| record.state.is_dead()).len());

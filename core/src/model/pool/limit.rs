@@ -7,7 +7,7 @@
 //! Rates follow the generic cell rate algorithm in its form as virtual scheduling (ITU-T I.371): all that is kept is when
 //! the next start would be due if they came evenly.
 
-use smol_str::{SmolStr, format_smolstr};
+use smol_str::{SmolStr, SmolStrBuilder};
 
 use super::Refused;
 use super::job::{Kind, Phase, Spec};
@@ -16,19 +16,19 @@ use super::pack::{fields, pack, unpack};
 /// The limit of a tenant.
 #[must_use]
 pub fn tenant(name: &str) -> SmolStr {
-    format_smolstr!("tenant/{name}")
+    joined("tenant/", name)
 }
 
 /// The limit of a kind of jobs, in all its versions.
 #[must_use]
 pub fn kind(kind: &Kind) -> SmolStr {
-    format_smolstr!("kind/{}", kind.name)
+    joined("kind/", &kind.name)
 }
 
 /// The limit of a key.
 #[must_use]
 pub fn key(key: &str) -> SmolStr {
-    format_smolstr!("key/{key}")
+    joined("key/", key)
 }
 
 /// The limit of the whole pool.
@@ -43,7 +43,7 @@ pub fn is_on_demand(name: &str) -> bool {
 /// What counts the tasks of a batch. It is no limit: [`Meter::freed`] is how many have failed.
 #[must_use]
 pub fn batch(name: &str) -> SmolStr {
-    format_smolstr!("{BATCH}{name}")
+    joined(BATCH, name)
 }
 
 /// Whether this counts the tasks of a batch.
@@ -53,6 +53,14 @@ pub fn is_batch(name: &str) -> bool {
 }
 
 const BATCH: &str = "batch/";
+
+/// Faster than formatting: each change of a job needs these names.
+fn joined(prefix: &str, name: &str) -> SmolStr {
+    let mut joined = SmolStrBuilder::new();
+    joined.push_str(prefix);
+    joined.push_str(name);
+    joined.finish()
+}
 
 /// The limits that count a job.
 #[must_use]

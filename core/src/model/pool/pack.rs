@@ -14,11 +14,25 @@ pub(super) trait Pack: Sized {
     fn pack(&self, out: &mut Vec<u8>);
     /// Reads it from the front.
     fn unpack(from: &mut &[u8]) -> Option<Self>;
+
+    /// Whether it has its default value.
+    fn is_default(&self, default: &Self) -> bool
+    where
+        Self: PartialEq,
+    {
+        self == default
+    }
 }
 
 /// The bytes of a value.
 pub(super) fn pack(value: &impl Pack) -> Vec<u8> {
+    pack_after(&[], value)
+}
+
+/// The same, behind other bytes.
+pub(super) fn pack_after(front: &[u8], value: &impl Pack) -> Vec<u8> {
     let mut out = Vec::with_capacity(256);
+    out.extend(front.iter().copied());
     value.pack(&mut out);
     out
 }
@@ -50,10 +64,11 @@ macro_rules! sparse {
         impl $crate::model::pool::pack::Pack for $name {
             fn pack(&self, out: &mut Vec<u8>) {
                 let usual = Self::default();
-                let differ = [$(self.$field != usual.$field),*];
+                let differ = [$(!$crate::model::pool::pack::Pack::is_default(&self.$field, &usual.$field)),*];
                 let bits = differ.iter().rev().fold(0, |bits: u64, differs| bits << 1 | u64::from(*differs));
                 $crate::model::pool::pack::Pack::pack(&bits, out);
-                $(if self.$field != usual.$field {
+                let mut differ = differ.into_iter();
+                $(if differ.next() == Some(true) {
                     $crate::model::pool::pack::Pack::pack(&self.$field, out);
                 })*
             }
@@ -180,6 +195,11 @@ impl Pack for Vec<u8> {
 
     fn unpack(from: &mut &[u8]) -> Option<Self> {
         unpack_bytes(from).map(<[u8]>::to_vec)
+    }
+
+    /// Without `memcmp`: with AVX-512 that is very slow for empty vectors, whose address is not mapped.
+    fn is_default(&self, default: &Self) -> bool {
+        self.len() == default.len() && self.iter().eq(default)
     }
 }
 

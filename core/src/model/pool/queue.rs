@@ -7,6 +7,7 @@
 //! Relies on: it is told of every change of a job of its slots ([`Queue::put`]). It is only an index: what it gives is started
 //! at the engine, which may refuse, and it can be made anew from the records at any time.
 
+mod entries;
 mod lane;
 mod misplaced;
 
@@ -16,6 +17,7 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
+use self::entries::Entries;
 use self::lane::Lane;
 use super::fair::Fair;
 use super::job::{Kind, Kinds, Phase, Record, State};
@@ -95,7 +97,7 @@ impl Entry {
 #[derive(Clone, Debug, Default)]
 pub struct Queue {
     kinds: Kinds,
-    jobs: BTreeMap<Place, Arc<Entry>>,
+    jobs: Entries,
     lanes: BTreeMap<(SlotId, String), Lane>,
     /// What can start, by tenant and kind.
     ready: BTreeMap<SmolStr, Ready>,
@@ -182,14 +184,10 @@ impl Queue {
 
     /// A slot is not ours any more.
     pub fn drop_slot(&mut self, slot: SlotId) {
-        let places: Vec<Place> = self.of_slot(slot).map(|(place, _)| place.clone()).collect();
+        let places: Vec<Place> = self.jobs.of_slot(slot).map(|(place, _)| place).collect();
         for place in places {
             self.remove(&place);
         }
-    }
-
-    fn of_slot(&self, slot: SlotId) -> impl Iterator<Item = (&Place, &Entry)> {
-        self.jobs.range(places(slot)).map(|(place, entry)| (place, entry.as_ref()))
     }
 
     /// The job to start now, if there is one. It is not given again before it is [`put`](Self::put).
@@ -197,13 +195,14 @@ impl Queue {
         self.pass(now);
         let Self { fair, ready, held, .. } = self;
         let place = fair.next(|tenant| {
-            if let Some(hold) = held.get_mut(&limit::tenant(tenant)) {
+            let any_held = !held.is_empty();
+            if any_held && let Some(hold) = held.get_mut(&limit::tenant(tenant)) {
                 hold.tenants.insert(tenant.to_owned());
                 return None;
             }
             let mut first: Option<&(Rank, Place)> = None;
             for (kind, jobs) in ready.get(tenant)? {
-                if let Some(hold) = held.get_mut(&limit::kind(kind)) {
+                if any_held && let Some(hold) = held.get_mut(&limit::kind(kind)) {
                     hold.tenants.insert(tenant.to_owned());
                     continue;
                 }

@@ -268,7 +268,8 @@ fn a_slot_that_is_not_ours_is_forgotten() {
     let other = (1, "3".into());
     jobs.queue.put(&other, &jobs.records[&place("1")]);
     jobs.queue.drop_slot(0);
-    assert_eq!((jobs.queue.next(0), jobs.queue.next(0), jobs.queue.jobs.len()), (Some(other), None, 1));
+    assert_eq!((jobs.queue.next(0), jobs.queue.next(0)), (Some(other), None));
+    assert_eq!([0, 1].map(|slot| jobs.queue.jobs.of_slot(slot).count()), [0, 1]);
 }
 
 #[test]

@@ -5,7 +5,8 @@
 //! What others change is taken in by its number: nothing twice, and a gap is noticed.
 //! Relies on: one step of a slot at a time. [`super::holding`] says which slots there are.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use smol_str::SmolStr;
 
@@ -17,6 +18,7 @@ use super::limit::{self, Limit};
 use super::queue::{Place, Queue, places};
 use super::store::{Store, record};
 use super::{JobId, Refused, SlotId};
+use crate::model::hash::FixedMap;
 
 /// How many jobs without a node are seen to in one step, and about how many bytes they have.
 const STEP: (usize, usize) = (100, 64 << 10);
@@ -85,7 +87,7 @@ pub struct Replica {
     pub store: Store,
     /// What can start.
     pub queue: Queue,
-    held: BTreeMap<SlotId, Held>,
+    held: FixedMap<SlotId, Held>,
     /// Jobs that are worked on here: they are in no queue.
     here: BTreeSet<Place>,
     /// Slots with schedules.
@@ -99,7 +101,7 @@ impl Replica {
         Self {
             store: Store::copy(),
             queue: Queue::new(kinds),
-            held: BTreeMap::new(),
+            held: FixedMap::default(),
             here: BTreeSet::new(),
             ticking: BTreeSet::new(),
         }
@@ -308,13 +310,12 @@ impl Replica {
     }
 
     /// The job to start now, if there is one; it is here from now on.
-    pub fn next(&mut self, now: u64) -> Option<(Place, Record)> {
+    pub fn next(&mut self, now: u64) -> Option<(Place, Arc<Record>)> {
         loop {
             let place = self.queue.next(now)?;
-            if let Some(record) = self.store.job(place.0, &place.1).cloned()
-                && !self.here.contains(&place)
+            if let Some(record) = self.store.part(place.0).and_then(|part| part.backlog.snapshot(&place.1))
+                && self.here.insert(place.clone())
             {
-                self.here.insert(place.clone());
                 return Some((place, record));
             }
         }

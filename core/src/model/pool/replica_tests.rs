@@ -144,9 +144,9 @@ impl Twice {
     /// What is in both, without the places of jobs, which only their order matters of.
     fn same(&mut self) {
         self.listen();
-        let states = |store: &Store| -> Vec<(JobId, Discriminant<State>, u64)> {
+        let states = |store: &Store| -> BTreeMap<JobId, (Discriminant<State>, u64)> {
             let jobs = store.part(0).into_iter().flat_map(|part| part.backlog.iter());
-            jobs.map(|(id, record)| (id.clone(), discriminant(&record.state), record.starts)).collect()
+            jobs.map(|(id, record)| (id.clone(), (discriminant(&record.state), record.starts))).collect()
         };
         assert_eq!(states(&self.replica.store), states(&self.model));
         let mut read = Replica::new(kinds());

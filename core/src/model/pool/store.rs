@@ -31,6 +31,7 @@ use super::limit::{Limit, Meter};
 use super::member::Members;
 use super::slot::Table;
 use super::{JobId, NodeId, Refused, SlotId};
+use crate::model::hash::FixedMap;
 use crate::model::lease::LEASE;
 
 /// All that is kept of a pool.
@@ -47,7 +48,7 @@ pub struct Store {
     pub members: Members,
     /// Who owns which slot.
     pub table: Table,
-    parts: BTreeMap<SlotId, Part>,
+    parts: FixedMap<SlotId, Part>,
     limits: BTreeMap<SmolStr, Limit>,
     meters: BTreeMap<SmolStr, Meter>,
     /// Whether it is a copy: what limits count is counted where the pool is kept.
@@ -64,7 +65,7 @@ impl Store {
             codec: String::new(),
             members: Members::default(),
             table: Table::default(),
-            parts: BTreeMap::new(),
+            parts: FixedMap::default(),
             limits: BTreeMap::new(),
             meters: BTreeMap::new(),
             is_copy: false,

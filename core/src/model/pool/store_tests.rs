@@ -320,11 +320,12 @@ fn ticker(overlap: Overlap) -> (Store, Fence) {
 fn a_tick_that_comes_too_soon_is_dealt_with_as_the_schedule_says() {
     let jobs = |overlap| {
         let (store, _) = ticker(overlap);
-        let jobs = store.part(0).expect("a slot").backlog.iter();
-        jobs.map(|(id, job)| {
-            (id.trim_start_matches("s@").parse().expect("a tick"), job.state.phase(), job.unwanted)
-        })
-        .collect::<Vec<(u64, _, _)>>()
+        let jobs: BTreeMap<_, _> = store.part(0).expect("a slot").backlog.iter().collect();
+        jobs.into_iter()
+            .map(|(id, job)| {
+                (id.trim_start_matches("s@").parse().expect("a tick"), job.state.phase(), job.unwanted)
+            })
+            .collect::<Vec<(u64, _, _)>>()
     };
     let (waiting, running) = (Phase::Waiting, Phase::Running);
     assert_eq!(jobs(Overlap::Skip), [(10, running, false)]);

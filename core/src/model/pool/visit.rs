@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use super::backlog::{Change, announced, counts};
 use super::cells::{Asks, By, Cell, Write};
 use super::fence::Fence;
-use super::job::{Record, Spec};
+use super::job::Record;
 use super::pack::pack;
 use super::store::{Store, job_cell};
 use super::{JobId, Refused, SlotId};
@@ -89,17 +89,14 @@ impl Visit {
 /// the [assignments](super::groups) by which their slots were found. Nothing if there are none.
 #[must_use]
 pub fn add_all<'a>(
-    now: u64,
-    jobs: impl IntoIterator<Item = (SlotId, &'a JobId, &'a Spec)>,
+    jobs: impl IntoIterator<Item = (SlotId, &'a JobId, &'a Record)>,
     known: u64,
 ) -> Option<Write> {
-    let (mut changes, mut new) = (Vec::new(), Vec::new());
-    for (slot, id, spec) in jobs {
-        let record = Record::new(now, 0, spec.clone(), false);
-        changes.push(Change::of(id, &record, None));
-        new.push((slot, job_cell(id), pack(&record))); // its place is given by the engine
-    }
-    let mut new = new.into_iter();
+    let mut changes = Vec::new();
+    let mut new = jobs.into_iter().map(|(slot, id, record)| {
+        changes.push(Change::of(id, record, None));
+        (slot, job_cell(id), pack(record)) // its place is given by the engine
+    });
     let (slot, name, value) = new.next()?;
     Some(Write {
         slot,

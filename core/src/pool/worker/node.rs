@@ -21,6 +21,7 @@ use super::run::Run;
 use crate::engine::pool::{PoolEngine, PoolSink, Topic};
 use crate::engine::{ClientStatus, Engine};
 use crate::error::{Error, Result};
+use crate::model::hash::FixedMap;
 use crate::model::pool::cells::Board;
 use crate::model::pool::cells::{Cell, News, slot_cell};
 use crate::model::pool::fence::Fence;
@@ -98,7 +99,7 @@ pub(super) struct State {
     /// and how many have returned, and the engine does not know it yet.
     pub(super) ending: usize,
     /// One step of a slot at a time.
-    pub(super) turns: BTreeMap<SlotId, Arc<tokio::sync::Mutex<()>>>,
+    pub(super) turns: FixedMap<SlotId, Arc<tokio::sync::Mutex<()>>>,
     /// Slots in which it has paused for a client. To drop the sender ends the pause.
     pub(super) pauses: BTreeMap<SlotId, oneshot::Sender<()>>,
     /// What was heard last of limits that may allow more: a refusal may be older than that.
@@ -193,7 +194,7 @@ impl State {
             starting: 0,
             tasks: 0,
             ending: 0,
-            turns: BTreeMap::new(),
+            turns: FixedMap::default(),
             pauses: BTreeMap::new(),
             freed: BTreeMap::new(),
             permits: Permits::new(options.concurrency as u64),

@@ -68,7 +68,7 @@ impl Node {
             state.starting += 1;
             state.tasks += usize::from(!run.is_resident);
             state.runs.insert(place.clone(), run);
-            self.tasks.spawn(self.clone().run(place, fence, Arc::new(record), ears, started));
+            self.tasks.spawn(self.clone().run(place, fence, record, ears, started));
         }
         self.ask_for_permits(state);
         if state.replica.next_turn().is_some_and(|next| next < state.sleeps) {

@@ -16,6 +16,9 @@ use crate::model::pool::cells::member_cell;
 use crate::model::pool::cells::{ASSIGNED, Asks, By, Cell, Verdict, Write, limit_cell, owner};
 use crate::model::pool::{NodeId, SlotId};
 
+/// About how many bytes a request takes in a call beside its cells.
+const FRAMING: usize = 64;
+
 /// What is written to one pool.
 pub(in crate::engine::redis) struct Writes {
     /// The board, the counts of changes, with what the names of slots begin, and what limits count.
@@ -202,6 +205,7 @@ impl BatchKind for Writes {
     fn pack(&self, requests: &[&Write]) -> (ScriptKind, Args) {
         let (mut call, mut args) = (Call::default(), self.channels.clone());
         call.slots.numbers.reserve(requests.len());
+        call.cells.reserve(requests.iter().map(|request| Self::size(request) + FRAMING).sum());
         requests.iter().for_each(|request| call.add(request));
         call.append_to(&mut args, requests.len());
         let is_new = requests.iter().any(|request| request.adds());

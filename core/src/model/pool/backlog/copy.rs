@@ -1,6 +1,7 @@
 //! A backlog that is a copy of one that is kept elsewhere: what is read there, and what is to be written.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::super::job::{Record, State};
 use super::super::pack::{pack, unpack};
@@ -10,7 +11,7 @@ impl Backlog {
     /// Gives the job that was just added the number of the one before it. The engine does not count what an owner adds, and
     /// the job must not get a higher number than those that clients add later.
     pub fn share_number(&mut self, id: &str) {
-        if let Some(record) = self.records.get_mut(id) {
+        if let Some(record) = self.records.get_mut(id).map(Arc::make_mut) {
             (self.next, record.seq) = (record.seq, record.seq.saturating_sub(1));
         }
     }
@@ -36,7 +37,7 @@ impl Backlog {
         if record.state.ended().is_some() && !record.state.is_dead() && self.dependents.contains_key(id) {
             self.loose.insert(id.into());
         }
-        self.records.insert(id.into(), Box::new(record));
+        self.records.insert(id.into(), Arc::new(record));
     }
 
     /// Whether so much has ended that it is worth a step to remove some.

@@ -16,7 +16,7 @@ impl Queue {
     /// Whether a slot has a job for which there is no handler here.
     #[must_use]
     pub fn is_mixed(&self, slot: SlotId) -> bool {
-        !self.foreign.is_empty() && self.of_slot(slot).any(|(_, entry)| !self.kinds.serve(&entry.kind))
+        !self.foreign.is_empty() && self.jobs.of_slot(slot).any(|(_, entry)| !self.kinds.serve(&entry.kind))
     }
 
     /// The slots that another node should have because of what waits in them. `able` says who should have a slot for a job of
@@ -36,7 +36,7 @@ impl Queue {
             }
         }
         first.retain(|slot, (rank, _)| {
-            let ours = self.of_slot(*slot).filter(|(place, entry)| self.can_start(place, entry));
+            let ours = self.jobs.of_slot(*slot).filter(|(place, entry)| self.can_start(place, entry));
             ours.map(|(_, entry)| entry.rank).all(|ours| ours > *rank)
         });
         first.into_iter().map(|(slot, (_, node))| (slot, node)).collect()

@@ -11,7 +11,7 @@ use super::super::SlotId;
 use super::super::backlog::Change;
 use super::super::cells::Cell;
 use super::super::job::{Record, Work, resident};
-use super::super::pack::{pack, unpack};
+use super::super::pack::{pack, pack_after, unpack};
 use super::super::schedule::Schedule;
 use super::{Part, Store};
 
@@ -96,7 +96,7 @@ impl Store {
         match kind {
             "j" => {
                 let record = part.backlog.get(id)?;
-                Some([&record.seq.to_be_bytes()[..], &pack(record)].concat())
+                Some(pack_after(&record.seq.to_be_bytes(), record))
             }
             "n" => part.backlog.name(id),
             "i" => part.inboxes.get(id).map(pack),
@@ -110,7 +110,8 @@ impl Store {
         let mut names = others;
         let Some(part) = self.parts.get_mut(&slot) else { return Vec::new() };
         names.extend(part.backlog.changed_names().iter().map(|name| name_cell(name)));
-        for Change { id, .. } in changes {
+        // The start and the end of a job can be one step.
+        for Change { id, .. } in changes.chunk_by(|one, next| one.id == next.id).filter_map(<[_]>::first) {
             names.push(job_cell(id));
             if part.backlog.get(id).is_some_and(|record| record.spec.work == Work::Resident) {
                 names.push(inbox_cell(id));
