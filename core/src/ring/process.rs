@@ -41,6 +41,9 @@ pub(super) const IN_FLIGHT: usize = 65_536;
 /// How often a peer warns of a trouble that lasts.
 const WARN: Duration = Duration::from_secs(60);
 
+/// How often it looks for members that it waits for. With a silent member that goes through all partitions.
+const LOOK: Duration = Duration::from_secs(1);
+
 /// How a call has ended.
 pub(super) type Answer = Result<Done, Unmet>;
 
@@ -253,11 +256,12 @@ impl Process {
                 "messages are ignored because clocks differ by more than ten seconds: set the clocks of both machines"
             );
         }
-        if now >= self.warns_of_members
-            && let awaited = self.awaited()
-            && !awaited.is_empty()
-        {
-            self.warns_of_members = now + WARN;
+        if now < self.warns_of_members {
+            return;
+        }
+        let awaited = self.awaited();
+        self.warns_of_members = now + if awaited.is_empty() { LOOK } else { WARN };
+        if !awaited.is_empty() {
             tracing::warn!(
                 target: "ponos::ring", peers = awaited.join(","),
                 "the ring cannot go on without silent members: reconnect or restart them, or call declare_lost"
