@@ -11,4 +11,5 @@ pub mod peers;
 pub mod results;
 pub mod sample;
 pub mod server;
+pub mod steal;
 pub mod work;

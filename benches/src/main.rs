@@ -11,6 +11,7 @@ use ponos_benches::measure::{failover, pool, read, redis, ring, stream, tenants}
 use ponos_benches::peers;
 use ponos_benches::results::Results;
 use ponos_benches::sample::Sample;
+use ponos_benches::steal::{STEAL, Ticks};
 use ponos_benches::work::{Plan, Work};
 use ponos_test_support::RedisServer;
 
@@ -52,7 +53,9 @@ async fn measure(plan: &Plan) -> Result<(), String> {
         let mut results = Results::new(*work);
         for round in 1..=plan.rounds {
             println!("{}, round {round} of {}", work.word(), plan.rounds);
+            let before = Ticks::now();
             run(&root, *work, plan.only.as_deref(), &mut results).await?;
+            results.add(STEAL.0, before.and_then(Ticks::since).into_iter().collect());
         }
         if *work == Work::Pools && plan.only.is_none() {
             failovers(&root, &mut results);

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use crate::bars::{self, Bar};
 use crate::sample::Sample;
+use crate::steal::STEAL;
 use crate::work::Work;
 
 /// Every figure of every round, by program, measurement and figure.
@@ -167,9 +168,18 @@ impl Results {
         bars::of(self.work).iter().filter_map(row).collect()
     }
 
+    /// How the figures were measured.
+    fn how(&self, rounds: usize) -> String {
+        let steal = self.median((STEAL.0, STEAL.1, "count"));
+        let steal = steal.map(|share| format!(" Steal time: {share:.1} %.")).unwrap_or_default();
+        format!(
+            "Medians of {rounds} rounds; client and server share the cores of one machine, so read the ratios.{steal}"
+        )
+    }
+
     fn table(&self, rounds: usize) -> String {
         let rows = self.rows();
-        format!("{}\n{}\n", lines(rows.iter()), how(rounds))
+        format!("{}\n{}\n", lines(rows.iter()), self.how(rounds))
     }
 
     /// What a reader of two minutes wants to see, and every bar that is missed.
@@ -177,7 +187,7 @@ impl Results {
         let rows = self.rows();
         let reached = rows.iter().filter(|row| row.is_reached()).count();
         let shown = lines(rows.iter().filter(|row| row.bar.shown || !row.is_reached()));
-        let (all, how) = (rows.len(), how(rounds));
+        let (all, how) = (rows.len(), self.how(rounds));
         let file = format!("benches/results/{}.md", self.work.file());
         format!(
             "{shown}\n{how} {reached} of {all} goals are met. This table has all that are missed; all rows are in [{file}](../{file}).\n"
@@ -214,12 +224,6 @@ fn lines<'a>(rows: impl Iterator<Item = &'a Row>) -> String {
         let _ = writeln!(out, "{}", row.line());
     }
     out
-}
-
-fn how(rounds: usize) -> String {
-    format!(
-        "Medians of {rounds} rounds; client and server share the cores of one machine, so read the ratios."
-    )
 }
 
 fn thousands(number: f64) -> String {
