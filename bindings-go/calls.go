@@ -673,6 +673,16 @@ func (p *Pool[T]) Counts(ctx context.Context) ([]TaskCount, error) {
 	return do(ctx, p.handle, "pool.counts", all(readTaskCount))
 }
 
+// Backlog returns how many tasks are due and have not started, and how long the oldest has waited: for each tenant,
+// kind and priority, sorted by these.
+//
+// Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Consistency: each task as it was at some moment of the search.
+// Cost: it reads all tasks of the pool, some hundreds at a time; Counts takes one round trip.
+func (p *Pool[T]) Backlog(ctx context.Context) ([]Backlog, error) {
+	return do(ctx, p.handle, "pool.backlog", all(readBacklog))
+}
+
 // Workers returns the workers of the pool in all programs. One that died is listed until its lease ends.
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
@@ -1238,6 +1248,22 @@ func (s *Store[T]) All(ctx context.Context) iter.Seq2[StoreEntry, error] { retur
 //
 // Errors: [ErrInvalid] if it cannot.
 func (s *Store[T]) Decode(entry StoreEntry) (T, error) { return s.of("decode").Decode(entry.Value) }
+
+// ExecuteReconciled runs a command as Execute does, and returns what a function makes of the results. The function gets
+// at least one.
+//
+// Errors: those of Execute, and of the function.
+//
+// *Consistency* and
+// Cost: as Execute.
+func (s *Store[T]) ExecuteReconciled(ctx context.Context, name string, key string, payload T, reconcile func([]T) (T, error), options ...ExecuteOption) (T, error) {
+	results, err := s.Execute(ctx, name, key, payload, options...)
+	if err != nil {
+		var none T
+		return none, err
+	}
+	return reconcile(results)
+}
 
 // Get returns the values of a key, each once; none if it is absent.
 //

@@ -552,9 +552,15 @@ func WaitForStart(d time.Duration) DispatchOption { return option{"wait_for_star
 // seconds.
 func Cron(name string) ScheduleOption { return option{"cron", name} }
 
-// Zone: the time zone of Cron: a name of the IANA time zone database, such as "Europe/Berlin". If clocks are changed,
-// an hour that is left out or comes twice still has one task. Default: UTC.
+// Zone: the time zone of Cron: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC.
 func Zone(name string) ScheduleOption { return option{"zone", name} }
+
+// SkipMissingHour: a time that the clocks of Zone jump over has no task. Default: its task is added at the moment of
+// the change.
+func SkipMissingHour() ScheduleOption { return option{"skip_missing_hour", true} }
+
+// RepeatDoubleHour: a time that the clocks of Zone show twice has two tasks. Default: only the first time has one.
+func RepeatDoubleHour() ScheduleOption { return option{"repeat_double_hour", true} }
 
 // Every: the time between two tasks, instead of Cron.
 func Every(d time.Duration) ScheduleOption { return option{"every", d} }

@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "13f571167f173d25"
+var schema = "c2bdaffe28753f1a"
 
 // CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after Late.
 type CatchUp string
@@ -309,6 +309,33 @@ type Merged[T any] struct {
 	Stream int
 	// Late: whether it came too late: an event that belongs after it was already returned.
 	Late bool
+}
+
+// Backlog is the tasks of one tenant, kind and priority that are due and have not started.
+type Backlog struct {
+	// Tenant: their tenant; empty if they have none.
+	Tenant string
+	// Kind: their kind.
+	Kind string
+	// Priority: their priority.
+	Priority int
+	// Tasks: how many there are.
+	Tasks uint64
+	// Oldest: how long the oldest one has waited since it was enqueued, or since its delay or the pause before its retry
+	// ended.
+	Oldest time.Duration
+}
+
+func readBacklog(a *answer) (r Backlog) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Tenant = a.text()
+	r.Kind = a.text()
+	r.Priority = int(a.u64())
+	r.Tasks = a.u64()
+	r.Oldest = a.duration()
+	return r
 }
 
 // Batch is tasks that were added together.

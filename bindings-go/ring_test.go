@@ -1,6 +1,8 @@
 package ponos
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -41,4 +43,17 @@ func TestAStoreYieldsAllItsEntries(t *testing.T) {
 		found--
 	}
 	equal(t, found, 2099)
+}
+
+func TestTheResultsOfACommandAreReconciledByAFunction(t *testing.T) {
+	ctx := background(t, time.Minute)
+	ring := ok(JoinRing(ctx, "ring://127.0.0.1:0"))
+	defer ring.Close()
+	store := ok(StoreOf(ctx, ring, "numbers", JSON[int]()))
+	double := func(_ context.Context, job *Job[int]) (int, error) { return 2 * ok(job.Payload()), nil }
+	ok(store.Register(ctx, map[string]TaskHandler[int]{"double": double}))
+	negated := func(results []int) (int, error) { return -results[0], nil }
+	equal(t, ok(store.ExecuteReconciled(ctx, "double", "k", 21, negated)), -42)
+	_, err := store.ExecuteReconciled(ctx, "double", "k", 21, negated, Answers(2))
+	equal(t, errors.Is(err, ErrQuorum), true)
 }

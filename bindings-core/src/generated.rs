@@ -193,6 +193,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "pool.schedules", writes: false, local: false, begin: pool_schedules }
         }
         "pool.counts" => &Operation { name: "pool.counts", writes: false, local: false, begin: pool_counts },
+        "pool.backlog" => {
+            &Operation { name: "pool.backlog", writes: false, local: false, begin: pool_backlog }
+        }
         "pool.workers" => {
             &Operation { name: "pool.workers", writes: false, local: false, begin: pool_workers }
         }
@@ -956,6 +959,11 @@ fn pool_schedules(on: &Object, _: &mut Args) -> Result<Begun> {
 fn pool_counts(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     Ok(waits(on.counts()))
+}
+
+fn pool_backlog(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    Ok(waits(on.backlog()))
 }
 
 fn pool_workers(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -1923,6 +1931,8 @@ impl Options for api::ScheduleOptions {
         ("moves", None),
         ("cron", None),
         ("zone", None),
+        ("skip_missing_hour", None),
+        ("repeat_double_hour", None),
         ("every", None),
         ("catch_up", None),
         ("overlap", None),
@@ -1935,6 +1945,8 @@ impl Options for api::ScheduleOptions {
             task: Options::read(args)?,
             cron: args.option("cron")?,
             zone: args.option("zone")?,
+            skip_missing_hour: args.option("skip_missing_hour")?,
+            repeat_double_hour: args.option("repeat_double_hour")?,
             every: args.option("every")?,
             catch_up: args.option("catch_up")?,
             overlap: args.option("overlap")?,
@@ -2242,6 +2254,18 @@ pub(crate) fn condition(name: &str, args: &mut Args) -> Result<Condition> {
             api::Txn::when(options)
         }
         _ => Err(Error::internal(format!("there is no condition {name:?}"))),
+    }
+}
+
+impl From<ponos::pool::Backlog> for Plain {
+    fn from(of: ponos::pool::Backlog) -> Self {
+        Self::List(vec![
+            of.tenant.into(),
+            of.kind.into(),
+            of.priority.into(),
+            of.tasks.into(),
+            of.oldest.into(),
+        ])
     }
 }
 

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "13f571167f173d25";
+pub(crate) const SCHEMA: &str = "c2bdaffe28753f1a";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -75,6 +75,7 @@ pub(crate) const NAMES: &[&str] = &[
     "prefetch",
     "priority",
     "rate",
+    "repeat_double_hour",
     "replay",
     "retries",
     "running",
@@ -82,6 +83,7 @@ pub(crate) const NAMES: &[&str] = &[
     "secret",
     "seen",
     "share",
+    "skip_missing_hour",
     "slots",
     "stand_in",
     "start",

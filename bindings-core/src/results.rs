@@ -9,7 +9,7 @@ use ponos::stream::{CancelLevel, Item, Merged, Published, Ticket};
 use ponos::{Bytes, Delivery, Entry, Error, ErrorKind, Event, EventId, Key, Shape};
 
 use crate::api::{
-    Client, Job, Log, Map, MergedReader, Multistore, Owners, Pool, Reader, Reads, Ring, RingEvent,
+    Backlog, Client, Job, Log, Map, MergedReader, Multistore, Owners, Pool, Reader, Reads, Ring, RingEvent,
     ScheduleInfo, Serving, SetResult, Sink, Store, StoreEntry, Stream, Task, TaskCount, TaskInfo, Watcher,
     Worker, WorkerInfo,
 };
@@ -134,6 +134,12 @@ impl From<usize> for Plain {
     }
 }
 
+impl From<u8> for Plain {
+    fn from(number: u8) -> Self {
+        usize::from(number).into()
+    }
+}
+
 impl From<(Bytes, Shape)> for Plain {
     fn from((value, shape): (Bytes, Shape)) -> Self {
         Self::Value(value, shape)
@@ -253,6 +259,7 @@ macro_rules! lists {
 }
 
 lists!(
+    Backlog,
     Owners,
     Published,
     Record,

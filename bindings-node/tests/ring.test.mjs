@@ -21,3 +21,12 @@ test("a store is an iterable of all its entries", async () => {
   assert.equal(found.get("key-2000"), 2_000);
   await ring.leave();
 });
+
+test("the results of a command are reconciled by a function", async () => {
+  const ring = await joinRing("ring://127.0.0.1:0");
+  const store = await ring.store("numbers", { codec: json() });
+  await store.register({ double: (job) => 2 * job.payload });
+  assert.equal(await store.executeReconciled("double", "k", 21, JSON.stringify, { level: "all" }), "[42]");
+  await assert.rejects(store.executeReconciled("double", "k", 21, JSON.stringify, { answers: 2 }), { kind: "quorum" });
+  await ring.leave();
+});

@@ -887,6 +887,20 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
+   * Returns how many tasks are due and have not started, and how long the oldest has waited: for each tenant,
+   * kind and priority, sorted by these.
+   *
+   * *Errors*: `closed`, `timeout`, `unavailable`.
+   * *Consistency*: each task as it was at some moment of the search.
+   * *Cost*: it reads all tasks of the pool, some hundreds at a time; `counts` takes one round trip.
+   */
+  async backlog(options?: CallOptions): Promise<records.Backlog[]> {
+    return (await call<records.BacklogFields[]>(this[NATIVE], "pool.backlog", [], options)).map(
+      records.backlog,
+    );
+  }
+
+  /**
    * Returns the workers of the pool in all programs. One that died is listed until its lease ends.
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.

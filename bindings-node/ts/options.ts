@@ -309,11 +309,15 @@ export interface ScheduleOptions extends TaskOptions {
    * for seconds.
    */
   cron?: string | undefined;
-  /**
-   * The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". If clocks are
-   * changed, an hour that is left out or comes twice still has one task. Default: UTC.
-   */
+  /** The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC. */
   zone?: string | undefined;
+  /**
+   * A time that the clocks of `zone` jump over has no task. Default: its task is added at the moment of the
+   * change.
+   */
+  skipMissingHour?: boolean | undefined;
+  /** A time that the clocks of `zone` show twice has two tasks. Default: only the first time has one. */
+  repeatDoubleHour?: boolean | undefined;
   /** The time between two tasks, instead of `cron`. */
   everyMs?: number | undefined;
   /**

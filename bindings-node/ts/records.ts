@@ -6,7 +6,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "13f571167f173d25";
+export const SCHEMA = "c2bdaffe28753f1a";
 
 /**
  * Why a handler should stop, mildest first.
@@ -293,6 +293,30 @@ export type MapEvent<T> =
   | ClearEvent
   | SyncedEvent
   | ResyncedEvent;
+
+/** The tasks of one tenant, kind and priority that are due and have not started. */
+export interface Backlog {
+  /** Their tenant; empty if they have none. */
+  readonly tenant: string;
+  /** Their kind. */
+  readonly kind: string;
+  /** Their priority. */
+  readonly priority: number;
+  /** How many there are. */
+  readonly tasks: number;
+  /**
+   * How long the oldest one has waited since it was enqueued, or since its delay or the pause before its retry
+   * ended.
+   */
+  readonly oldestMs: number;
+}
+
+/** @internal As it crosses the border. */
+export type BacklogFields = [tenant: string, kind: string, priority: number, tasks: bigint, oldestMs: bigint];
+
+/** @internal */
+export const backlog = ([tenant, kind, priority, tasks, oldestMs]: BacklogFields): Backlog =>
+  data({ tenant, kind, priority, tasks: Number(tasks), oldestMs: Number(oldestMs) / 1e3 });
 
 /** Tasks that were added together. */
 export interface Batch {

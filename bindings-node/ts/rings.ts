@@ -371,6 +371,24 @@ export class Store<T> extends Named<T> {
       entries = await this.page(entries[entries.length - 1]?.key ?? "");
     }
   }
+
+  /**
+   * Runs a command as `execute` does, and returns what a function makes of the results. The function gets at
+   * least one.
+   *
+   * *Errors*: those of `execute`, and of the function.
+   * *Consistency* and
+   * *Cost*: as `execute`.
+   */
+  async executeReconciled<R>(
+    name: string,
+    key: string,
+    payload: T,
+    reconcile: (results: T[]) => R | Promise<R>,
+    options?: Options.ExecuteOptions,
+  ): Promise<R> {
+    return reconcile(await this.execute(name, key, payload, options));
+  }
 }
 
 /**

@@ -1,5 +1,7 @@
 """Stores of a ring, as Python has them."""
 
+import pytest
+
 import ponos
 import ponos.sync
 
@@ -29,3 +31,16 @@ def test_a_store_can_be_iterated_without_an_event_loop():
     store.set("one", 1)
     assert [(entry.key, entry.value) for entry in store] == [("one", 1)]
     ring.leave()
+
+
+def test_the_results_of_a_command_are_reconciled_by_a_function(run):
+    async def story():
+        ring = await ponos.join_ring("ring://127.0.0.1:0")
+        store = await ring.store("numbers", codec=ponos.json)
+        async with store.register({"double": lambda job: 2 * job.payload}):
+            assert await store.execute_reconciled("double", "k", 21, repr, level="all") == "[42]"
+            with pytest.raises(ponos.QuorumError):
+                await store.execute_reconciled("double", "k", 21, max, answers=2)
+        await ring.leave()
+
+    run(story())

@@ -7,6 +7,7 @@
 
 use std::time::{Duration, Instant};
 
+use ponos::pool::TaskOptions;
 use ponos::stream::{PublishOptions, SinkOptions};
 use ponos::{ErrorKind, Event, Ponos, Result, SetOptions};
 use ponos_test_support::soon;
@@ -107,5 +108,23 @@ async fn deadlines_pass_and_time_goes_on_by_itself() -> Result<()> {
     );
     let wrong = Ponos::open("memory://?clock=manual").await.unwrap_err();
     assert!(wrong.to_string().contains("clock=\"manual\" must be \"test\""), "{wrong}");
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_task_waits_from_the_moment_at_which_it_is_due() -> Result<()> {
+    let _one = CLOCK.lock().await;
+    let client = Ponos::open("memory://backlog?clock=test").await?;
+    let pool = client.pool("p").await?;
+    pool.enqueue("mail", "old").await?;
+    for (priority, hours) in [(0, 2), (1, 2), (2, 9)] {
+        pool.enqueue_with("mail", "", TaskOptions::default().priority(priority).delay(HOUR * hours)).await?;
+    }
+    client.advance(HOUR * 3).await?;
+    let hours = |time: Duration| (time + Duration::from_secs(60)).as_secs() / HOUR.as_secs();
+    let backlog = pool.backlog().await?;
+    let found: Vec<_> = backlog.iter().map(|each| (each.priority, each.tasks, hours(each.oldest))).collect();
+    assert_eq!(found, [(0, 2, 3), (1, 1, 1)]);
+    client.close().await;
     Ok(())
 }

@@ -26,7 +26,7 @@
 //! Documentation here becomes that of every language. Names in backticks are translated to the language's
 //! spelling, so put a literal text, such as a URL, in double quotes.
 
-pub use ponos::pool::{CatchUp, Moves, Overlap, TaskState};
+pub use ponos::pool::{Backlog, CatchUp, Moves, Overlap, TaskState};
 pub use ponos::ring::{MemberInfo, Owners, RingEvent, RingEventKind, RingStatus};
 pub use ponos::stream::{
     CancelLevel, Gap, GroupInfo, Item, Merged, Published, ServeCounts, Start, StreamInfo, WhenBehind,

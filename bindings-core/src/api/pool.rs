@@ -5,7 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ponos::model::map::value::Deadline;
-use ponos::pool::{CatchUp, Count, Limit, Moves, Overlap, Rate, TaskState, When, While, Whose};
+use ponos::pool::{
+    Backlog, CatchUp, ClockChanges, Count, Limit, Moves, Overlap, Rate, TaskState, When, While, Whose,
+};
 use ponos::{Error, Result};
 
 use super::Worker;
@@ -146,9 +148,12 @@ pub struct ScheduleOptions {
     pub task: TaskOptions,
     /// A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for seconds.
     pub cron: Option<String>,
-    /// The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". If clocks are changed, an hour that is left
-    /// out or comes twice still has one task. Default: UTC.
+    /// The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC.
     pub zone: Option<String>,
+    /// A time that the clocks of `zone` jump over has no task. Default: its task is added at the moment of the change.
+    pub skip_missing_hour: bool,
+    /// A time that the clocks of `zone` show twice has two tasks. Default: only the first time has one.
+    pub repeat_double_hour: bool,
     /// The time between two tasks, instead of `cron`.
     pub every: Option<Duration>,
     /// What to do about tasks that were missed while no worker ran: add none of them (`skip`, the default), one (`once`), or all
@@ -557,6 +562,15 @@ impl Pool {
         Ok(self.0.counts().await?.into_iter().map(of).collect())
     }
 
+    /// Returns how many tasks are due and have not started, and how long the oldest has waited: for each tenant, kind and priority, sorted
+    /// by these.
+    ///
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each task as it was at some moment of the search. *Cost*: it reads all tasks
+    /// of the pool, some hundreds at a time; `counts` takes one round trip.
+    pub async fn backlog(self) -> Result<Vec<Backlog>> {
+        self.0.backlog().await
+    }
+
     /// Returns the workers of the pool in all programs. One that died is listed until its lease ends.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
@@ -784,6 +798,8 @@ impl ScheduleOptions {
         };
         let options = ponos::pool::ScheduleOptions::default().task(self.task.core()?).paused(self.paused);
         let options = options.catch_up(self.catch_up.unwrap_or_default()).zone(self.zone.unwrap_or_default());
+        let Self { skip_missing_hour, repeat_double_hour, .. } = self;
+        let options = options.clock_changes(ClockChanges { skip_missing_hour, repeat_double_hour });
         let options = options.version(self.schedule_version.unwrap_or_default());
         Ok((when, options.overlap(self.overlap.unwrap_or_default())))
     }

@@ -17,6 +17,7 @@ from .errors import ClosedError
 from .feeds import Reader, Sink
 from .record import adopt
 from .records import (
+    Backlog,
     Batch,
     Counted,
     Edited,
@@ -1647,6 +1648,8 @@ class Pool(Held[V]):
         moves: Literal["always", "idle", "never"] | None = None,
         cron: str | None = None,
         zone: str | None = None,
+        skip_missing_hour: bool = False,
+        repeat_double_hour: bool = False,
         every: float | timedelta | None = None,
         catch_up: Literal["skip", "once", "all"] | None = None,
         overlap: Literal["skip", "queue", "cancel", "allow"] | None = None,
@@ -1691,8 +1694,12 @@ class Pool(Held[V]):
           closes, it moves in any case.
         - `cron`: A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the
           first is for seconds.
-        - `zone`: The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". If clocks
-          are changed, an hour that is left out or comes twice still has one task. Default: UTC.
+        - `zone`: The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default:
+          UTC.
+        - `skip_missing_hour`: A time that the clocks of `zone` jump over has no task. Default: its task is added at
+          the moment of the change.
+        - `repeat_double_hour`: A time that the clocks of `zone` show twice has two tasks. Default: only the first
+          time has one.
         - `every`, in seconds: The time between two tasks, instead of `cron`.
         - `catch_up`: What to do about tasks that were missed while no worker ran: add none of them (`skip`, the
           default), one (`once`), or all (`all`).
@@ -1737,6 +1744,8 @@ class Pool(Held[V]):
                 moves,
                 cron,
                 zone,
+                skip_missing_hour,
+                repeat_double_hour,
                 every,
                 catch_up,
                 overlap,
@@ -1950,6 +1959,16 @@ class Pool(Held[V]):
         Cost: one round trip.
         """
         return [TaskCount(*each) for each in await do(self._ask, "pool.counts")]
+
+    async def backlog(self) -> list[Backlog]:
+        """Returns how many tasks are due and have not started, and how long the oldest has waited: for each tenant, kind
+        and priority, sorted by these.
+
+        Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Consistency: each task as it was at some moment of the search.
+        Cost: it reads all tasks of the pool, some hundreds at a time; `counts` takes one round trip.
+        """
+        return [Backlog._of(each) for each in await do(self._ask, "pool.backlog")]
 
     async def workers(self) -> list[WorkerInfo]:
         """Returns the workers of the pool in all programs. One that died is listed until its lease ends.
@@ -2826,6 +2845,32 @@ class Store(Held[V]):
             for entry in entries:
                 after = entry.key
                 yield entry
+
+    async def execute_reconciled(
+        self,
+        name: str,
+        key: str,
+        payload: V,
+        reconcile: Callable[[list[V]], T],
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        fanout: int | None = None,
+        timeout: float | timedelta | None = None,
+    ) -> T:
+        """Runs a command as `execute` does, and returns what a function makes of the results. The function gets at least
+        one.
+
+        *Consistency* and
+
+        Errors: those of `execute`, and of the function.
+        Cost: as `execute`.
+        """
+        return reconcile(
+            await self.execute(
+                name, key, payload, answers=answers, level=level, fanout=fanout, timeout=timeout
+            )
+        )
 
     @property
     def name(self) -> str:

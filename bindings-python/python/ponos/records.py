@@ -17,7 +17,29 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "13f571167f173d25"
+SCHEMA = "c2bdaffe28753f1a"
+
+
+@dataclass(frozen=True)
+class Backlog(Data):
+    """The tasks of one tenant, kind and priority that are due and have not started."""
+
+    tenant: str
+    """Their tenant; empty if they have none."""
+    kind: str
+    """Their kind."""
+    priority: int
+    """Their priority."""
+    tasks: int
+    """How many there are."""
+    oldest: float
+    """How long the oldest one has waited since it was enqueued, or since its delay or the pause before its retry
+    ended. In seconds.
+    """
+
+    @classmethod
+    def _of(cls, found: Any) -> Backlog:
+        return cls(found[0], found[1], found[2], found[3], found[4] / 1e6)
 
 
 @dataclass(frozen=True)
@@ -466,6 +488,7 @@ class Message(Generic[V]):
 NEWS = (Deleted, Gap)
 
 __all__ = [
+    "Backlog",
     "Batch",
     "Counted",
     "Deleted",

@@ -25,6 +25,7 @@
 //! `default`, unless it was [assigned](Pool::assign_tenant) to another. So a large customer can have workers of
 //! its own.
 
+mod backlog;
 mod batch;
 mod board;
 mod enqueue;
@@ -41,10 +42,12 @@ pub(crate) mod worker;
 mod workers;
 mod zones;
 
+pub use crate::model::pool::cron::ClockChanges;
 pub use crate::model::pool::job::{Moves, Taken, Unique, While};
 pub use crate::model::pool::limit::{Limit, Rate};
 pub use crate::model::pool::retry::{Retry, UsedUp};
 pub use crate::model::pool::schedule::{CatchUp, Overlap};
+pub use backlog::Backlog;
 pub use batch::{Batch, BatchCounts, BatchOptions};
 pub use limits::{Count, Whose};
 pub use options::{PoolOptions, TaskOptions, WorkOptions};

@@ -13,7 +13,7 @@ use super::zones;
 use crate::error::{Error, ErrorKind, Result};
 use crate::limits::PARTS;
 use crate::model::pool::assign::slot_of;
-use crate::model::pool::cron::NotCron;
+use crate::model::pool::cron::{ClockChanges, Cron, NotCron};
 use crate::model::pool::job::Spec;
 use crate::model::pool::schedule::{CatchUp, Overlap, Rule, Schedule, job_of};
 use crate::model::pool::store::{self, Store, schedule_cell};
@@ -45,9 +45,10 @@ pub struct ScheduleOptions {
     pub version: u32,
     /// Whether it is paused.
     pub paused: bool,
-    /// The time zone of its cron expression: a name of the IANA database, such as `Europe/Berlin`. If clocks are
-    /// changed, an hour that is left out or comes twice still has one run. Default: UTC.
+    /// The time zone of its cron expression: a name of the IANA database, such as `Europe/Berlin`. Default: UTC.
     pub zone: String,
+    /// What happens when the clocks of that zone are changed. Default: an hour that is left out or comes twice has one run.
+    pub clock_changes: ClockChanges,
 }
 
 impl ScheduleOptions {
@@ -55,6 +56,13 @@ impl ScheduleOptions {
     #[must_use]
     pub fn zone(mut self, name: impl Into<String>) -> Self {
         self.zone = name.into();
+        self
+    }
+
+    /// Sets what happens when clocks are changed.
+    #[must_use]
+    pub const fn clock_changes(mut self, how: ClockChanges) -> Self {
+        self.clock_changes = how;
         self
     }
 
@@ -164,7 +172,7 @@ impl Pool {
         let set = async {
             let _pass = self.shared.enter()?;
             check_name("name", name)?;
-            let ScheduleOptions { task, catch_up, overlap, version, paused, zone } = options;
+            let ScheduleOptions { task, catch_up, overlap, version, paused, zone, clock_changes } = options;
             if task.id.is_some()
                 || !task.delay.is_zero()
                 || task.not_before.is_some()
@@ -178,7 +186,13 @@ impl Pool {
                     "zone={zone:?} is for a cron expression, not for a period"
                 )));
             }
-            let schedule = Schedule::new(now, rule(when, now)?, &zones::zone(&zone, now)?, job);
+            if zone.is_empty() && clock_changes != ClockChanges::default() {
+                return Err(Error::invalid(
+                    "skip_missing_hour and repeat_double_hour need a zone: UTC has neither",
+                ));
+            }
+            let schedule =
+                Schedule::new(now, rule(when, clock_changes, now)?, &zones::zone(&zone, now)?, job);
             let schedule = Schedule { catch_up, overlap, version, paused, zone, ..schedule };
             self.shared.look().await?;
             let places = self.shared.groups().places(&schedule.job.tenant);
@@ -294,12 +308,12 @@ fn missing(error: Error) -> Error {
     }
 }
 
-fn rule(when: When, now: u64) -> Result<Rule> {
+fn rule(when: When, changes: ClockChanges, now: u64) -> Result<Rule> {
     match when {
         When::Cron(expression) => {
             let wrong =
                 |why: NotCron| Error::invalid(format!("{expression:?} is no cron expression: {}", why.0));
-            expression.parse().map(Rule::Cron).map_err(wrong)
+            expression.parse().map(|cron: Cron| Rule::Cron(cron.with(changes))).map_err(wrong)
         }
         When::Every(time) if time >= Duration::from_millis(1) => {
             let period = time::whole_ms(time);

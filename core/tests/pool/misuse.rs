@@ -160,6 +160,20 @@ async fn what_nobody_can_run_waits_and_is_seen() {
 }
 
 #[tokio::test]
+async fn a_handler_that_hangs_fails_at_its_time_limit() {
+    everywhere(async |client| {
+        let pool = client.pool("p").await?;
+        let hangs = async |_: Job| std::future::pending::<Result<(), Infallible>>().await;
+        let _worker = pool.work(Handlers::new().on("hangs", hangs)).await?;
+        let options = TaskOptions::default().retries(0).time_limit(Duration::from_millis(50));
+        let task = pool.enqueue_with("hangs", "", options).await?;
+        told(task.result().await, ErrorKind::Conflict, "longer than its time limit of 50ms");
+        Ok(())
+    })
+    .await;
+}
+
+#[tokio::test]
 async fn handlers_that_panic_or_never_end_stop_nobody_else() {
     everywhere(async |client| {
         let pool = client.pool("p").await?;

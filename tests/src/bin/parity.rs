@@ -43,6 +43,7 @@ fn names(language: Language, root: &Path) -> Result<BTreeSet<String>, String> {
                 "map/typed",
                 "map/watch",
                 "map/write",
+                "pool/backlog",
                 "pool/batch",
                 "pool/enqueue",
                 "pool/limits",

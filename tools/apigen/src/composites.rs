@@ -18,7 +18,7 @@ pub(crate) struct Composite {
 
 /// Those of an object.
 pub(crate) fn of(object: &Object) -> impl Iterator<Item = &'static Composite> {
-    [&ONCE, &WATCH_PROGRESS].into_iter().filter(|composite| object.has(composite.needs))
+    [&ONCE, &WATCH_PROGRESS, &EXECUTE_RECONCILED].into_iter().filter(|composite| object.has(composite.needs))
 }
 
 const ONCE: Composite = Composite {
@@ -78,5 +78,43 @@ const WATCH_PROGRESS: Composite = Composite {
                 }
             }
         }"#,
+    ),
+};
+
+const EXECUTE_RECONCILED: Composite = Composite {
+    needs: "execute",
+    docs: "Runs a command as `execute` does, and returns what a function makes of the results. The function gets at least one.\n\n\
+        *Errors*: those of `execute`, and of the function. *Consistency* and *Cost*: as `execute`.",
+    python: (
+        r#"async def execute_reconciled(
+        self,
+        name: str,
+        key: str,
+        payload: V,
+        reconcile: Callable[[list[V]], T],
+        *,
+        answers: int | None = None,
+        level: Literal["one", "quorum", "all"] | None = None,
+        fanout: int | None = None,
+        timeout: float | timedelta | None = None,
+    ) -> T:"#,
+        "return reconcile(await self.execute(name, key, payload, answers=answers, level=level, fanout=fanout, timeout=timeout))",
+    ),
+    node: "async executeReconciled<R>(
+        name: string, key: string, payload: T, reconcile: (results: T[]) => R | Promise<R>, options?: Options.ExecuteOptions,
+    ): Promise<R> {
+        return reconcile(await this.execute(name, key, payload, options));
+    }",
+    go: (
+        "ExecuteReconciled",
+        "func (s *Store[T]) ExecuteReconciled(ctx context.Context, name string, key string, payload T, reconcile func([]T) (T, error), \
+        options ...ExecuteOption) (T, error) {
+            results, err := s.Execute(ctx, name, key, payload, options...)
+            if err != nil {
+                var none T
+                return none, err
+            }
+            return reconcile(results)
+        }",
     ),
 };

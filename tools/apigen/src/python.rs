@@ -209,7 +209,7 @@ fn given(surface: &Surface, kind: &str) -> Option<String> {
     }
     let known = match kind {
         "&str" | "String" | "EventId" => "str",
-        "u64" | "u32" | "usize" => "int",
+        "u64" | "u32" | "u8" | "usize" => "int",
         "bool" => "bool",
         "Duration" | "Deadline" | "Moment" => "float",
         "Bytes" => "bytes",

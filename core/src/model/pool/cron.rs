@@ -6,8 +6,8 @@
 //!
 //! Guarantees: the next moment depends on the one before it and on nothing else; a search ends, and an expression that never
 //! comes true is refused. Where clocks change, an expression that names hours comes once on each of its days: in an hour
-//! that is left out at the moment of the change, in one that comes twice the first time. One whose hour begins with `*`
-//! follows time as it passes.
+//! that is left out at the moment of the change, in one that comes twice the first time; [`ClockChanges`] has the other choices. One
+//! whose hour begins with `*` follows time as it passes.
 //! Relies on: [`Zone`] knows the changes of the years that are asked for.
 
 mod calendar;
@@ -35,9 +35,21 @@ pub struct Cron {
     days: Field,
     months: Field,
     weekdays: Field,
+    changes: ClockChanges,
 }
 
-fields!(Cron { seconds, minutes, hours, days, months, weekdays });
+/// What a cron expression that names hours does on the days on which clocks are changed. By default it has one run on each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+#[cfg_attr(feature = "json", derive(serde::Serialize, serde::Deserialize))]
+pub struct ClockChanges {
+    /// A time that clocks jump over has no run. By default it runs at the moment of the change.
+    pub skip_missing_hour: bool,
+    /// A time that clocks show twice has two runs. By default it runs only the first time.
+    pub repeat_double_hour: bool,
+}
+
+fields!(Cron { seconds, minutes, hours, days, months, weekdays, changes });
+fields!(ClockChanges { skip_missing_hour, repeat_double_hour });
 
 /// Why a text is no cron expression.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,6 +81,7 @@ impl FromStr for Cron {
             days: Field::read("day", days, 1..=31)?,
             months: Field::read("month", months, 1..=12)?,
             weekdays: Field::read("weekday", weekdays, 0..=7)?,
+            changes: ClockChanges::default(),
         };
         let never = || NotCron("it never comes true".to_owned());
         cron.local(0, i64::MAX).map(|_| cron).ok_or_else(never)
@@ -76,6 +89,12 @@ impl FromStr for Cron {
 }
 
 impl Cron {
+    /// The same expression, with these choices.
+    #[must_use]
+    pub const fn with(self, changes: ClockChanges) -> Self {
+        Self { changes, ..self }
+    }
+
     /// The first moment after `after`, both in milliseconds since 1970; none if there is none in 40 years.
     #[must_use]
     pub fn next(&self, after: u64, zone: &Zone) -> Option<u64> {
@@ -86,10 +105,13 @@ impl Cron {
             let mut from = at + span.offset;
             if !self.hours.is_any() {
                 let last = span.start.saturating_add(span.before);
-                if at == span.start && self.local(last, at + span.offset).is_some() {
-                    return milliseconds(at); // its hour was left out
+                let was_left_out = at == span.start && self.local(last, from).is_some();
+                if was_left_out && !self.changes.skip_missing_hour {
+                    return milliseconds(at);
                 }
-                from = from.max(last); // what comes twice was there before
+                if !self.changes.repeat_double_hour {
+                    from = from.max(last); // what comes twice was there before
+                }
             }
             let end = span.end.saturating_add(span.offset);
             if let Some(local) = self.local(from, end) {

@@ -90,6 +90,25 @@ fn an_hour_that_comes_twice_counts_once() {
 }
 
 #[test]
+fn a_missing_hour_can_be_skipped_and_a_double_one_repeated() {
+    let two = |changes, from: i64| {
+        let cron = "30 2 * * *".parse::<Cron>().expect("an expression").with(changes);
+        let first = cron.next(from.unsigned_abs() * 1_000, &warsaw()).expect("a moment");
+        [first, cron.next(first, &warsaw()).expect("another")].map(|at| (at / 1_000).cast_signed() - from)
+    };
+    let skip = ClockChanges { skip_missing_hour: true, repeat_double_hour: false };
+    let repeat = ClockChanges { skip_missing_hour: false, repeat_double_hour: true };
+    assert_eq!(two(skip, MARCH_29), [DAY + 1_800, 2 * DAY + 1_800]);
+    assert_eq!(two(repeat, OCTOBER_25), [1_800, HOUR + 1_800]);
+    assert_eq!(
+        two(repeat, MARCH_29),
+        two(ClockChanges::default(), MARCH_29),
+        "each choice is for one change"
+    );
+    assert_eq!(two(skip, OCTOBER_25), two(ClockChanges::default(), OCTOBER_25));
+}
+
+#[test]
 fn what_comes_each_hour_follows_time_as_it_passes() {
     let even = [1_800, 1_800 + HOUR, 1_800 + 2 * HOUR, 1_800 + 3 * HOUR];
     for from in [MARCH_29 - HOUR, OCTOBER_25 - HOUR] {

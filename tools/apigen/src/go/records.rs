@@ -179,7 +179,7 @@ pub(super) fn field_of(kind: &str) -> Option<(String, String)> {
         "u64" => ("uint64", "a.u64()"),
         "usize" => ("int", "int(a.u64())"),
         "bool" => ("bool", "a.flag()"),
-        "u32" => ("int", "int(a.u64())"),
+        "u32" | "u8" => ("int", "int(a.u64())"),
         "String" | "Option<String>" | "Key" => ("string", "a.text()"),
         "Vec<String>" => ("[]string", "all((*answer).text)(a)"),
         "&str" | "Option<&str>" => ("string", ""),
@@ -192,7 +192,7 @@ pub(super) fn field_of(kind: &str) -> Option<(String, String)> {
         "Shape" => ("Shape", ""),
         "Bytes" | "Option<Bytes>" => ("[]byte", ""),
         "Option<EventId>" => ("EventID", "EventID(a.text())"),
-        "Option<Duration>" => ("time.Duration", "a.duration()"),
+        "Duration" | "Option<Duration>" => ("time.Duration", "a.duration()"),
         "Option<Deadline>" => ("time.Time", "a.time()"),
         choice if typed(choice).is_some() => {
             let name = typed(choice)?;

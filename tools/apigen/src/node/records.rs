@@ -207,7 +207,7 @@ fn field_of(surface: &Surface, field: &Member, is_value: bool) -> Option<Fielded
         // Numbers that go on for ever.
         "u64" if ["revision", "generation", "version"].contains(&name.as_str()) => same("bigint"),
         "u64" => (camel.clone(), "number".to_owned(), "bigint".to_owned(), format!("Number({camel})")),
-        "usize" | "u32" => same("number"),
+        "usize" | "u32" | "u8" => same("number"),
         "bool" => same("boolean"),
         "N" => same("N"),
         "String" | "EventId" | "Key" => same("string"),
@@ -215,6 +215,11 @@ fn field_of(surface: &Surface, field: &Member, is_value: bool) -> Option<Fielded
         "Option<EventId>" | "Option<String>" => same("string | undefined"),
         "Vec<String>" => same("string[]"),
         "Option<Deadline>" => same("Date | undefined"),
+        "Duration" => {
+            let name = format!("{camel}Ms");
+            let read = format!("Number({name}) / 1e3");
+            (name, "number".to_owned(), "bigint".to_owned(), read)
+        }
         "Option<Duration>" => {
             let name = format!("{camel}Ms");
             let read = format!("{name} === undefined ? undefined : Number({name}) / 1e3");
