@@ -1253,8 +1253,7 @@ func (s *Store[T]) Decode(entry StoreEntry) (T, error) { return s.of("decode").D
 // at least one.
 //
 // Errors: those of Execute, and of the function.
-//
-// *Consistency* and
+// Consistency: as Execute.
 // Cost: as Execute.
 func (s *Store[T]) ExecuteReconciled(ctx context.Context, name string, key string, payload T, reconcile func([]T) (T, error), options ...ExecuteOption) (T, error) {
 	results, err := s.Execute(ctx, name, key, payload, options...)

@@ -377,7 +377,7 @@ export class Store<T> extends Named<T> {
    * least one.
    *
    * *Errors*: those of `execute`, and of the function.
-   * *Consistency* and
+   * *Consistency*: as `execute`.
    * *Cost*: as `execute`.
    */
   async executeReconciled<R>(

@@ -2861,9 +2861,8 @@ class Store(Held[V]):
         """Runs a command as `execute` does, and returns what a function makes of the results. The function gets at least
         one.
 
-        *Consistency* and
-
         Errors: those of `execute`, and of the function.
+        Consistency: as `execute`.
         Cost: as `execute`.
         """
         return reconcile(

@@ -84,7 +84,7 @@ const WATCH_PROGRESS: Composite = Composite {
 const EXECUTE_RECONCILED: Composite = Composite {
     needs: "execute",
     docs: "Runs a command as `execute` does, and returns what a function makes of the results. The function gets at least one.\n\n\
-        *Errors*: those of `execute`, and of the function. *Consistency* and *Cost*: as `execute`.",
+        *Errors*: those of `execute`, and of the function. *Consistency*: as `execute`. *Cost*: as `execute`.",
     python: (
         r#"async def execute_reconciled(
         self,
