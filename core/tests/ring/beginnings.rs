@@ -6,11 +6,11 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use ponos::ring::{Discovery, JoinOptions, Ring, RingStatus};
+use ponos::ring::{Discovery, JoinOptions, Ring};
 use ponos::{ErrorKind, Result};
-use ponos_test_support::soon;
+use ponos_test_support::{free_address, soon, until};
 
-use crate::faults::addresses;
+use crate::faults::{self, addresses, is_whole};
 
 async fn join(address: &str, peers: &str) -> Ring {
     let url = format!("ring://{address}/test?partitions=32{peers}");
@@ -19,14 +19,8 @@ async fn join(address: &str, peers: &str) -> Ring {
 
 /// Waits until these are the members, and each of them has what it owns.
 async fn are_one(peers: &[&Ring]) {
-    let is_whole = |status: &RingStatus| status.ready && status.members.len() == peers.len();
     for peer in peers {
-        let whole = async {
-            while !is_whole(&peer.status().await.expect("a status")) {
-                tokio::time::sleep(Duration::from_millis(20)).await;
-            }
-        };
-        soon("a whole ring", whole).await;
+        faults::until(peer, Duration::from_secs(40), is_whole(peers.len())).await;
     }
 }
 
@@ -68,6 +62,28 @@ impl Discovery for Told {
     }
 }
 
+/// As when all pods of a service are replaced: for a while its name still gives their old addresses.
+#[tokio::test(flavor = "multi_thread")]
+async fn peers_that_all_have_new_addresses_find_each_other_when_discovery_knows_them() {
+    let (old, new): ([String; 3], [String; 3]) = (addresses(), addresses());
+    let told = Told(Arc::new(Mutex::new(old.to_vec())));
+    let join = |address: &String, timeout: &str| {
+        let url = format!("ring://{address}/test?partitions=32&min_members=2&join_timeout={timeout}");
+        let mut options = JoinOptions::default();
+        options.discovery = Some(Arc::new(told.clone()));
+        tokio::spawn(async move { Ring::join_with(&url, options).await })
+    };
+    let joining = new.each_ref().map(|address| join(address, "40s"));
+    let alone = join(&free_address(), "1s").await.expect("no panic").expect_err("nobody is there");
+    assert!(old.iter().all(|address| alone.message().contains(address)), "it says who is silent: {alone}");
+    *told.0.lock().expect("no panic") = new.to_vec();
+    let mut peers = Vec::new();
+    for peer in joining {
+        peers.push(peer.await.expect("no panic").expect("it joins"));
+    }
+    are_one(&[&peers[0], &peers[1], &peers[2]]).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn two_rings_that_began_apart_become_one_and_lose_nothing() {
     let [first, second, third, fourth] = addresses();
@@ -97,14 +113,10 @@ async fn two_rings_that_began_apart_become_one_and_lose_nothing() {
     }
     told.0.lock().expect("no panic").push(first);
     are_one(&[&one[0], &one[1], &other[0], &other[1]]).await;
-    let all_there = async {
-        for key in (0..100).flat_map(|key| ["one", "other"].map(|of| format!("{of} {key}"))) {
-            while stores[1].get(&key).await.expect("an answer").is_none() {
-                tokio::time::sleep(Duration::from_millis(20)).await;
-            }
-        }
-    };
-    soon("all keys of both", all_there).await;
+    for key in (0..100).flat_map(|key| ["one", "other"].map(|of| format!("{of} {key}"))) {
+        let is_there = async || stores[1].get(&key).await.map(|found| found.is_some());
+        until("all keys of both", is_there).await.expect("an answer");
+    }
     for store in &stores {
         assert_eq!(
             store.get("both").await.expect("an answer").as_deref(),

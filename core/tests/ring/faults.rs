@@ -7,7 +7,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use ponos::ring::{Command, Level, ReadOptions, Ring, RingStatus, Store, WriteOptions};
 use ponos::{ErrorKind, Result};
-use ponos_test_support::{Line, Victim, free_address, soon};
+use ponos_test_support::{Line, Log, Victim, free_address, soon};
 
 /// Members that are silent for so long are replaced.
 const REMOVED: Duration = Duration::from_secs(30);
@@ -163,14 +163,17 @@ async fn two_peers_may_die_one_after_the_other_with_two_copies() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn the_status_names_a_dead_peer_that_had_the_only_copies_until_it_is_declared_lost() {
-    let all: [String; 3] = addresses();
+#[tokio::test]
+async fn status_and_log_name_a_dead_peer_that_had_the_only_copies_until_it_is_declared_lost() {
+    let (all, log): ([String; 3], _) = (addresses(), Log::capture());
     let peers = join_all(&all, &all, "&copies=1").await;
     peers[2].close().await;
     until(&peers[0], REMOVED * 3, |status| status.members.len() == 2 && !status.waiting_for.is_empty()).await;
     let status = peers[0].status().await.expect("a status");
     assert_eq!((&status.waiting_for[..], status.ready), (&all[2..], false));
+    let warns =
+        |line: &String| line.starts_with("WARN") && line.contains("declare_lost") && line.contains(&all[2]);
+    until(&peers[0], REMOVED, |_| log.lines().iter().any(warns)).await;
     peers[0].declare_lost(&status.waiting_for).await.expect("the others agree");
     until(&peers[0], REMOVED, |status| status.ready && status.waiting_for.is_empty()).await;
 }
