@@ -27,6 +27,8 @@ test("the results of a command are reconciled by a function", async () => {
   const store = await ring.store("numbers", { codec: json() });
   await store.register({ double: (job) => 2 * job.payload });
   assert.equal(await store.executeReconciled("double", "k", 21, JSON.stringify, { level: "all" }), "[42]");
-  await assert.rejects(store.executeReconciled("double", "k", 21, JSON.stringify, { answers: 2 }), { kind: "quorum" });
+  await assert.rejects(store.executeReconciled("double", "k", 21, JSON.stringify, { answers: 2 }), {
+    kind: "quorum",
+  });
   await ring.leave();
 });

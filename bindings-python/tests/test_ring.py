@@ -1,9 +1,8 @@
 """Stores of a ring, as Python has them."""
 
-import pytest
-
 import ponos
 import ponos.sync
+import pytest
 
 
 def test_a_store_is_an_iterable_of_all_its_entries(run):

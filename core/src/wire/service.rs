@@ -30,8 +30,8 @@ use crate::model::ring::message::Message;
 use crate::rt::Tasks;
 
 /// The names of the two calls that there are. A version of the protocol that this one does not understand has others.
-pub(super) const GREET: &str = "/ponos.v2.Ring/Greet";
-pub(super) const EXCHANGE: &str = "/ponos.v2.Ring/Exchange";
+pub(super) const GREET: &str = "/ponos.v3.Ring/Greet";
+pub(super) const EXCHANGE: &str = "/ponos.v3.Ring/Exchange";
 
 /// Where a call says which ring its caller belongs to.
 pub(super) const RING: &str = "ponos-ring";

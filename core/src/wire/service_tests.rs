@@ -170,7 +170,7 @@ async fn no_kind_of_message_is_read_before_the_handshake() {
 async fn another_protocol_or_version_is_refused() {
     let (log, port) = (Log::capture(), Port::new(settings()).await);
     let mut attacker = Attacker::new(&port).await;
-    attacker.call("/ponos.v3.Ring/Exchange", &[]).await;
+    attacker.call("/ponos.v2.Ring/Exchange", &[]).await;
     attacker.send(0, &frames()[0]).await;
     port.refuses(&log, Refusal::Version).await;
     port.connect().await.write_all(b"AUTH canary\r\n").await.unwrap();

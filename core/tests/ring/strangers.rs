@@ -98,7 +98,7 @@ impl Caller {
     async fn greet(&mut self, bytes: Vec<u8>) -> std::result::Result<Vec<u8>, Status> {
         self.0.ready().await.unwrap();
         let (path, codec) =
-            (PathAndQuery::from_static("/ponos.v2.Ring/Greet"), ProstCodec::<Any, Any>::default());
+            (PathAndQuery::from_static("/ponos.v3.Ring/Greet"), ProstCodec::<Any, Any>::default());
         Ok(self.0.unary(Request::new(Any { bytes }), path, codec).await?.into_inner().bytes)
     }
 
@@ -108,7 +108,7 @@ impl Caller {
         request.metadata_mut().insert("ponos-ring", "".parse().unwrap());
         request.metadata_mut().insert_bin("ponos-proof-bin", MetadataValue::from_bytes(proof));
         let (path, codec) =
-            (PathAndQuery::from_static("/ponos.v2.Ring/Exchange"), ProstCodec::<Any, Any>::default());
+            (PathAndQuery::from_static("/ponos.v3.Ring/Exchange"), ProstCodec::<Any, Any>::default());
         let mut answers = self.0.streaming(request, path, codec).await?.into_inner();
         answers.message().await.map(drop)
     }

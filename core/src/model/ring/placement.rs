@@ -4,8 +4,8 @@
 //! order (weighted rendezvous hashing, Thaler and Ravishankar 1998): the first ones own it, the next ones stand in for them.
 //!
 //! Guarantees: the same members give the same owners on every machine, because everything is counted in integers. Owners are in
-//! different zones if there are enough. No member owns more than 1.05 times its share, unless zones or weights demand it. When a
-//! member comes or goes, little more moves than what it gets or had.
+//! different zones if there are enough. Each member owns between 0.9 and 1.05 times its share, unless zones or weights demand
+//! otherwise. When a member comes or goes, little more moves than what it gets or had.
 
 use crc::{CRC_16_XMODEM, Crc};
 
@@ -15,8 +15,9 @@ use super::PartitionId;
 /// How many slots Redis Cluster has.
 pub const SLOTS: u16 = 16_384;
 
-/// How much a member may own, in percent of its share.
-const BOUND: u64 = 105;
+/// How much a member owns at least and at most, in percent of its share.
+const LEAST: u64 = 90;
+const MOST: u64 = 105;
 
 const CRC: Crc<u16> = Crc::<u16>::new(&CRC_16_XMODEM);
 
@@ -53,20 +54,75 @@ pub fn partition(key: &[u8], partitions: u16) -> PartitionId {
 #[must_use]
 pub fn place(seats: &[Seat], partitions: u16, copies: usize) -> Vec<Vec<usize>> {
     let copies = copies.min(seats.len());
-    let total: u64 = seats.iter().map(|seat| u64::from(seat.weight)).sum();
-    let owned = u64::from(partitions) * copies as u64;
-    let share = |seat: &Seat| (owned * u64::from(seat.weight) * BOUND).div_ceil(total.max(1) * 100);
-    let mut room: Vec<u64> = seats.iter().map(share).collect();
+    let mut quotas = Quotas::new(seats, partitions.into(), copies as u64);
     let order = |partition: PartitionId| {
         let mut order = rank(seats, partition);
         for place in 0..copies {
-            let next = place + choose(seats, &room, &order[..place], &order[place..]);
+            let (chosen, rest) = order.split_at(place);
+            let shares_zone = |at: usize| chosen.iter().any(|other| seats[*other].zone == seats[at].zone);
+            // Another zone matters more than an even load, and that more than the rank.
+            let best = rest.iter().enumerate().min_by_key(|(_, at)| (shares_zone(**at), quotas.claim(**at)));
+            let next = place + best.map_or(0, |(next, _)| next);
             order[place..=next].rotate_right(1);
-            room[order[place]] = room[order[place]].saturating_sub(1);
+            quotas.give(order[place]);
         }
         order
     };
     (0..partitions).map(order).collect()
+}
+
+/// How many copies members still have to get and may get, while they are given out partition by partition.
+struct Quotas {
+    /// For each member, how many it lacks to its least load, and their sum.
+    lacks: Vec<u64>,
+    lacking: u64,
+    /// For each member, how many more it may get.
+    room: Vec<u64>,
+    /// How many copies a partition has, and how many of all are left.
+    copies: u64,
+    left: u64,
+}
+
+/// How much a member needs the next copy: the most first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Claim {
+    /// It needs one of each partition that is left.
+    Urgent,
+    Fair,
+    /// Others need all that is left.
+    Spare,
+    Full,
+}
+
+impl Quotas {
+    fn new(seats: &[Seat], partitions: u64, copies: u64) -> Self {
+        let total: u64 = seats.iter().map(|seat| u64::from(seat.weight)).sum();
+        let left = partitions * copies;
+        let part = |seat: &Seat, percent: u64| {
+            (left * u64::from(seat.weight) * percent).div_ceil(total.max(1) * 100)
+        };
+        let lacks: Vec<u64> = seats.iter().map(|seat| part(seat, LEAST).min(partitions)).collect();
+        let room = seats.iter().map(|seat| part(seat, MOST)).collect();
+        Self { lacking: lacks.iter().sum(), lacks, room, copies, left }
+    }
+
+    fn claim(&self, member: usize) -> Claim {
+        match self.lacks[member] {
+            0 if self.room[member] == 0 => Claim::Full,
+            0 if self.left <= self.lacking => Claim::Spare,
+            lacks if lacks >= self.left.div_ceil(self.copies) => Claim::Urgent,
+            _ => Claim::Fair,
+        }
+    }
+
+    fn give(&mut self, member: usize) {
+        if self.lacks[member] > 0 {
+            self.lacks[member] -= 1;
+            self.lacking -= 1;
+        }
+        self.room[member] = self.room[member].saturating_sub(1);
+        self.left -= 1;
+    }
 }
 
 /// The members by the highest of the numbers that they draw for a partition. Each draws as many as it weighs, so it is first as
@@ -81,14 +137,6 @@ fn rank(seats: &[Seat], partition: PartitionId) -> Vec<usize> {
     let mut order: Vec<usize> = (0..seats.len()).collect();
     order.sort_by_cached_key(|at| std::cmp::Reverse(draw(&seats[*at])));
     order
-}
-
-/// Where in `rest` the next owner is, after those that are `chosen`. Another zone matters more than an even load.
-fn choose(seats: &[Seat], room: &[u64], chosen: &[usize], rest: &[usize]) -> usize {
-    let is_new = |at: usize| chosen.iter().all(|other| seats[*other].zone != seats[at].zone);
-    let has_room = |at: usize| room[at] > 0;
-    let find = |fits: &dyn Fn(usize) -> bool| rest.iter().position(|at| fits(*at));
-    find(&|at| is_new(at) && has_room(at)).or_else(|| find(&is_new)).or_else(|| find(&has_room)).unwrap_or(0)
 }
 
 #[cfg(test)]

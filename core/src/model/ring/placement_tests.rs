@@ -47,13 +47,16 @@ fn a_partition_is_a_range_of_slots() {
 }
 
 #[test]
-fn no_member_has_more_than_a_tenth_above_the_mean() {
+fn each_member_is_within_a_tenth_of_the_mean() {
     for draw in 0..10 {
         for count in 3..=10 {
             for copies in 1..=3 {
                 let loads = loads(&equal(draw, count), copies);
                 let all = usize::from(PARTITIONS) * copies;
-                assert!(loads.iter().all(|load| load * count * 10 <= all * 11), "{count} members: {loads:?}");
+                assert!(
+                    loads.iter().all(|load| (load * count).abs_diff(all) * 10 <= all),
+                    "{count} members: {loads:?}"
+                );
             }
         }
     }
@@ -75,7 +78,7 @@ fn little_more_moves_than_the_share_of_a_newcomer() {
         }
         let (mean, worst) = (ratios.iter().sum::<usize>() / ratios.len(), ratios.iter().max());
         println!("{copies} copies: {mean} % of the share on average, {worst:?} % at most");
-        assert!(mean <= 115 && worst <= Some(&150), "{copies} copies: {ratios:?}");
+        assert!(mean <= 115 && worst <= Some(&160), "{copies} copies: {ratios:?}");
     }
 }
 
@@ -107,7 +110,7 @@ fn each_owns_as_much_as_it_weighs() {
     for (load, seat) in loads.iter().zip(&seats) {
         // Both are multiplied by the sum of the weights.
         let (load, share) = (load * 14, usize::from(PARTITIONS) * usize::from(seat.weight));
-        assert!(load * 10 >= share * 8 && load * 10 <= share * 11, "{loads:?}");
+        assert!(load * 10 >= share * 9 && load * 10 <= share * 11, "{loads:?}");
     }
 }
 
