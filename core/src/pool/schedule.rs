@@ -253,7 +253,7 @@ impl Pool {
         let mut all =
             self.scan(usize::MAX, info).await.map_err(|error| error.at("pool.schedules", self.name()))?;
         all.sort_by(|one, other| (&one.name, &one.tenant).cmp(&(&other.name, &other.tenant)));
-        all.dedup_by(|one, other| (&one.name, &one.tenant) == (&other.name, &other.tenant)); // a scan may give a cell twice
+        all.dedup_by(|one, other| (&one.name, &one.tenant) == (&other.name, &other.tenant)); // it may have changed groups meanwhile
         Ok(all)
     }
 

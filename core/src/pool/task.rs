@@ -1,5 +1,6 @@
 //! A task, for the programs that wait for it.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -271,7 +272,7 @@ impl Pool {
         self.scan(most, task).await
     }
 
-    /// Reads the cells of all slots until `pick` has picked enough.
+    /// Reads the cells of all slots, each once, until `pick` has picked enough.
     pub(super) async fn scan<T>(
         &self,
         most: usize,
@@ -282,10 +283,13 @@ impl Pool {
         let slots: Vec<SlotId> = self.shared.groups().all_slots().collect();
         let ((_, news), mut found) = (self.shared.link.news(slots.clone()).await?, Vec::new());
         for (slot, _) in slots.into_iter().zip(news).filter(|(_, news)| *news > 0) {
-            let mut cursor = 0;
+            // An engine may give a cell again if its slot shrinks meanwhile.
+            let (mut cursor, mut seen) = (0, HashSet::new());
             while found.len() < most {
                 let page = self.shared.link.scan(slot, cursor).await?;
-                found.extend(page.cells.iter().filter_map(|(name, cell)| pick(slot, name, cell)));
+                for (name, cell) in page.cells {
+                    found.extend(pick(slot, &name, &cell).filter(|_| seen.insert(name)));
+                }
                 cursor = page.cursor;
                 if cursor == 0 {
                     break;
