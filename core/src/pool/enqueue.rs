@@ -19,8 +19,8 @@ use crate::time;
 
 /// A task that is to be added.
 enum Wanted {
-    /// Nothing has to be read for it.
-    Plain(Box<NewTask>),
+    /// Nothing has to be read for it. `is_named` says whether the caller has chosen its id.
+    Plain { new: Box<NewTask>, is_named: bool },
     /// It has a unique name, or waits for other tasks.
     Tied(Box<Placed>),
 }
@@ -100,14 +100,13 @@ impl Pool {
         options: TaskOptions,
         owner: Option<Fence>,
     ) -> impl Future<Output = Result<Task>> {
-        let is_named = options.id.is_some();
         let wanted = self.wanted(kind, payload, options);
         async move {
             // Handlers go on while their pool closes, and closing waits for them.
             let _pass = owner.is_none().then(|| self.shared.enter()).transpose()?;
             match wanted? {
                 Wanted::Tied(placed) => Box::pin(self.add(*placed)).await,
-                Wanted::Plain(mut new) => {
+                Wanted::Plain { mut new, is_named } => {
                     let mut added = self.add_many(std::slice::from_mut(&mut new), is_named, owner).await?;
                     added.pop().ok_or_else(|| Error::internal("nothing was added"))
                 }
@@ -121,7 +120,8 @@ impl Pool {
         let is_named = options.id.is_some() || options.unique.is_some();
         let mut spec = self.spec(kind, payload, options)?;
         if before.is_empty() && spec.unique.is_none() {
-            return Ok(Wanted::Plain(Box::new(NewTask::new(self.shared.engine.now(), id, spec))));
+            let new = Box::new(NewTask::new(self.shared.engine.now(), id, spec));
+            return Ok(Wanted::Plain { new, is_named });
         }
         // Whatever must find it again decides where it is.
         let unique = spec.unique.as_ref().map(|unique| &unique.name);

@@ -15,7 +15,10 @@ fn warsaw() -> Zone {
 
 /// The next moments after `from`, in seconds from there.
 fn next(text: &str, zone: &Zone, from: i64, count: usize) -> Vec<i64> {
-    let cron: Cron = text.parse().expect(text);
+    moments(text.parse().expect(text), zone, from, count)
+}
+
+fn moments(cron: Cron, zone: &Zone, from: i64, count: usize) -> Vec<i64> {
     let after = |at: u64| cron.next(at, zone);
     let start = u64::try_from(from * 1_000).expect("after 1970");
     let moments = std::iter::successors(after(start), |at| after(*at)).take(count);
@@ -91,11 +94,8 @@ fn an_hour_that_comes_twice_counts_once() {
 
 #[test]
 fn a_missing_hour_can_be_skipped_and_a_double_one_repeated() {
-    let two = |changes, from: i64| {
-        let cron = "30 2 * * *".parse::<Cron>().expect("an expression").with(changes);
-        let first = cron.next(from.unsigned_abs() * 1_000, &warsaw()).expect("a moment");
-        [first, cron.next(first, &warsaw()).expect("another")].map(|at| (at / 1_000).cast_signed() - from)
-    };
+    let cron: Cron = "30 2 * * *".parse().expect("an expression");
+    let two = |changes, from| moments(cron.with(changes), &warsaw(), from, 2);
     let skip = ClockChanges { skip_missing_hour: true, repeat_double_hour: false };
     let repeat = ClockChanges { skip_missing_hour: false, repeat_double_hour: true };
     assert_eq!(two(skip, MARCH_29), [DAY + 1_800, 2 * DAY + 1_800]);

@@ -177,9 +177,8 @@ fn structure(out: &mut String, name: &str, record: &Record) -> Result<(), String
 pub(super) fn field_of(kind: &str) -> Option<(String, String)> {
     let (kind, read) = match kind {
         "u64" => ("uint64", "a.u64()"),
-        "usize" => ("int", "int(a.u64())"),
+        "usize" | "u32" | "u8" => ("int", "int(a.u64())"),
         "bool" => ("bool", "a.flag()"),
-        "u32" | "u8" => ("int", "int(a.u64())"),
         "String" | "Option<String>" | "Key" => ("string", "a.text()"),
         "Vec<String>" => ("[]string", "all((*answer).text)(a)"),
         "&str" | "Option<&str>" => ("string", ""),

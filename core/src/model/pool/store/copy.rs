@@ -110,8 +110,7 @@ impl Store {
         let mut names = others;
         let Some(part) = self.parts.get_mut(&slot) else { return Vec::new() };
         names.extend(part.backlog.changed_names().iter().map(|name| name_cell(name)));
-        // The start and the end of a job can be one step.
-        for Change { id, .. } in changes.chunk_by(|one, next| one.id == next.id).filter_map(<[_]>::first) {
+        for Change { id, .. } in changes {
             names.push(job_cell(id));
             if part.backlog.get(id).is_some_and(|record| record.spec.work == Work::Resident) {
                 names.push(inbox_cell(id));
