@@ -1088,7 +1088,7 @@ func (r *Ring) Close() error { return tell(context.Background(), r.handle, "ring
 // Errors: [ErrInvalid] for a bad key (empty, over 64 KiB); [ErrQuorum] if not enough peers answer in time; [ErrClosed].
 // Consistency: shows every write that had returned.
 // Cost: one round trip to the peers that keep the key.
-func (s *Store[T]) Get(ctx context.Context, key string, options ...ReadOption) (T, bool, error) {
+func (s *Store[T]) Get(ctx context.Context, key string, options ...LookupOption) (T, bool, error) {
 	reply, err := do(ctx, s.handle, "store.get", readReply, key, named(options))
 	if err != nil || reply == nil {
 		return *new(T), false, err
@@ -1102,7 +1102,7 @@ func (s *Store[T]) Get(ctx context.Context, key string, options ...ReadOption) (
 // Errors: as Get.
 // Consistency: as Get.
 // Cost: as Get.
-func (s *Store[T]) Entry(ctx context.Context, key string, options ...ReadOption) (*StoreEntry, error) {
+func (s *Store[T]) Entry(ctx context.Context, key string, options ...LookupOption) (*StoreEntry, error) {
 	return do(ctx, s.handle, "store.entry", maybe(readStoreEntry), key, named(options))
 }
 

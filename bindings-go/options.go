@@ -163,6 +163,7 @@ type ReadOption interface {
 	ValueOption
 	ReplaceOption
 	EditOption
+	LookupOption
 	PutOption
 	WriteOption
 	ExecuteOption
@@ -263,6 +264,7 @@ type StoreOption interface {
 	ValueOption
 	ReplaceOption
 	EditOption
+	LookupOption
 	PutOption
 	WriteOption
 	ExecuteOption
@@ -270,6 +272,14 @@ type StoreOption interface {
 }
 
 func (option) isStoreOption() {}
+
+// LookupOption says options for reading one key.
+type LookupOption interface {
+	anyOption
+	isLookupOption()
+}
+
+func (option) isLookupOption() {}
 
 // OwnersOption says which of the peers that keep a key are wanted.
 type OwnersOption interface {
@@ -628,6 +638,11 @@ func KeepDeadFor(d time.Duration) WorkOption { return option{"keep_dead_for", d}
 // MaxBlocked: how long a handler may block the thread that calls all handlers, before other workers take over. This
 // worker joins again when it is free. Default: 10 min.
 func MaxBlocked(d time.Duration) WorkOption { return option{"max_blocked", d} }
+
+// MinVersion: a version of the key that a write or a read has returned: this read shows that one or a newer one, also
+// with few Answers. If the peers that answer are behind, most peers are asked, and then all; the error is Quorum if
+// none has it.
+func MinVersion(name string) LookupOption { return option{"min_version", name} }
 
 // Live: only those that have sent a heartbeat in the last two seconds. Default: false.
 func Live() OwnersOption { return option{"live", true} }

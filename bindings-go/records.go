@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "c2bdaffe28753f1a"
+var schema = "f9f0d701d7173d6a"
 
 // CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after Late.
 type CatchUp string
@@ -603,6 +603,9 @@ type RingStatus struct {
 	WaitingFor []string
 	// Ignored: how many messages it has ignored since it joined, because the clock of their sender is too far from its own.
 	Ignored uint64
+	// Lag: the longest delay of its work in the last minute or two, because the process was busy or stopped. From a second
+	// on, others may suspect it.
+	Lag time.Duration
 }
 
 func readRingStatus(a *answer) (r RingStatus) {
@@ -620,6 +623,7 @@ func readRingStatus(a *answer) (r RingStatus) {
 	r.Repaired = a.u64()
 	r.WaitingFor = all((*answer).text)(a)
 	r.Ignored = a.u64()
+	r.Lag = a.duration()
 	return r
 }
 

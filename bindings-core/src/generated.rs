@@ -1714,6 +1714,15 @@ impl Options for api::LimitOptions {
     }
 }
 
+impl Options for api::LookupOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("min_version", None), ("answers", None), ("level", None), ("timeout", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { min_version: args.option("min_version")?, read: Options::read(args)? })
+    }
+}
+
 impl Options for api::MapOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] =
         &[("ordered", None), ("watch_queue", None), ("scope", Some(<String as Argument>::WANTED))];
@@ -2370,6 +2379,7 @@ impl From<ponos::ring::RingStatus> for Plain {
             of.repaired.into(),
             Self::List(of.waiting_for.into_iter().map(Into::into).collect()),
             of.ignored.into(),
+            of.lag.into(),
         ])
     }
 }

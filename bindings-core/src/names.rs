@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "c2bdaffe28753f1a";
+pub(crate) const SCHEMA: &str = "f9f0d701d7173d6a";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -63,6 +63,7 @@ pub(crate) const NAMES: &[&str] = &[
     "max_in_flight",
     "max_len",
     "min",
+    "min_version",
     "moves",
     "not_before",
     "order",

@@ -412,6 +412,16 @@ export interface StoreOptions<T = Uint8Array> extends CallOptions {
   level?: Consistency | undefined;
 }
 
+/** Options for reading one key. */
+export interface LookupOptions extends ReadOptions {
+  /**
+   * A version of the key that a write or a read has returned: this read shows that one or a newer one, also
+   * with few `answers`. If the peers that answer are behind, most peers are asked, and then all; the error is
+   * `quorum` if none has it.
+   */
+  minVersion?: string | undefined;
+}
+
 /** Which of the peers that keep a key are wanted. */
 export interface OwnersOptions extends CallOptions {
   /** Only those that have sent a heartbeat in the last two seconds. Default: false. */
@@ -440,7 +450,7 @@ export interface WriteOptions<T> extends CallOptions {
   level?: Consistency | undefined;
   /**
    * Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
-   * a while.
+   * a while, and an earlier write may win over it.
    */
   standIn?: boolean | undefined;
   /** How many milliseconds it may take. Default: the "timeout" of the ring, 5 s. */

@@ -6,7 +6,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "c2bdaffe28753f1a";
+export const SCHEMA = "f9f0d701d7173d6a";
 
 /**
  * Why a handler should stop, mildest first.
@@ -582,6 +582,11 @@ export interface RingStatus {
    * own.
    */
   readonly ignored: number;
+  /**
+   * The longest delay of its work in the last minute or two, because the process was busy or stopped. From a
+   * second on, others may suspect it.
+   */
+  readonly lagMs: number;
 }
 
 /** @internal As it crosses the border. */
@@ -597,6 +602,7 @@ export type RingStatusFields = [
   repaired: bigint,
   waitingFor: string[],
   ignored: bigint,
+  lagMs: bigint,
 ];
 
 /** @internal */
@@ -612,6 +618,7 @@ export const ringStatus = ([
   repaired,
   waitingFor,
   ignored,
+  lagMs,
 ]: RingStatusFields): RingStatus =>
   data({
     members: members.map(memberInfo),
@@ -625,6 +632,7 @@ export const ringStatus = ([
     repaired: Number(repaired),
     waitingFor,
     ignored: Number(ignored),
+    lagMs: Number(lagMs) / 1e3,
   });
 
 /** The state of a schedule. */

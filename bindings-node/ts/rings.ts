@@ -152,7 +152,7 @@ export class Store<T> extends Named<T> {
    * *Consistency*: shows every write that had returned.
    * *Cost*: one round trip to the peers that keep the key.
    */
-  async get(key: string, options?: Options.ReadOptions): Promise<T | undefined> {
+  async get(key: string, options?: Options.LookupOptions): Promise<T | undefined> {
     const found = await call<Content | undefined>(this[NATIVE], "store.get", [key], options);
     return found === undefined ? undefined : this[VALUES].decode(found);
   }
@@ -164,7 +164,7 @@ export class Store<T> extends Named<T> {
    * *Consistency*: as `get`.
    * *Cost*: as `get`.
    */
-  async entry(key: string, options?: Options.ReadOptions): Promise<records.StoreEntry<T> | undefined> {
+  async entry(key: string, options?: Options.LookupOptions): Promise<records.StoreEntry<T> | undefined> {
     const found = await call<records.StoreEntryFields | undefined>(
       this[NATIVE],
       "store.entry",

@@ -171,6 +171,18 @@ fn a_ring_waits_for_two_dead_owners_until_they_are_restarted() {
     assert_eq!(failed(&report, &[0, 1, 2, 3, 4], back + 15_000..back + 55_000), 0);
 }
 
+#[test]
+fn all_peers_may_stop_in_one_order_and_come_back_with_their_memories_in_any_other() {
+    for order in [[0, 1, 2, 3, 4], [4, 3, 2, 1, 0], [2, 4, 0, 3, 1]] {
+        // Slowly enough that the ring removes the first ones before the last ones stop.
+        let (down, back) = (|seat: usize| THEN + 35_000 * seat as u64, THEN + 200_000);
+        let crash = |seat| (down(seat), Fault::Crash(seat, back + 10_000 * order[seat] - down(seat)));
+        let faults: Vec<_> = (0..5).map(crash).chain([(back + 40_000, Fault::Loss(0, 0))]).collect();
+        let report = play(&case(5, 0, 3, &faults));
+        assert_eq!(failed(&report, &[0, 1, 2, 3, 4], back + 55_000..back + 95_000), 0, "{order:?}");
+    }
+}
+
 /// What a peer with a wrong clock writes without asking others has wrong versions.
 const TRUE_VERSIONS: &str = "clock skew is bounded";
 /// If it is heard, its values also expire at the wrong time, which a read cannot tell from a lost write.

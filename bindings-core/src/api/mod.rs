@@ -60,8 +60,8 @@ pub use pool::{
     ScheduleOptions, Task, TaskCount, TaskInfo, TaskOptions, TenantOptions, WorkOptions, WorkerInfo,
 };
 pub use ring::{
-    Consistency, ExecuteOptions, JoinOptions, Kept, OwnersOptions, PutOptions, ReadOptions, RegisterOptions,
-    Ring, SetResult, Store, StoreEntry, StoreOptions, WriteOptions, join_ring,
+    Consistency, ExecuteOptions, JoinOptions, Kept, LookupOptions, OwnersOptions, PutOptions, ReadOptions,
+    RegisterOptions, Ring, SetResult, Store, StoreEntry, StoreOptions, WriteOptions, join_ring,
 };
 pub use serve::{ServeOptions, Serving};
 pub use sink::{NackOptions, Ordering, Sink, SinkOptions, Step};

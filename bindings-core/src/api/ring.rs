@@ -109,6 +109,16 @@ pub struct ReadOptions {
     pub timeout: Option<Duration>,
 }
 
+/// Options for reading one key.
+#[derive(Default)]
+pub struct LookupOptions {
+    /// A version of the key that a write or a read has returned: this read shows that one or a newer one, also with few `answers`. If the
+    /// peers that answer are behind, most peers are asked, and then all; the error is `quorum` if none has it.
+    pub min_version: Option<String>,
+    /// As for every read.
+    pub read: ReadOptions,
+}
+
 /// Which of the peers that keep a key are wanted.
 #[derive(Default)]
 pub struct OwnersOptions {
@@ -203,7 +213,8 @@ pub struct WriteOptions {
     pub answers: Option<usize>,
     /// How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
     pub level: Option<Consistency>,
-    /// Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
+    /// Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while,
+    /// and an earlier write may win over it.
     pub stand_in: bool,
     /// How long it may take. Default: the "timeout" of the ring, 5 s.
     pub timeout: Option<Duration>,
@@ -228,16 +239,25 @@ impl ReadOptions {
     }
 }
 
+impl LookupOptions {
+    fn core(self) -> Result<ponos::ring::ReadOptions> {
+        let mut options = self.read.core()?;
+        options.min_version = version_of("min_version", self.min_version)?;
+        Ok(options)
+    }
+}
+
+fn version_of(option: &str, text: Option<String>) -> Result<Option<Version>> {
+    let parse = |text: String| {
+        let why = |_| format!("{option} must be a version that a store has returned, not {text:?}");
+        text.parse().map_err(why).map_err(Error::invalid)
+    };
+    text.map(parse).transpose()
+}
+
 impl WriteOptions {
     fn core(self, if_absent: bool) -> Result<ponos::ring::WriteOptions> {
-        let version = |text: String| {
-            text.parse::<Version>().map(Condition::Version).map_err(|_| {
-                Error::invalid(format!(
-                    "if_version must be a version that a store has returned, not {text:?}"
-                ))
-            })
-        };
-        let version = self.if_version.map(version).transpose()?;
+        let version = version_of("if_version", self.if_version)?.map(Condition::Version);
         let (present, absent) =
             (self.if_present.then_some(Condition::Present), if_absent.then_some(Condition::Absent));
         let mut given = [present, version, self.if_value.map(Condition::Value), absent].into_iter().flatten();
@@ -336,14 +356,14 @@ impl Store {
     ///
     /// *Errors*: `Invalid` for a bad key (empty, over 64 KiB); `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: shows
     /// every write that had returned. *Cost*: one round trip to the peers that keep the key.
-    pub async fn get(self, key: String, options: ReadOptions) -> Result<Option<Value>> {
+    pub async fn get(self, key: String, options: LookupOptions) -> Result<Option<Value>> {
         self.0.get_with(&key, options.core()?).await.map(|found| found.value)
     }
 
     /// Returns the value of a key with its version; nothing if it is absent.
     ///
     /// *Errors*: as `get`. *Consistency*: as `get`. *Cost*: as `get`.
-    pub async fn entry(self, key: String, options: ReadOptions) -> Result<Option<StoreEntry>> {
+    pub async fn entry(self, key: String, options: LookupOptions) -> Result<Option<StoreEntry>> {
         let found = self.0.get_with(&key, options.core()?).await?;
         Ok(StoreEntry::new(key, found))
     }

@@ -17,7 +17,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "c2bdaffe28753f1a"
+SCHEMA = "f9f0d701d7173d6a"
 
 
 @dataclass(frozen=True)
@@ -241,6 +241,10 @@ class RingStatus(Data):
     """
     ignored: int
     """How many messages it has ignored since it joined, because the clock of their sender is too far from its own."""
+    lag: float
+    """The longest delay of its work in the last minute or two, because the process was busy or stopped. From a
+    second on, others may suspect it. In seconds.
+    """
 
     @classmethod
     def _of(cls, found: Any) -> RingStatus:
@@ -256,6 +260,7 @@ class RingStatus(Data):
             found[8],
             found[9],
             found[10],
+            found[11] / 1e6,
         )
 
 

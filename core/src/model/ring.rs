@@ -20,7 +20,8 @@
 //! - **A change follows the record that it has seen** ([`agreement`]), before all newer writes. Otherwise plain writes could be refused, and
 //!   would have to find out whether a change had seen them: all would pay for what few use.
 //! - **A write hears a majority before it takes its version.** To send it at once and again with a higher version if it was too low
-//!   is not enough: a reader may have seen the first one.
+//!   is not enough: a reader may have seen the first one. If only one other owner got the first one, and that owner fell silent, nobody
+//!   could tell whether it was read: so one dead peer of three would make writes fail.
 //! - **There are no hints beside the store.** A peer that stands in for an owner keeps the record like its own, and offers it to the
 //!   owners until all have taken it. Partitions that move go the same way.
 //! - **Values side by side need no agreement** ([`siblings`]). The peer that takes such a write names it, not an owner: so no owner has to

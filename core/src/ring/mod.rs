@@ -21,9 +21,11 @@ mod discovery;
 mod entries;
 mod events;
 mod hosted;
+mod lag;
 mod multistore;
 mod options;
 mod process;
+mod session;
 mod store;
 
 use std::sync::Arc;
@@ -106,6 +108,9 @@ pub struct RingStatus {
     pub waiting_for: Vec<String>,
     /// How many messages it has ignored since it joined, because the clock of their sender is too far from its own.
     pub ignored: u64,
+    /// The longest delay of its work in the last minute or two, because the process was busy or stopped. From a second on, others may
+    /// suspect it.
+    pub lag: Duration,
 }
 
 /// A peer of a ring.

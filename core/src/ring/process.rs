@@ -15,6 +15,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 use super::command::{Handlers, Ran};
 use super::discovery::{self, Discovery, Found};
 use super::events::Events;
+use super::lag::Lag;
 use super::{MemberInfo, Owners, RingStatus};
 use crate::error::{Error, Result};
 use crate::model::hash::stable;
@@ -30,7 +31,7 @@ use crate::model::ring::{PartitionId, PeerId};
 use crate::rt::{Tasks, free};
 use crate::time::{self, Instant};
 use crate::url::RingUrl;
-use crate::wire::{Arrival, Settings, Tls, Wire};
+use crate::wire::{Arrival, Settings, Tls, Urgency, Wire};
 
 /// How many commands that have ended may wait.
 const ENDED: usize = 64;
@@ -114,6 +115,7 @@ pub(super) struct Process {
     last: u64,
     leaving: Vec<oneshot::Sender<()>>,
     began: Instant,
+    lag: Lag,
     /// When it may warn again of members that it waits for.
     warns_of_members: Instant,
     /// When it may warn again of clocks, and how many ignored messages it has reported.
@@ -162,6 +164,7 @@ impl Process {
             last: 0,
             leaving: Vec::new(),
             began: time::now(),
+            lag: Lag::default(),
             warns_of_members: time::now(),
             warns_of_clocks: (time::now(), 0),
         };
@@ -239,6 +242,7 @@ impl Process {
     }
 
     fn tick(&mut self) {
+        self.lag.tick(self.now().here);
         self.step(Input::Tick);
         self.events.observe(&self.peer, |id| self.wire.address_of(id));
         self.warn();
@@ -320,7 +324,8 @@ impl Process {
 
     fn act(&mut self, now: Moment, output: Output) {
         match output {
-            Output::Send(to, message) => self.wire.send(to, message),
+            Output::Send(to, message) => self.wire.send(to, message, Urgency::Now),
+            Output::SendSoon(to, message) => self.wire.send(to, message, Urgency::Soon),
             Output::Announce(message) => self.announce(&message),
             Output::Reply(call, result) => {
                 if let Some(answer) = self.calls.remove(&call) {
@@ -451,6 +456,7 @@ impl Process {
             repaired,
             waiting_for,
             ignored,
+            lag: self.lag.longest(),
         }
     }
 
@@ -485,3 +491,7 @@ fn begin(wire: &Wire, seat: Seat, rules: Rules) -> Peer {
     wire.name(id);
     Peer::new(Member { id, seat }, rules)
 }
+
+#[cfg(test)]
+#[path = "process_tests.rs"]
+mod tests;

@@ -61,6 +61,9 @@ pub struct ReadOptions {
     pub answers: Option<Level>,
     /// How long it may take, 150 s at most. Default: the `timeout` of the ring.
     pub timeout: Option<Duration>,
+    /// A version of the key that a write or a read has returned: this read shows that one or a newer one, also with few `answers`. If the
+    /// peers that answer are behind, most peers are asked, and then all. Not for [`Store::get_many`].
+    pub min_version: Option<Version>,
 }
 
 /// What a key has to be like for a write to go ahead.
@@ -92,7 +95,8 @@ pub struct WriteOptions {
     pub timeout: Option<Duration>,
     /// How long the key lives. Default: for ever.
     pub ttl: Option<Duration>,
-    /// Whether other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
+    /// Whether other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while,
+    /// and an earlier write may win over it.
     pub stand_in: bool,
 }
 
@@ -175,9 +179,16 @@ impl Store {
     }
 
     /// As [`Store::get`], with options; returns also the version.
+    ///
+    /// *Errors*: also `Quorum` if no peer that keeps the key has `min_version`.
     pub async fn get_with(&self, key: &str, options: ReadOptions) -> Result<Found> {
-        let options = self.options(options.answers, options.timeout, false);
-        self.call("store.get", key, Op::Get, options).await.map(Found::new)
+        let (least, options) = (options.min_version, self.options(options.answers, options.timeout, false));
+        let done = match least {
+            // On the heap, so that the future of every other read stays small.
+            Some(least) => Box::pin(self.read_at_least(key, least, options)).await,
+            None => self.call("store.get", key, Op::Get, options).await,
+        };
+        done.map(Found::new)
     }
 
     /// Returns what several keys have, in their order: 1,000 at most.
@@ -192,6 +203,9 @@ impl Store {
         const NAME: &str = "store.get_many";
         let placed = |error: Error| error.at(NAME, &self.name);
         check_parts("the call", keys.len()).map_err(placed)?;
+        if options.min_version.is_some() {
+            return Err(placed(Error::invalid("min_version belongs to one key: give it to get_with")));
+        }
         let options = self.options(options.answers, options.timeout, false);
         let keys = keys.iter().map(AsRef::as_ref);
         keys.clone().try_for_each(|key| self.check(key, options)).map_err(placed)?;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use tokio::sync::mpsc;
-use tokio_stream::wrappers::ReceiverStream;
+use futures_util::{FutureExt, Stream, StreamExt, stream};
+use tokio::sync::oneshot;
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::metadata::MetadataValue;
@@ -16,12 +16,13 @@ use tonic_prost::ProstCodec;
 use super::executor::Executor;
 use super::frame::{Frame, Greeting};
 use super::proof::{self, NONCE, Role};
+use super::queue::{Batches, Queue, Urgency};
 use super::service::{EXCHANGE, GREET, RING, SMALL};
-use super::{ASK, FRAME, SILENT, Shared, WINDOW, queue};
+use super::{ASK, FRAME, SILENT, Settings, Shared, WINDOW};
 use crate::error::Result;
 use crate::model::ring::message::Message;
 use crate::rt::Tasks;
-use crate::time;
+use crate::time::{self, Instant};
 
 /// How long a connection may take to open, and between which times it is tried again. A peer that was restarted waits for two seconds
 /// before it begins another ring: others have to call it sooner.
@@ -33,21 +34,29 @@ const TELL: Duration = Duration::from_secs(1);
 
 /// A connection to an address. It ends with its last handle.
 pub(super) struct Link {
-    queue: queue::Sender,
+    queue: Arc<Queue>,
     is_open: Arc<AtomicBool>,
+    _handle: oneshot::Sender<()>,
 }
 
 impl Link {
     pub(super) fn new(address: &str, shared: Arc<Shared>, tasks: &Tasks) -> Self {
-        let (queue, waiting) = queue::new();
-        let is_open = Arc::new(AtomicBool::new(false));
-        tasks.spawn(keep_open(address.to_owned(), shared, waiting, is_open.clone()));
-        Self { queue, is_open }
+        let (queue, is_open) = (Arc::<Queue>::default(), Arc::<AtomicBool>::default());
+        let (handle, dropped) = oneshot::channel();
+        let open = keep_open(address.to_owned(), shared, queue.clone(), is_open.clone());
+        tasks.spawn(async move {
+            tokio::select! {
+                biased;
+                () = open => {}
+                _ = dropped => {}
+            }
+        });
+        Self { queue, is_open, _handle: handle }
     }
 
     /// Has a message sent, unless too many wait.
-    pub(super) fn send(&self, message: Message) {
-        self.queue.send(message);
+    pub(super) fn send(&self, message: Message, urgency: Urgency) {
+        self.queue.send(message, urgency);
     }
 
     pub(super) fn is_open(&self) -> bool {
@@ -55,24 +64,16 @@ impl Link {
     }
 }
 
-async fn keep_open(
-    address: String,
-    shared: Arc<Shared>,
-    mut waiting: queue::Receiver,
-    is_open: Arc<AtomicBool>,
-) {
+async fn keep_open(address: String, shared: Arc<Shared>, queue: Arc<Queue>, is_open: Arc<AtomicBool>) {
     let (mut pause, mut has_warned) = (PAUSES.0, false);
-    while !waiting.is_closed() {
+    loop {
         shared.wait_to_try(&address).await;
         let executor = Executor::default();
         let connection = async {
-            let (frames, answers) = connect(&address, &shared, &executor).await?;
+            let answers = connect(&address, &shared, &queue, &executor).await?;
             is_open.store(true, Ordering::Relaxed);
-            tokio::select! {
-                biased;
-                ended = receive_all(&shared, answers) => tracing::debug!(target: "ponos::ring", address, ?ended, "a connection has ended"),
-                () = send_all(&shared, &mut waiting, &frames) => {}
-            }
+            let ended = receive_all(&shared, answers).await;
+            tracing::debug!(target: "ponos::ring", address, ?ended, "a connection has ended");
             is_open.store(false, Ordering::Relaxed);
             Ok::<_, Status>(())
         };
@@ -89,24 +90,34 @@ async fn keep_open(
         time::sleep(time::jitter(pause)).await;
         pause = (pause * 2).min(PAUSES.1);
         // What waits is old by now, and is sent again by those who still want it.
-        waiting.clear();
+        queue.clear();
     }
 }
 
-/// Frames to the other end, and from it.
-type Streams = (mpsc::Sender<Frame>, Streaming<Frame>);
-
-/// Opens a connection. Both ends prove that they belong to the ring.
-async fn connect(address: &str, shared: &Shared, executor: &Executor) -> Result<Streams, Status> {
-    let late = |_| Status::deadline_exceeded("it does not answer");
+/// Opens a connection, which sends what is in the queue from then on. Both ends prove that they belong to the ring.
+async fn connect(
+    address: &str,
+    shared: &Arc<Shared>,
+    queue: &Arc<Queue>,
+    executor: &Executor,
+) -> Result<Streaming<Frame>, Status> {
+    let (proven, may_send) = oneshot::channel();
+    let frames = frames(shared.clone(), Batches::new(queue.clone()), may_send);
     let opened = time::within(time::now() + OPEN, "the connection", async {
-        Ok(open(address, shared, executor).await)
+        Ok(open(address, &shared.settings, frames, executor).await)
     });
-    opened.await.map_err(late)?
+    let answers = opened.await.map_err(|_| Status::deadline_exceeded("it does not answer"))??;
+    proven.send(()).map_err(|()| Status::unavailable("it has hung up"))?;
+    Ok(answers)
 }
 
-async fn open(address: &str, shared: &Shared, executor: &Executor) -> Result<Streams, Status> {
-    let (settings, fault) = (&shared.settings, |error| Status::from_error(Box::new(error)));
+async fn open(
+    address: &str,
+    settings: &Settings,
+    frames: impl Stream<Item = Frame> + Send + 'static,
+    executor: &Executor,
+) -> Result<Streaming<Frame>, Status> {
+    let fault = |error| Status::from_error(Box::new(error));
     let scheme = if settings.tls.is_some() { "https" } else { "http" };
     let mut endpoint =
         Endpoint::from_shared(format!("{scheme}://{address}")).map_err(fault)?.tcp_nodelay(true);
@@ -126,8 +137,7 @@ async fn open(address: &str, shared: &Shared, executor: &Executor) -> Result<Str
     let greeting = Request::new(Greeting::default());
     let codec = ProstCodec::<Greeting, Greeting>::default();
     let greeting = grpc.unary(greeting, PathAndQuery::from_static(GREET), codec).await?.into_inner();
-    let (frames, sent) = mpsc::channel(1);
-    let mut request = Request::new(ReceiverStream::new(sent));
+    let mut request = Request::new(frames);
     let ring = settings.ring.parse().map_err(|_| Status::invalid_argument("the ring's name"))?;
     request.metadata_mut().insert(RING, ring);
     Role::Client.prove(&settings.secret, &greeting.nonce, request.metadata_mut());
@@ -140,8 +150,7 @@ async fn open(address: &str, shared: &Shared, executor: &Executor) -> Result<Str
     if !Role::Server.is_proven(&settings.secret, &nonce, response.metadata()) {
         return Err(Status::unauthenticated("the other end does not know the ring's secret"));
     }
-    frames.send(introduction(shared)).await.map_err(|_| Status::unavailable("it has hung up"))?;
-    Ok((frames, response.into_inner()))
+    Ok(response.into_inner())
 }
 
 /// Says who this peer is, and where it and others can be reached.
@@ -157,18 +166,27 @@ async fn receive_all(shared: &Shared, mut answers: Streaming<Frame>) -> Result<(
     Ok(())
 }
 
-/// Sends what waits, until the connection is lost or nothing will come any more.
-async fn send_all(shared: &Shared, waiting: &mut queue::Receiver, frames: &mpsc::Sender<Frame>) {
-    let mut told = time::now();
-    while let Some(messages) = waiting.batch(|| shared.has_lone_call.load(Ordering::Relaxed)).await {
+/// The frames of a connection. There is none before the other end has given its proof.
+fn frames(
+    shared: Arc<Shared>,
+    batches: Batches,
+    may_send: oneshot::Receiver<()>,
+) -> impl Stream<Item = Frame> {
+    let next = |(shared, mut batches, mut told): (Arc<Shared>, Batches, Instant)| async move {
+        let messages = batches.next(|| shared.has_lone_call.load(Ordering::Relaxed)).await;
         let frame = if time::since(told) >= TELL {
             told = time::now();
-            Frame { messages, ..introduction(shared) }
+            Frame { messages, ..introduction(&shared) }
         } else {
             shared.frame(messages)
         };
-        if frames.send(frame).await.is_err() {
-            return;
+        Some((frame, (shared, batches, told)))
+    };
+    let all = async move {
+        if may_send.await.is_err() {
+            std::future::pending::<()>().await; // the connection is dropped
         }
-    }
+        stream::iter([introduction(&shared)]).chain(stream::unfold((shared, batches, time::now()), next))
+    };
+    all.flatten_stream()
 }

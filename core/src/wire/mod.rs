@@ -16,6 +16,7 @@ mod link;
 mod proof;
 mod queue;
 mod refusal;
+mod repeats;
 mod service;
 mod tls;
 
@@ -32,6 +33,7 @@ use tonic::Status;
 
 use self::frame::{Frame, Known};
 use self::link::Link;
+pub(crate) use self::queue::Urgency;
 pub(crate) use self::tls::Tls;
 use crate::error::{Error, Result};
 use crate::model::ring::PeerId;
@@ -204,11 +206,11 @@ impl Wire {
     }
 
     /// Sends a message to a peer, if its address is known.
-    pub(crate) fn send(&mut self, to: PeerId, message: Message) {
+    pub(crate) fn send(&mut self, to: PeerId, message: Message, urgency: Urgency) {
         if let Some(link) = self.links_of.get(&to) {
-            link.send(message);
+            link.send(message, urgency);
         } else if let Some(link) = self.address_of(to).and_then(|address| self.link(&address)) {
-            link.send(message);
+            link.send(message, urgency);
             self.links_of.insert(to, link);
         }
     }
@@ -216,7 +218,7 @@ impl Wire {
     /// Sends a message to an address, unless it is that of this process.
     pub(crate) fn send_to(&mut self, address: &str, message: Message) {
         if let Some(link) = self.link(address) {
-            link.send(message);
+            link.send(message, Urgency::Now);
         }
     }
 

@@ -3,14 +3,20 @@
 //! Guarantees: no class takes room from another, and each frame has some of every class that waits. So a heartbeat goes out with the next
 //! frame, a request waits behind [`REPAIR`] bytes of repair and one more message in each frame at most, and repair does not starve.
 
+use std::collections::VecDeque;
+use std::future::poll_fn;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::task::{Context, Poll, Waker};
+use std::time::Duration;
 
-use tokio::sync::mpsc;
+use futures_util::future::BoxFuture;
+use parking_lot::Mutex;
 
 use super::QUEUE;
 use super::convert::size;
+use super::repeats::Repeats;
 use crate::model::ring::message::{Body, Message};
+use crate::time;
 
 /// About how many bytes a frame has of heartbeats and votes, of requests, and of repair.
 const CONTROL: usize = 1 << 20;
@@ -20,29 +26,60 @@ const REPAIR: usize = 64 << 10;
 /// How many bytes of a class may wait, and one more message: so a value of any size gets through.
 const BYTES: usize = 64 << 20;
 
-/// One end of the queue of a class.
-struct Class<T> {
-    messages: T,
-    /// How many bytes wait.
-    bytes: Arc<AtomicUsize>,
+/// How long a message may wait for others if it is not urgent.
+const SOON: Duration = Duration::from_millis(2);
+
+/// When a message is sent. Messages of one class keep their order in any case.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Urgency {
+    /// With a frame of its own, if there is no other.
+    Now,
+    /// With the next frame, or after [`SOON`]. A frame costs far more than a message in it.
+    Soon,
 }
 
-pub(super) struct Sender([Class<mpsc::Sender<Message>>; 3]);
+/// The messages for one address.
+#[derive(Default)]
+pub(super) struct Queue(Mutex<State>);
 
-pub(super) struct Receiver([Class<mpsc::Receiver<Message>>; 3]);
-
-pub(super) fn new() -> (Sender, Receiver) {
-    let [control, requests, repair] = [(); 3].map(|()| {
-        let ((sender, receiver), bytes) = (mpsc::channel(QUEUE), Arc::<AtomicUsize>::default());
-        (Class { messages: sender, bytes: bytes.clone() }, Class { messages: receiver, bytes })
-    });
-    (Sender([control.0, requests.0, repair.0]), Receiver([control.1, requests.1, repair.1]))
+#[derive(Default)]
+struct State {
+    classes: [Class; 3],
+    /// Whether the next frame has to go now.
+    is_due: bool,
+    /// Whether the connection has a timer for messages that are not urgent. Then they need not wake it.
+    has_timer: bool,
+    connection: Option<Waker>,
 }
 
-impl Sender {
-    /// Queues a message, or drops it if too much of its class waits.
-    pub(super) fn send(&self, message: Message) {
-        let [control, requests, repair] = &self.0;
+#[derive(Default)]
+struct Class {
+    messages: VecDeque<Message>,
+    bytes: usize,
+    /// Only while they wait here: the other peer may ignore a request, and then needs it again.
+    repeats: Repeats,
+}
+
+impl Class {
+    fn take(&mut self) -> Option<Message> {
+        let message = self.messages.pop_front()?;
+        self.bytes -= size(&message);
+        self.repeats.remove(&message);
+        Some(message)
+    }
+}
+
+impl State {
+    fn len(&self) -> usize {
+        self.classes.iter().map(|class| class.messages.len()).sum()
+    }
+}
+
+impl Queue {
+    /// Queues a message, or drops it if too much of its class waits, or if it is large and waits already.
+    pub(super) fn send(&self, message: Message, urgency: Urgency) {
+        let mut state = self.0.lock();
+        let [control, requests, repair] = &mut state.classes;
         let class = match message.body {
             Body::Beat(_)
             | Body::Prepare(_)
@@ -54,56 +91,75 @@ impl Sender {
             // Also views: each request of an older view is answered with one.
             _ => requests,
         };
-        if class.bytes.load(Ordering::Relaxed) < BYTES
-            && let Ok(place) = class.messages.try_reserve()
-        {
-            class.bytes.fetch_add(size(&message), Ordering::Relaxed);
-            place.send(message);
+        // The round of an answer belongs to another coordinator.
+        let is_repeat = |repeats: &mut Repeats| !message.body.is_answer() && !repeats.add(&message);
+        if class.bytes >= BYTES || class.messages.len() >= QUEUE || is_repeat(&mut class.repeats) {
+            return;
         }
+        class.bytes += size(&message);
+        class.messages.push_back(message);
+        state.is_due |= urgency == Urgency::Now;
+        let wakes = state.is_due || !state.has_timer;
+        let connection = state.connection.take_if(|_| wakes);
+        drop(state);
+        connection.into_iter().for_each(Waker::wake);
+    }
+
+    /// Drops all messages, and frees their memory.
+    pub(super) fn clear(&self) {
+        *self.0.lock() = State::default();
+    }
+
+    /// Takes the messages of the next frame.
+    fn take<T: From<Message>>(&self) -> Vec<T> {
+        let mut state = self.0.lock();
+        let mut batch = Vec::with_capacity(state.len());
+        for (class, room) in state.classes.iter_mut().zip([CONTROL, REQUESTS, REPAIR]) {
+            fill(&mut batch, room, || class.take());
+        }
+        state.is_due = state.len() > 0;
+        batch
     }
 }
 
-impl Class<mpsc::Receiver<Message>> {
-    /// Takes the message that was received already, or else the next one that waits.
-    fn take(&mut self, received: Option<Message>) -> Option<Message> {
-        let message = received.or_else(|| self.messages.try_recv().ok())?;
-        self.bytes.fetch_sub(size(&message), Ordering::Relaxed);
-        Some(message)
-    }
+/// Takes the frames of one connection from a queue.
+pub(super) struct Batches {
+    queue: Arc<Queue>,
+    timer: Option<BoxFuture<'static, ()>>,
 }
 
-impl Receiver {
-    /// Waits for the messages of the next frame; none if the sender is gone.
-    pub(super) async fn batch<T: From<Message>>(&mut self, is_lone: impl Fn() -> bool) -> Option<Vec<T>> {
-        let [control, requests, repair] = &mut self.0;
-        let (at, first) = tokio::select! {
-            biased;
-            first = requests.messages.recv() => (1, first),
-            first = control.messages.recv() => (0, first),
-            first = repair.messages.recv() => (2, first),
-        };
-        // Counted at once: the connection may end while this task yields.
-        let mut first = Some(self.0[at].take(Some(first?))?);
+impl Batches {
+    pub(super) const fn new(queue: Arc<Queue>) -> Self {
+        Self { queue, timer: None }
+    }
+
+    /// Waits for the messages of the next frame.
+    pub(super) async fn next<T: From<Message>>(&mut self, is_lone: impl Fn() -> bool) -> Vec<T> {
+        poll_fn(|context| self.poll_due(context)).await;
         // Those who are about to send something more get their turn first: then it shares the frame.
         if !is_lone() {
             tokio::task::yield_now().await;
         }
-        let mut batch =
-            Vec::with_capacity(1 + self.0.iter().map(|class| class.messages.len()).sum::<usize>());
-        for (number, (class, room)) in self.0.iter_mut().zip([CONTROL, REQUESTS, REPAIR]).enumerate() {
-            fill(&mut batch, room, || first.take_if(|_| number == at).or_else(|| class.take(None)));
-        }
-        Some(batch)
+        self.queue.take()
     }
 
-    pub(super) fn clear(&mut self) {
-        for class in &mut self.0 {
-            while class.take(None).is_some() {}
+    /// The timer runs on when its messages have left with another frame: to set it for each of them would cost more.
+    fn poll_due(&mut self, context: &mut Context<'_>) -> Poll<()> {
+        let mut state = self.queue.0.lock();
+        if state.is_due {
+            return Poll::Ready(());
         }
-    }
-
-    pub(super) fn is_closed(&self) -> bool {
-        self.0[0].messages.is_closed()
+        let waits = state.len() > 0;
+        if waits && self.timer.is_none() {
+            self.timer = Some(Box::pin(time::sleep(SOON)));
+        }
+        let is_over = self.timer.take_if(|timer| timer.as_mut().poll(context).is_ready()).is_some();
+        state.has_timer = self.timer.is_some();
+        if waits && is_over {
+            return Poll::Ready(());
+        }
+        state.connection = Some(context.waker().clone());
+        Poll::Pending
     }
 }
 
@@ -124,6 +180,7 @@ pub(super) fn fill<T: From<Message>>(
 #[cfg(test)]
 mod tests {
     use super::super::convert::tests::messages;
+    use super::Urgency::{Now, Soon};
     use super::*;
     use crate::model::ring::message::Round;
     use crate::model::ring::record::Record;
@@ -135,48 +192,92 @@ mod tests {
         Message { view: None, stamp: Stamp::at(0), body }
     }
 
+    fn new() -> (Arc<Queue>, Batches) {
+        let queue = Arc::<Queue>::default();
+        (queue.clone(), Batches::new(queue))
+    }
+
     #[tokio::test]
     async fn heartbeats_and_votes_overtake_a_full_queue() {
-        let (sender, mut receiver) = new();
+        let (queue, mut batches) = new();
         let write = large_write(1_000);
-        (0..=QUEUE).for_each(|_| sender.send(write.clone()));
+        (0..=QUEUE).for_each(|_| queue.send(write.clone(), Now));
         let is_urgent = |message: &Message| {
             use Body::{Agree, Beat, Prepare, Promise, Propose, Reject};
             matches!(message.body, Beat(_) | Prepare(_) | Promise(..) | Propose(..) | Agree(_) | Reject(_))
         };
         let urgent: Vec<Message> = messages().into_iter().filter(is_urgent).collect();
-        urgent.iter().for_each(|message| sender.send(message.clone()));
-        let batch: Vec<Message> = receiver.batch(|| false).await.expect("messages wait");
+        urgent.iter().for_each(|message| queue.send(message.clone(), Now));
+        let batch: Vec<Message> = batches.next(|| false).await;
         assert_eq!(batch.iter().take_while(|message| is_urgent(message)).count(), urgent.len());
         assert!(batch.len() > urgent.len(), "requests share the frame");
     }
 
     #[tokio::test]
     async fn the_bytes_that_wait_are_limited_and_their_room_comes_back() {
-        let (sender, mut receiver) = new();
+        let (queue, mut batches) = new();
         let write = large_write(BYTES / 4);
-        let waiting = |receiver: &Receiver| receiver.0[1].messages.len();
-        let flood = || (0..10).for_each(|_| sender.send(write.clone()));
+        let of_request = |request| {
+            let Body::Write(round, key, record) = write.body.clone() else { unreachable!() };
+            Message { body: Body::Write(Round { request, ..round }, key, record), ..write }
+        };
+        let waiting = || queue.0.lock().len();
+        let flood = || (0..10).for_each(|request| queue.send(of_request(request), Now));
         flood();
-        assert_eq!(waiting(&receiver), 4);
-        assert_eq!(receiver.batch::<Message>(|| false).await.expect("messages wait").len(), 1);
+        assert_eq!(waiting(), 4);
+        assert_eq!(batches.next::<Message>(|| false).await.len(), 1);
         flood();
-        assert_eq!(waiting(&receiver), 4);
-        receiver.clear();
-        sender.send(large_write(BYTES + 1));
-        assert_eq!(waiting(&receiver), 1, "a single message may be larger");
+        assert_eq!(waiting(), 4);
+        queue.clear();
+        queue.send(large_write(BYTES + 1), Now);
+        assert_eq!(waiting(), 1, "a single message may be larger");
+    }
+
+    #[tokio::test]
+    async fn a_large_write_is_queued_again_only_when_it_has_left() {
+        let (queue, mut batches) = new();
+        for _ in 0..2 {
+            (0..3).for_each(|_| queue.send(large_write(100_000), Now));
+            assert_eq!(queue.0.lock().len(), 1);
+            batches.next::<Message>(|| true).await;
+        }
     }
 
     #[tokio::test]
     async fn requests_overtake_repair_and_do_not_starve_it() {
-        let (sender, mut receiver) = new();
+        let (queue, mut batches) = new();
         for body in [Body::Taken(Vec::new(), 0), Body::Written(Round { request: 1, round: 1 })] {
             let message = Message { view: None, stamp: Stamp::at(0), body };
-            (0..QUEUE).for_each(|_| sender.send(message.clone()));
+            (0..QUEUE).for_each(|_| queue.send(message.clone(), Now));
         }
-        let batch: Vec<Message> = receiver.batch(|| false).await.expect("messages wait");
+        let batch: Vec<Message> = batches.next(|| false).await;
         let (requests, repair) = batch.split_at(QUEUE);
         assert!(requests.iter().all(|message| matches!(message.body, Body::Written(_))));
         assert_eq!(repair.iter().map(size).sum::<usize>(), REPAIR);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn what_is_not_urgent_leaves_with_the_next_frame_or_a_moment_later() {
+        let (queue, mut batches) = new();
+        let (frames, mut sent) = tokio::sync::mpsc::unbounded_channel();
+        let start = time::now();
+        let connection = async move {
+            loop {
+                let batch: Vec<Message> = batches.next(|| true).await;
+                frames.send((time::since(start).as_millis(), batch.len())).unwrap();
+            }
+        };
+        let tasks = crate::rt::Tasks::new().unwrap();
+        tasks.spawn(connection);
+        // Alone; before an urgent one; while the timer of that still runs; after the timer has found nothing.
+        let sends =
+            [(0, Soon), (10, Soon), (11, Now), (11, Soon), (20, Soon), (21, Now), (30, Soon), (40, Soon)];
+        for (at, urgency) in sends {
+            time::sleep_until(start + Duration::from_millis(at)).await;
+            queue.send(large_write(1), urgency);
+            tokio::task::yield_now().await;
+        }
+        let frames: Vec<_> = std::iter::from_fn(|| sent.try_recv().ok()).collect();
+        assert_eq!(frames, [(2, 1), (11, 2), (12, 1), (21, 2), (32, 1)]);
     }
 }

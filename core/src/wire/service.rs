@@ -25,7 +25,9 @@ use super::incoming::{self, Caller, Incoming};
 use super::proof::{NONCE, Role, header};
 use super::queue::{REQUESTS, fill};
 use super::refusal::Refusal;
+use super::repeats::Repeats;
 use super::{ASK, FRAME, SILENT, Shared, WINDOW};
+use crate::model::ring::PeerId;
 use crate::model::ring::message::Message;
 use crate::rt::Tasks;
 
@@ -128,6 +130,7 @@ impl Exchange {
         let mut response = Response::new(Answers {
             frames: request.into_inner(),
             unsent: Vec::new().into_iter(),
+            answered: Default::default(),
             shared,
             caller,
         });
@@ -140,11 +143,22 @@ impl Exchange {
 struct Answers {
     frames: Streaming<Frame>,
     unsent: std::vec::IntoIter<Message>,
+    /// What was sent to which life of the peer: it arrives as long as this connection lasts.
+    answered: (PeerId, Repeats),
     shared: Arc<Shared>,
     caller: Arc<Caller>,
 }
 
 impl Answers {
+    fn answer(&mut self, frame: Frame) -> Result<Vec<Message>, Status> {
+        if self.answered.0 != frame.from {
+            self.answered = (frame.from, Repeats::default());
+        }
+        let mut answers = self.shared.receive(frame)?;
+        answers.retain(|answer| self.answered.1.add(answer));
+        Ok(answers)
+    }
+
     fn report(&self, error: &Status) {
         tracing::debug!(target: "ponos::ring", %error, "a peer is not understood, or gone");
         // Errors of the connection have a source, and those of the decoder have none.
@@ -172,7 +186,7 @@ impl Stream for Answers {
             let Some(frame) = ready!(Pin::new(&mut self.frames).poll_next(context)) else {
                 return Poll::Ready(None);
             };
-            let answers = frame.and_then(|frame| self.shared.receive(frame));
+            let answers = frame.and_then(|frame| self.answer(frame));
             self.unsent = answers.inspect_err(|error| self.report(error))?.into_iter();
         }
         let mut messages = Vec::with_capacity(self.unsent.len());

@@ -325,8 +325,13 @@ async fn nothing_is_read_from_a_server_that_does_not_know_the_secret() {
         let mut headers = MetadataMap::from_headers(call.headers().clone());
         Role::Client.prove(SECRET, &header(&headers, NONCE), &mut headers);
         let encoder = ProstCodec::<Frame, Frame>::default().encoder();
-        let body =
-            EncodeBody::new_server(encoder, tokio_stream::once(Ok(message)), None, Default::default(), None);
+        let body = EncodeBody::new_server(
+            encoder,
+            futures_util::stream::iter([Ok(message)]),
+            None,
+            Default::default(),
+            None,
+        );
         let mut response = http::Response::new(body);
         *response.headers_mut() = headers.into_headers();
         ready(Ok::<_, Infallible>(response))

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use ponos::ring::{Discovery, JoinOptions, Level, ReadOptions, Ring, RingStatus, Store, WriteOptions};
 use ponos::{ErrorKind, Result};
-use ponos_test_support::{free_address, soon};
+use ponos_test_support::{Log, free_address, soon};
 
 /// Addresses that nobody uses, as far as one can know.
 fn addresses(count: usize) -> Vec<String> {
@@ -223,6 +223,20 @@ async fn a_key_lives_as_long_as_it_is_told() {
     assert!(store.get("k").await.unwrap().is_some());
     tokio::time::sleep(Duration::from_millis(500)).await;
     assert_eq!(store.get("k").await.unwrap(), None);
+}
+
+#[tokio::test]
+async fn a_ring_does_not_take_in_a_peer_of_another_ring_that_has_got_the_address_of_a_member() {
+    let (all, peers) = ring(3, "").await;
+    peers[0].store("s").unwrap().set("k", "ours").await.unwrap();
+    peers[2].close().await;
+    let log = Log::capture();
+    let stranger = Ring::join(&format!("ring://{}/other", all[2])).await.unwrap();
+    stranger.store("s").unwrap().set("k", "theirs").await.unwrap();
+    until(&stranger, |_| log.lines().iter().any(|line| line.contains("a connection was refused"))).await;
+    assert_eq!(stranger.status().await.unwrap().members.len(), 1);
+    assert!(peers[0].status().await.unwrap().members.iter().all(|it| it.live == (it.address != all[2])));
+    assert_eq!(peers[1].store("s").unwrap().get("k").await.unwrap().unwrap(), "ours");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -6,5 +6,6 @@ mod changes;
 mod commands;
 mod faults;
 mod processes;
+mod slow_lines;
 mod strangers;
 mod values;

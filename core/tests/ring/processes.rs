@@ -43,6 +43,11 @@ async fn a_peer() {
             }
             ["load"] => load = Some(Load::start(&ring).await),
             ["check"] => load.take().unwrap().check().await,
+            ["was", "paused"] => {
+                until(&ring, PATIENCE, |status| status.lag >= Duration::from_secs(1)).await;
+                let events = ring.events(0).await.unwrap();
+                assert!(events.iter().all(|event| event.kind != RingEventKind::Suspected), "{events:?}");
+            }
             ["leave"] => ring.leave().await.unwrap(),
             _ => panic!("no such order: {order}"),
         }
@@ -259,6 +264,29 @@ async fn a_sloppy_write_is_kept_as_a_hint_until_its_owners_have_it() {
         tokio::join!(Remote::join_at(one.address, &ring, ""), Remote::join_at(other.address, &ring, ""));
     until(&ring, PATIENCE, |status| is_whole(3)(status) && (status.hints, status.keys) == (0, 0)).await;
     has(&store, [key]).await;
+}
+
+#[tokio::test]
+async fn a_sloppy_write_has_two_acks_while_most_of_its_owners_are_dead() {
+    let (ring, one, other) = three([""; 3]).await;
+    let mut fourth = Remote::join(&ring, "").await;
+    tokio::join!(fourth.order("ready 4"), until(&ring, PATIENCE, is_whole(4)));
+    let (store, mut options) = (store(&ring), with_acks(2));
+    let key = (0..KEYS).find(|key| !store.owners(&key.to_string(), false).unwrap().here).unwrap();
+    options.stand_in = true;
+    drop((one, other));
+    let kept = store.set_with(&key.to_string(), "v", options).await.unwrap();
+    assert_eq!((kept.acks, kept.hinted, kept.strong), (1, 1, false));
+}
+
+#[tokio::test]
+async fn a_peer_that_was_paused_reports_its_lag_and_suspects_nobody() {
+    let (ring, mut paused, _other) = three([""; 3]).await;
+    paused.process.pause();
+    event(&ring, 0, RingEventKind::Suspected, &paused.address).await;
+    tokio::time::sleep(Duration::from_secs(1)).await; // so long that all its heartbeats of others are too old
+    paused.process.resume();
+    paused.order("was paused").await;
 }
 
 #[tokio::test]

@@ -104,7 +104,7 @@ impl Caller {
 
     async fn speak(&mut self, proof: &[u8]) -> std::result::Result<(), Status> {
         self.0.ready().await.unwrap();
-        let mut request = Request::new(tokio_stream::iter([Any { bytes: vec![255; 100] }]));
+        let mut request = Request::new(futures_util::stream::iter([Any { bytes: vec![255; 100] }]));
         request.metadata_mut().insert("ponos-ring", "".parse().unwrap());
         request.metadata_mut().insert_bin("ponos-proof-bin", MetadataValue::from_bytes(proof));
         let (path, codec) =

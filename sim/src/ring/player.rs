@@ -185,6 +185,9 @@ impl World {
             Ok(Done { record, refused, acks, hinted, .. }) => {
                 let acks = record.as_ref().and_then(|record| self.acks(call, record.version, acks + hinted));
                 self.history.probes.acks.extend(acks);
+                if hinted > 1 {
+                    self.reach("several hints");
+                }
                 self.found_siblings(call, record.as_ref());
                 let found = record.as_ref().map(|record| found(record, now));
                 if refused.is_some() { Outcome::Kept(found) } else { Outcome::Done(found) }
@@ -239,6 +242,7 @@ const fn level(key: u64, act: Act) -> (Level, bool) {
         (Way::Strict | Way::Beside, _) => (Level::Quorum, false),
         (Way::Wide, Act::Get) => (Level::Count(1), false),
         (Way::Wide, _) => (Level::All, false),
+        (Way::Loose, _) if key % 8 == 7 => (Level::Quorum, true),
         (Way::Loose | Way::LooseBeside, _) => (Level::Count(1), true),
     }
 }

@@ -240,7 +240,7 @@ impl World {
 
     fn carry_out(&mut self, seat: usize, life: PeerId, output: Output) {
         match output {
-            Output::Send(to, message) => {
+            Output::Send(to, message) | Output::SendSoon(to, message) => {
                 if let Some(other) = self.lives.get(&to).copied() {
                     for at in self.net.arrivals(seat, other, self.now) {
                         self.at(at, Event::Message(other, Some(to), life, message.clone()));

@@ -62,6 +62,7 @@ var options = map[string]any{
 	"max_wait Duration":       ponos.MaxWait,
 	"min f64":                 ponos.AtLeast[float64],
 	"min i64":                 ponos.AtLeast[int64],
+	"min_version String":      ponos.MinVersion,
 	"moves Moves":             ponos.Moving,
 	"not_before Timestamp":    ponos.NotBefore,
 	"order Ordering":          ponos.InOrder,

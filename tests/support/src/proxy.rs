@@ -24,8 +24,11 @@ struct Control {
     frozen: watch::Sender<bool>,
     /// Refuses new connections.
     closed: AtomicBool,
-    /// How many bytes a second pass to a client; 0 for any number.
+    /// How many bytes a second pass to a client, and to the server; 0 for any number.
     pace: AtomicUsize,
+    request_pace: AtomicUsize,
+    /// How many bytes have passed to the server, and from it.
+    passed: (AtomicUsize, AtomicUsize),
     /// Lets that many answers of the server pass, then swallows one and cuts its connection.
     swallow_after: AtomicUsize,
     /// Counts requests down to the one after which the proxy closes; 0 if there is none.
@@ -46,6 +49,8 @@ impl Proxy {
             frozen: watch::Sender::new(false),
             closed: AtomicBool::new(false),
             pace: AtomicUsize::new(0),
+            request_pace: AtomicUsize::new(0),
+            passed: Default::default(),
             swallow_after: AtomicUsize::new(NEVER),
             last_request: AtomicUsize::new(0),
             needle: parking_lot::Mutex::default(),
@@ -64,7 +69,13 @@ impl Proxy {
     /// The URL of the server behind it.
     #[must_use]
     pub fn url(&self) -> String {
-        format!("redis://127.0.0.1:{}", self.port)
+        format!("redis://{}", self.address())
+    }
+
+    /// Where it listens.
+    #[must_use]
+    pub fn address(&self) -> String {
+        format!("127.0.0.1:{}", self.port)
     }
 
     /// Cuts every connection now.
@@ -109,6 +120,17 @@ impl Proxy {
         self.control.pace.store(bytes, Ordering::SeqCst);
     }
 
+    /// Lets so many bytes a second pass from each client.
+    pub fn pace_requests(&self, bytes: usize) {
+        self.control.request_pace.store(bytes, Ordering::SeqCst);
+    }
+
+    /// How many bytes have passed to the server, and from it.
+    #[must_use]
+    pub fn passed(&self) -> (usize, usize) {
+        (self.control.passed.0.load(Ordering::SeqCst), self.control.passed.1.load(Ordering::SeqCst))
+    }
+
     /// Lets what was held back pass.
     pub fn thaw(&self) {
         self.control.frozen.send_replace(false);
@@ -142,6 +164,8 @@ async fn pass(client: TcpStream, target: u16, control: Arc<Control>) {
                 doomed.store(true, Ordering::SeqCst);
             }
             control.thawed().await;
+            paced(&control.request_pace, read).await;
+            control.passed.0.fetch_add(read, Ordering::SeqCst);
             if to_server.write_all(&buffer[..read]).await.is_err() || control.closes_now() {
                 return;
             }
@@ -155,7 +179,8 @@ async fn pass(client: TcpStream, target: u16, control: Arc<Control>) {
                 return;
             }
             control.thawed().await;
-            control.paced(read).await;
+            paced(&control.pace, read).await;
+            control.passed.1.fetch_add(read, Ordering::SeqCst);
             if to_client.write_all(&buffer[..read]).await.is_err() {
                 return;
             }
@@ -166,6 +191,12 @@ async fn pass(client: TcpStream, target: u16, control: Arc<Control>) {
         _ = cuts.changed() => {}
         () = requests => {}
         () = answers => {}
+    }
+}
+
+async fn paced(pace: &AtomicUsize, bytes: usize) {
+    if let pace @ 1.. = pace.load(Ordering::SeqCst) {
+        tokio::time::sleep(Duration::from_secs_f64(bytes as f64 / pace as f64)).await;
     }
 }
 
@@ -184,12 +215,6 @@ impl Control {
     async fn thawed(&self) {
         // The sender lives in `self`, so the wait ends with a value; what it hands out keeps a lock.
         drop(self.frozen.subscribe().wait_for(|frozen| !frozen).await);
-    }
-
-    async fn paced(&self, bytes: usize) {
-        if let pace @ 1.. = self.pace.load(Ordering::SeqCst) {
-            tokio::time::sleep(Duration::from_secs_f64(bytes as f64 / pace as f64)).await;
-        }
     }
 
     fn asks_for(&self, request: &[u8]) -> bool {

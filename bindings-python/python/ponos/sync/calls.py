@@ -2431,12 +2431,16 @@ class Store(Held[V]):
         self,
         key: str,
         *,
+        min_version: str | None = None,
         answers: int | None = None,
         level: Literal["one", "quorum", "all"] | None = None,
         timeout: float | timedelta | None = None,
     ) -> V | None:
         """Returns the value of a key; nothing if it is absent.
 
+        - `min_version`: A version of the key that a write or a read has returned: this read shows that one or a newer
+          one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all; the
+          error is `quorum` if none has it.
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
         - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
@@ -2447,19 +2451,23 @@ class Store(Held[V]):
         Consistency: shows every write that had returned.
         Cost: one round trip to the peers that keep the key.
         """
-        found = do(self._ask, "store.get", key, [answers, level, timeout])
+        found = do(self._ask, "store.get", key, [min_version, answers, level, timeout])
         return None if found is None else found.decoded()
 
     def entry(
         self,
         key: str,
         *,
+        min_version: str | None = None,
         answers: int | None = None,
         level: Literal["one", "quorum", "all"] | None = None,
         timeout: float | timedelta | None = None,
     ) -> StoreEntry[V] | None:
         """Returns the value of a key with its version; nothing if it is absent.
 
+        - `min_version`: A version of the key that a write or a read has returned: this read shows that one or a newer
+          one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all; the
+          error is `quorum` if none has it.
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
         - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
@@ -2469,7 +2477,7 @@ class Store(Held[V]):
         Consistency: as `get`.
         Cost: as `get`.
         """
-        found = do(self._ask, "store.entry", key, [answers, level, timeout])
+        found = do(self._ask, "store.entry", key, [min_version, answers, level, timeout])
         return None if found is None else StoreEntry(*found)
 
     def owners(self, key: str, *, live: bool | None = None) -> Owners:
@@ -2568,7 +2576,7 @@ class Store(Held[V]):
         - `answers`: How many peers have to have it. Default: as the store says.
         - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while.
+          miss it for a while, and an earlier write may win over it.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key or a value over "max_value"; `ConflictError` if the condition does not
@@ -2625,7 +2633,7 @@ class Store(Held[V]):
         - `answers`: How many peers have to have it. Default: as the store says.
         - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while.
+          miss it for a while, and an earlier write may win over it.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` if one of the keys or values is bad, or if there are not as many values as keys:
@@ -2674,7 +2682,7 @@ class Store(Held[V]):
         - `answers`: How many peers have to have it. Default: as the store says.
         - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
         - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while.
+          miss it for a while, and an earlier write may win over it.
         - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`.

@@ -106,6 +106,8 @@ pub enum Input {
 pub enum Output {
     /// Send this to a peer.
     Send(PeerId, Message),
+    /// The same, but no caller waits for it: it may wait a moment for other messages to that peer.
+    SendSoon(PeerId, Message),
     /// Send this to all addresses that discovery has.
     Announce(Message),
     /// Tell the program how its call has ended.

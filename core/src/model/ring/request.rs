@@ -12,6 +12,7 @@
 
 mod changing;
 mod direct;
+mod sloppy;
 
 use bytes::Bytes;
 
@@ -62,7 +63,8 @@ impl Op {
 pub struct Options {
     /// How many owners have to answer.
     pub level: Level,
-    /// Whether others may keep a write for owners that do not answer. It is durable then, but reads may miss it for a while.
+    /// Whether others may keep a write for owners that do not answer. It is durable then, but reads may miss it for a while, and an
+    /// earlier write may have a newer version.
     pub sloppy: bool,
     /// How long it may take, in milliseconds.
     pub patience: u64,
@@ -176,6 +178,8 @@ pub struct Request {
     changing: Option<Box<Changing>>,
     /// Whether a change has to claim the key before it asks again.
     claims: bool,
+    /// Whether a sloppy write has taken its version without hearing a majority.
+    is_unordered: bool,
 }
 
 impl Request {
@@ -216,6 +220,7 @@ impl Request {
             told: false,
             changing: claims.then(Box::default),
             claims,
+            is_unordered: false,
         }
     }
 
@@ -336,10 +341,16 @@ impl Request {
             Phase::Write(_) | Phase::Direct(_) => self.holders.contains(peer),
         };
         let silent: Peers = self.owners.all().filter(|peer| !has_answered(peer)).collect();
-        let stand_in = late && self.options.sloppy && !self.told && matches!(self.phase, Phase::Write(_));
-        let others = self.others.iter().copied().take(if stand_in { silent.len() } else { 0 });
-        let others = others.filter(|peer| !self.hinted.contains(peer) && !silent.contains(peer));
+        let others = self.stand_ins(&silent).filter(|_| late);
         silent.iter().copied().chain(others).map(|peer| (peer, body.clone())).collect()
+    }
+
+    /// Whether a write can do without the answer of this owner: the majority that it has just heard is enough.
+    #[must_use]
+    pub fn can_spare(&self, owner: PeerId) -> bool {
+        let is_spare = |few: &Peers| !few.contains(&owner) && self.owners.reach(self.options.level, few, 0);
+        let has_heard = matches!((&self.op, &self.phase), (Op::Put(..), Phase::Write(_))) && self.round > 1;
+        has_heard && self.few.as_ref().is_some_and(is_spare)
     }
 
     /// An owner has this record, or has let its clock be heard.
@@ -499,8 +510,8 @@ impl Request {
         let (acks, _) = self.owners.progress(Level::All, &self.holders);
         let end = self.changing.as_mut().and_then(|changing| changing.end.take());
         let (record, refused) = end.unwrap_or((record, None));
-        let strong =
-            self.owners.orders(self.options.level) && self.owners.reach(Level::Quorum, &self.holders, 0);
+        let is_ordered = self.owners.orders(self.options.level) && !self.is_unordered;
+        let strong = is_ordered && self.owners.reach(Level::Quorum, &self.holders, 0);
         Next::Tell(Done { record, acks, hinted: self.hinted.len(), strong, refused, page: None })
     }
 

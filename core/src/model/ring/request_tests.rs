@@ -78,6 +78,40 @@ fn a_write_hears_a_majority_before_it_takes_its_version() {
 }
 
 #[test]
+fn only_a_write_that_has_just_heard_enough_owners_can_spare_the_others() {
+    let spare = |op: Op, level| {
+        let mut request = request(op, Options { level, ..QUORUM }, &view(3));
+        request.narrow(|peer| peer);
+        assert!(!request.can_spare(3), "nobody was heard yet");
+        request.found(1, round(1), Some(record(40)), || version(50));
+        request.found(2, round(1), None, || version(50));
+        [1, 2, 3].into_iter().filter(|owner| request.can_spare(*owner)).collect::<Vec<_>>()
+    };
+    assert_eq!(spare(put(), Level::Quorum), [3]);
+    for (op, level) in [(put(), Level::All), (put(), Level::Count(1)), (Op::Get, Level::Quorum)] {
+        assert!(spare(op, level).is_empty(), "{level:?}");
+    }
+}
+
+#[test]
+fn a_sloppy_write_goes_on_without_a_majority_once_all_owners_were_asked_and_is_not_strong() {
+    let view = view(5);
+    let owners: Vec<PeerId> = view.newest().owners(0).collect();
+    let late = |sloppy, times| {
+        let mut request = request(put(), Options { sloppy, ..QUORUM }, &view);
+        request.narrow(|peer| peer);
+        (0..times).for_each(|_| request.stop_hearing(|| version(50)));
+        request
+    };
+    assert_eq!([writes(&late(false, 2)), writes(&late(true, 1))], [[], []]);
+    let mut request = late(true, 2);
+    assert_eq!(request.asks(true).len(), 5, "two others stand in");
+    assert_eq!(request.written(owners[0], round(2)), Next::Wait);
+    let told = request.written(owners[1], round(2));
+    assert!(matches!(told, Next::Tell(Done { acks: 2, strong: false, .. })), "{told:?}");
+}
+
+#[test]
 fn a_read_returns_what_a_majority_has() {
     let mut request = request(Op::Get, QUORUM, &view(3));
     assert_eq!(request.found(1, round(1), Some(record(40)), || version(0)), Next::Wait);

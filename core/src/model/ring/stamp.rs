@@ -132,6 +132,11 @@ impl Clock {
         self.last
     }
 
+    /// The version of a new write by this peer.
+    pub fn version(&mut self, wall: u64, by: PeerId) -> Version {
+        Version { stamp: self.next(wall), by, change: 0 }
+    }
+
     /// The time, as far as it is known here.
     #[must_use]
     pub fn now(&self, wall: u64) -> Stamp {

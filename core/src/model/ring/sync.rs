@@ -18,6 +18,9 @@ const PULLS: usize = 8;
 /// When a question is asked again, and when somebody else is asked, in milliseconds.
 const PATIENCE: u64 = 300;
 const GIVE_UP: u64 = 1_500;
+/// From how many bytes on a page may hold up others on a slow line, and how many milliseconds the next one may take then.
+const LARGE: usize = 16 << 10;
+const LOADED: u64 = 3_000;
 
 /// How far a pull is.
 #[derive(Clone, Copy, Debug)]
@@ -33,12 +36,14 @@ impl Cursor {
         Self { from, since, asked: None }
     }
 
-    fn is_due(&self, now: u64) -> bool {
-        self.asked.is_none_or(|(last, _)| now >= last + PATIENCE)
+    fn is_due(&self, now: u64, loaded: u64) -> bool {
+        self.asked.is_none_or(|(last, _)| now >= loaded.max(last + PATIENCE))
     }
 
-    fn is_hopeless(&self, now: u64) -> bool {
-        self.asked.is_some_and(|(_, first)| now >= first + GIVE_UP)
+    fn is_hopeless(&self, now: u64, loaded: u64) -> bool {
+        // At most the pages of all other pulls are ahead of its own.
+        self.asked
+            .is_some_and(|(_, first)| now >= loaded.clamp(first + GIVE_UP, first + PULLS as u64 * LOADED))
     }
 }
 
@@ -54,6 +59,8 @@ pub struct Sync {
     /// Up to when others have what is here, by the clock here.
     given: BTreeMap<(PartitionId, PeerId), u64>,
     pace: Pace,
+    /// Until when pages may be late because large values are ahead of them. To ask again would only make that worse.
+    loaded: u64,
 }
 
 impl Sync {
@@ -62,7 +69,7 @@ impl Sync {
     pub fn new(me: PeerId) -> Self {
         let (synced, got, pulls, given) =
             (BTreeMap::new(), BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self { me, synced, got, pulls, given, pace: Pace::default() }
+        Self { me, synced, got, pulls, given, pace: Pace::default(), loaded: 0 }
     }
 
     /// A peer gets its first view. If it has owned a partition since the ring began, it has what there was then: nothing.
@@ -111,7 +118,7 @@ impl Sync {
         is_there: impl Fn(PeerId) -> bool,
         is_lost: impl Fn(PeerId) -> bool,
     ) {
-        self.pulls.retain(|_, cursor| !cursor.is_hopeless(now));
+        self.pulls.retain(|_, cursor| !cursor.is_hopeless(now, self.loaded));
         let lacking: Vec<PartitionId> = self.lacking(view.newest()).collect();
         for partition in lacking {
             let oldest = view.oldest();
@@ -158,7 +165,9 @@ impl Sync {
     /// The questions that are to be asked now.
     pub fn asks(&mut self, now: u64, leaves: impl Fn(PartitionId) -> [u64; LEAVES]) -> Vec<(PeerId, Pull)> {
         let mut asks = Vec::new();
-        for (&(partition, peer), cursor) in self.pulls.iter_mut().filter(|(_, cursor)| cursor.is_due(now)) {
+        for (&(partition, peer), cursor) in
+            self.pulls.iter_mut().filter(|(_, cursor)| cursor.is_due(now, self.loaded))
+        {
             if !self.pace.is_free(now) {
                 break;
             }
@@ -171,7 +180,10 @@ impl Sync {
     }
 
     /// A page has come, and its records are about to be kept. Whether it was the last one: then this peer has all that the other had.
-    pub fn took(&mut self, from: PeerId, page: &Page) -> bool {
+    pub fn took(&mut self, from: PeerId, page: &Page, now: u64) -> bool {
+        if page.records.iter().map(|(_, record)| record.size()).sum::<usize>() >= LARGE {
+            self.loaded = now + LOADED;
+        }
         let place = (page.partition, from);
         let Some(cursor) = self.pulls.get_mut(&place) else { return false };
         if cursor.from != page.from || cursor.since.is_some_and(|since| since != page.since) {

@@ -17,7 +17,7 @@ fn view(copies: usize) -> View {
 /// Takes the last page of a pull, of the only partition.
 fn take(sync: &mut Sync, from: PeerId) -> bool {
     let page = Page { partition: 0, from: 0, next: None, records: Vec::new(), since: 7, busy: false };
-    sync.took(from, &page)
+    sync.took(from, &page, 0)
 }
 
 /// Who is asked for the partition next.
@@ -109,4 +109,19 @@ fn a_pull_brings_only_what_is_different_and_page_by_page() {
         90,
     );
     assert!(again.records.is_empty() && again.next.is_none());
+}
+
+#[test]
+fn a_pull_waits_while_large_pages_of_others_arrive_but_not_for_ever() {
+    let (view, mut sync) = (view(3), Sync::new(9));
+    let large = Record::plain(Version::default(), Some(vec![0; LARGE].into()), None);
+    let records = vec![("key".into(), large)];
+    let other = Page { partition: 1, from: 0, next: None, records, since: 7, busy: false };
+    let asked = |now: &u64| {
+        sync.took(2, &other, *now);
+        sync.go_on(&view, *now, |_| true, |_| false);
+        sync.pull(0, 1);
+        !asks(&mut sync, &view, *now).is_empty()
+    };
+    assert_eq!((0..30_000).step_by(100).filter(asked).collect::<Vec<_>>(), [0, 24_000]);
 }

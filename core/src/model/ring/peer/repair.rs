@@ -100,7 +100,7 @@ impl Peer {
         if page.busy {
             self.sync.call(self.now.here);
         }
-        let is_last = self.sync.took(from, &page);
+        let is_last = self.sync.took(from, &page, self.now.here);
         let now = self.clock.now(self.now.wall);
         // What all have forgotten, or are about to forget, does not come back. In a new view somebody may still have an older value.
         let forgets = self.turned + self.rules.remember < self.now.here;

@@ -7,7 +7,7 @@ use super::super::agreement::{Attempt, Ballot};
 use super::super::company::BEAT;
 use super::super::layout::Layout;
 use super::super::message::{Body, Round};
-use super::super::quorum::Level;
+use super::super::quorum::{Level, Peers};
 use super::super::record::{Key, Record};
 use super::super::request::{Done, Next, Op, Options, Request, Unmet};
 use super::super::siblings::Edit;
@@ -36,7 +36,7 @@ impl Peer {
                 self.clock.hear(seen.stamp, self.now.wall);
             }
         }
-        let mut version = || Version { stamp: self.clock.next(self.now.wall), by: self.me.id, change: 0 };
+        let mut version = || self.clock.version(self.now.wall, self.me.id);
         if let Op::Edit(edit) = &mut op {
             edit.own = self.written.write(stable(&key), version());
         }
@@ -51,7 +51,7 @@ impl Peer {
         } else if let Some(owner) =
             request.single_owner().filter(|owner| *owner != self.me.id && self.hears(*owner))
         {
-            let version = Version { stamp: self.clock.next(self.now.wall), by: self.me.id, change: 0 };
+            let version = self.clock.version(self.now.wall, self.me.id);
             request.write_directly(owner, version, self.open.keys().next().copied().unwrap_or(self.last));
         } else {
             request.narrow(|peer| self.distance(peer, self.last));
@@ -92,8 +92,18 @@ impl Peer {
             let first = Version { stamp: old, by, change: Version::CREATED };
             open.request.claim(Attempt { ballot, since: stamp, first });
         }
-        for (peer, body) in open.request.asks(late) {
-            self.send(peer, body);
+        if late {
+            open.request.stop_hearing(|| self.clock.version(now.wall, self.me.id));
+        }
+        let asks = open.request.asks(late);
+        let is_spare = |peer: &PeerId| !late && *peer != self.me.id && open.request.can_spare(*peer);
+        let spare: Peers = asks.iter().map(|(peer, _)| *peer).filter(is_spare).collect();
+        for (peer, body) in asks {
+            if spare.contains(&peer) {
+                self.out.push(Output::SendSoon(peer, self.message(body)));
+            } else {
+                self.send(peer, body);
+            }
         }
     }
 
@@ -166,7 +176,7 @@ impl Peer {
             }
             Body::Found(round, record) => {
                 let Some(open) = self.open.get_mut(&round.request) else { return };
-                let version = || Version { stamp: self.clock.next(self.now.wall), by: self.me.id, change: 0 };
+                let version = || self.clock.version(self.now.wall, self.me.id);
                 let next = open.request.found(from, round, record, version);
                 self.go_on(round.request, next);
             }

@@ -13,7 +13,7 @@ use super::{Body, Level, Next, Op, PeerId, Peers, Phase, Record, Request, Unmet,
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Direct {
     owner: PeerId,
-    record: Record,
+    pub(super) record: Record,
     /// The oldest request that the coordinator had open.
     oldest: u64,
 }
