@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use ponos_benches::measure::{failover, pool, read, redis, ring, stream, tenants};
+use ponos_benches::measure::{failover, pool, read, redis, remote, ring, stream, tenants};
 use ponos_benches::peers;
 use ponos_benches::results::Results;
 use ponos_benches::sample::Sample;
@@ -23,6 +23,12 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 async fn main() -> ExitCode {
     if std::env::args().nth(1).as_deref() == Some(ring::OVERHEAD) {
         println!("{}", ring::overhead().await.expect("a ring on this machine works"));
+        return ExitCode::SUCCESS;
+    }
+    if let [_, peer, url] = &std::env::args().collect::<Vec<_>>()[..]
+        && peer == remote::PEER
+    {
+        remote::serve(url).await.expect("a ring on this machine works");
         return ExitCode::SUCCESS;
     }
     if let [_, hold, port] = &std::env::args().collect::<Vec<_>>()[..]

@@ -11,7 +11,6 @@ import (
 	"net"
 	"os"
 	"strconv"
-	"syscall"
 	"time"
 
 	"github.com/olric-data/olric"
@@ -27,20 +26,35 @@ const (
 
 var value = make([]byte, 100)
 
+// memberFlag makes this program a member of the cluster of another process.
+const memberFlag = "--member"
+
 func main() {
-	report := measure.NewReporter(os.Stdout)
-	for _, copies := range []int{1, 3} {
-		if err := bench(report, copies); err != nil {
-			fmt.Fprintln(os.Stderr, "ponos-bench-olric:", err)
-			os.Exit(1)
-		}
+	if err := run(os.Args[1:]); err != nil {
+		fmt.Fprintln(os.Stderr, "ponos-bench-olric:", err)
+		os.Exit(1)
 	}
 }
 
+func run(args []string) error {
+	if len(args) > 1 && args[0] == memberFlag {
+		return serve(args[1], args[2:])
+	}
+	report := measure.NewReporter(os.Stdout)
+	for _, processes := range []int{members, 1} {
+		for _, copies := range []int{1, 3} {
+			if err := bench(report, copies, processes); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // bench has a cluster of its own, in which each key has so many copies, and most of them have to answer.
-func bench(report *measure.Reporter, copies int) error {
-	ctx, first, peers := context.Background(), (*olric.Olric)(nil), []string(nil)
-	for range members {
+func bench(report *measure.Reporter, copies, processes int) error {
+	ctx, first, peers, others := context.Background(), (*olric.Olric)(nil), []string(nil), []*process(nil)
+	for range members - processes + 1 {
 		member, address, err := start(copies, peers)
 		if err != nil {
 			return err
@@ -49,6 +63,14 @@ func bench(report *measure.Reporter, copies int) error {
 		if peers = append(peers, address); first == nil {
 			first = member
 		}
+	}
+	for range processes - 1 {
+		other, address, err := spawn(copies, peers)
+		if err != nil {
+			return err
+		}
+		defer other.stop()
+		others, peers = append(others, other), append(peers, address)
 	}
 	time.Sleep(3 * time.Second) // until all have what they own
 	store, err := first.NewEmbeddedClient().NewDMap("bench")
@@ -63,7 +85,10 @@ func bench(report *measure.Reporter, copies int) error {
 		}
 	}
 	for _, callers := range []int{1, 16, 64, 256} {
-		if err := calls(report, copies, callers, set, get); err != nil {
+		if processes > 1 && callers != 1 && callers != 64 {
+			continue
+		}
+		if err := calls(report, copies, callers, others, set, get); err != nil {
 			return err
 		}
 	}
@@ -71,12 +96,15 @@ func bench(report *measure.Reporter, copies int) error {
 }
 
 // calls measures set and get by so many callers.
-func calls(report *measure.Reporter, copies, callers int, set, get func(string) error) error {
+func calls(report *measure.Reporter, copies, callers int, others []*process, set, get func(string) error) error {
 	for _, call := range []struct {
 		name string
 		do   func(key string) error
 	}{{"set", set}, {"get", get}} {
-		before := processor()
+		before, err := spentByAll(others)
+		if err != nil {
+			return err
+		}
 		load, err := measure.Run(callers, duration, func(caller int) func() error {
 			number := caller * 7_919
 			return func() error {
@@ -87,10 +115,14 @@ func calls(report *measure.Reporter, copies, callers int, set, get func(string) 
 		if err != nil {
 			return err
 		}
-		spent := processor() - before
+		after, err := spentByAll(others)
+		if err != nil {
+			return err
+		}
+		params := map[string]any{"callers": callers, "copies": copies, "processes": 1 + len(others)}
 		err = report.Report(measure.Sample{
-			Bench: call.name, Params: map[string]any{"callers": callers, "copies": copies}, Ops: load.PerSecond(),
-			NsOp: float64(spent.Nanoseconds()) / float64(load.Ops),
+			Bench: call.name, Params: params, Ops: load.PerSecond(),
+			NsOp: float64((after - before).Nanoseconds()) / float64(load.Ops),
 			P50:  measure.Percentile(load.Latencies, .5), P99: measure.Percentile(load.Latencies, .99),
 		})
 		if err != nil {
@@ -132,11 +164,4 @@ func port() int {
 	}
 	defer listener.Close()
 	return listener.Addr().(*net.TCPAddr).Port
-}
-
-// processor is the time of the processors that this process has used.
-func processor() time.Duration {
-	var usage syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }

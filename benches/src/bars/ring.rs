@@ -1,4 +1,4 @@
-//! What rings are to reach, beside a plain Redis server and Olric, whose members are also in one process.
+//! What rings are to reach, beside a plain Redis server and Olric, whose members are in as many processes as the peers.
 
 use super::{Bar, GET, RATE, RUST, at_most, bar, within};
 
@@ -23,10 +23,10 @@ const fn tail(what: &'static str, label: &'static str) -> Bar {
     bar(what, (RUST, label, "p99_us"), (RUST, label, "p50_us"), 5.0, false).called("p50")
 }
 
-const SET: &str = "set callers=64 copies=1";
-const READ: &str = "get callers=64 copies=1";
-const SET_3: &str = "set callers=64 copies=3";
-const READ_3: &str = "get callers=64 copies=3";
+const SET: &str = "set callers=64 copies=1 processes=1";
+const READ: &str = "get callers=64 copies=1 processes=1";
+const SET_3: &str = "set callers=64 copies=3 processes=1";
+const READ_3: &str = "get callers=64 copies=3 processes=1";
 const RAW_SET: &str = "raw_set clients=64 pipeline=1";
 const RAW_GET: &str = "raw_get clients=64 pipeline=1";
 
@@ -62,17 +62,49 @@ pub(crate) const BARS: &[Bar] = &[
     tail("p99 of a get, 1 copy", READ),
     tail("p99 of a set, 3 copies", SET_3),
     tail("p99 of a get, 3 copies", READ_3),
-    beside_olric("ring: set, 1 caller, 1 copy", "set callers=1 copies=1"),
-    beside_olric("ring: get, 1 caller, 1 copy", "get callers=1 copies=1"),
-    beside_olric("ring: set, 16 callers, 1 copy", "set callers=16 copies=1"),
-    beside_olric("ring: get, 16 callers, 1 copy", "get callers=16 copies=1"),
-    beside_olric("ring: set, 256 callers, 1 copy", "set callers=256 copies=1"),
-    beside_olric("ring: get, 256 callers, 1 copy", "get callers=256 copies=1"),
-    beside_olric("ring: set, 1 caller, 2 of 3 copies", "set callers=1 copies=3"),
-    beside_olric("ring: get, 1 caller, 2 of 3 copies", "get callers=1 copies=3"),
-    beside_olric("ring: set, 16 callers, 2 of 3 copies", "set callers=16 copies=3"),
-    beside_olric("ring: get, 16 callers, 2 of 3 copies", "get callers=16 copies=3"),
-    beside_olric("ring: set, 256 callers, 2 of 3 copies", "set callers=256 copies=3"),
-    beside_olric("ring: get, 256 callers, 2 of 3 copies", "get callers=256 copies=3"),
+    beside_olric("ring: set, 1 caller, 1 copy", "set callers=1 copies=1 processes=1"),
+    beside_olric("ring: get, 1 caller, 1 copy", "get callers=1 copies=1 processes=1"),
+    beside_olric("ring: set, 16 callers, 1 copy", "set callers=16 copies=1 processes=1"),
+    beside_olric("ring: get, 16 callers, 1 copy", "get callers=16 copies=1 processes=1"),
+    beside_olric("ring: set, 256 callers, 1 copy", "set callers=256 copies=1 processes=1"),
+    beside_olric("ring: get, 256 callers, 1 copy", "get callers=256 copies=1 processes=1"),
+    beside_olric("ring: set, 1 caller, 2 of 3 copies", "set callers=1 copies=3 processes=1"),
+    beside_olric("ring: get, 1 caller, 2 of 3 copies", "get callers=1 copies=3 processes=1"),
+    beside_olric("ring: set, 16 callers, 2 of 3 copies", "set callers=16 copies=3 processes=1"),
+    beside_olric("ring: get, 16 callers, 2 of 3 copies", "get callers=16 copies=3 processes=1"),
+    beside_olric("ring: set, 256 callers, 2 of 3 copies", "set callers=256 copies=3 processes=1"),
+    beside_olric("ring: get, 256 callers, 2 of 3 copies", "get callers=256 copies=3 processes=1"),
     bar("processor time of a set, 3 copies", (RUST, SET_3, GET), (OLRIC, SET_3, GET), 1.0, false),
+    beside_olric("four processes: set, 1 caller, 1 copy", "set callers=1 copies=1 processes=4"),
+    beside_olric("four processes: get, 1 caller, 1 copy", "get callers=1 copies=1 processes=4"),
+    beside_olric("four processes: set, 1 caller, 2 of 3 copies", "set callers=1 copies=3 processes=4"),
+    beside_olric("four processes: get, 1 caller, 2 of 3 copies", "get callers=1 copies=3 processes=4"),
+    beside_olric("four processes: set, 64 callers, 1 copy", "set callers=64 copies=1 processes=4"),
+    beside_olric("four processes: get, 64 callers, 1 copy", "get callers=64 copies=1 processes=4"),
+    beside_olric("four processes: set, 64 callers, 2 of 3 copies", "set callers=64 copies=3 processes=4"),
+    beside_olric("four processes: get, 64 callers, 2 of 3 copies", "get callers=64 copies=3 processes=4"),
+    within(
+        "four processes: processor time of a set, 1 copy",
+        RUST,
+        "set callers=64 copies=1 processes=4",
+        15_000.0,
+    ),
+    within(
+        "four processes: processor time of a get, 1 copy",
+        RUST,
+        "get callers=64 copies=1 processes=4",
+        12_000.0,
+    ),
+    within(
+        "four processes: processor time of a set, 3 copies",
+        RUST,
+        "set callers=64 copies=3 processes=4",
+        45_000.0,
+    ),
+    within(
+        "four processes: processor time of a get, 3 copies",
+        RUST,
+        "get callers=64 copies=3 processes=4",
+        35_000.0,
+    ),
 ];

@@ -5,6 +5,7 @@ pub mod failover;
 pub mod pool;
 pub mod read;
 pub mod redis;
+pub mod remote;
 pub mod ring;
 pub mod stream;
 pub mod tenants;

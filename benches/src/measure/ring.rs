@@ -1,4 +1,5 @@
-//! Rings of four peers on the loopback interface, all in this process: so its processor time is that of the caller and of all peers.
+//! Rings of four peers on the loopback interface: all in this process, or each in its own. Processor time is that of the caller and of all
+//! peers.
 
 use std::process::Command;
 use std::sync::Arc;
@@ -12,6 +13,7 @@ use serde_json::json;
 use tokio::task::JoinSet;
 
 use super::callers::repeat;
+use super::remote::Remote;
 use crate::sample::Sample;
 
 /// How many keys are set and read.
@@ -37,13 +39,29 @@ pub async fn all() -> Result<Vec<Sample>> {
         let store = peers[0].store("bench")?;
         fill(&store, KEYS).await?;
         for callers in [1, 16, 64, 256] {
-            samples.extend(calls(&store, copies, callers).await?);
+            samples.extend(calls(&store, copies, callers, &mut []).await?);
         }
         close(peers).await;
+        samples.extend(apart(copies).await?);
     }
     samples.extend(join().await?);
     samples.push(replicate().await?);
     samples.push(overhead_apart().ok_or_else(|| ponos::Error::internal("the overhead was not measured"))?);
+    Ok(samples)
+}
+
+/// Calls of a peer whose three others are processes of their own.
+async fn apart(copies: usize) -> Result<Vec<Sample>> {
+    let urls = urls(4, copies);
+    let mut others: Vec<Remote> = urls[1..].iter().map(|url| Remote::start(url)).collect();
+    let peer = Ring::join(&urls[0]).await?;
+    ready(&peer, urls.len()).await?;
+    let (store, mut samples) = (peer.store("bench")?, Vec::new());
+    fill(&store, KEYS).await?;
+    for callers in [1, 64] {
+        samples.extend(calls(&store, copies, callers, &mut others).await?);
+    }
+    peer.close().await;
     Ok(samples)
 }
 
@@ -61,14 +79,15 @@ async fn alone() -> Result<Sample> {
     Ok(Sample { ns_per_op, ..Sample::new("get_alone", &[]) })
 }
 
+fn urls(count: usize, copies: usize) -> Vec<String> {
+    let all: Vec<String> = std::iter::repeat_with(free_address).take(count).collect();
+    all.iter().map(|address| format!("ring://{address}?copies={copies}&peers={}", all.join(","))).collect()
+}
+
 /// Peers that have all that they should have.
 async fn peers(count: usize, copies: usize) -> Result<Vec<Ring>> {
-    let all: Vec<String> = std::iter::repeat_with(free_address).take(count).collect();
-    let join = |address: &String| {
-        let url = format!("ring://{address}?copies={copies}&peers={}", all.join(","));
-        tokio::spawn(async move { Ring::join(&url).await })
-    };
-    let joining: Vec<_> = all.iter().map(join).collect();
+    let join = |url: String| tokio::spawn(async move { Ring::join(&url).await });
+    let joining: Vec<_> = urls(count, copies).into_iter().map(join).collect();
     let mut peers = Vec::new();
     for peer in joining {
         peers.push(peer.await.unwrap_or_else(|_| Err(ponos::Error::closed("a peer has panicked")))?);
@@ -114,7 +133,7 @@ async fn fill(store: &Store, keys: usize) -> Result<()> {
 }
 
 /// `set` and `get` through one of the peers, by so many callers.
-async fn calls(store: &Store, copies: usize, callers: usize) -> Result<[Sample; 2]> {
+async fn calls(store: &Store, copies: usize, callers: usize, others: &mut [Remote]) -> Result<[Sample; 2]> {
     let key = |caller: usize, number: usize| ((caller * 7_919 + (number + 1) * 31) % KEYS).to_string();
     let (sets, gets) = (store.clone(), store.clone());
     let set = move |caller, number| {
@@ -125,6 +144,8 @@ async fn calls(store: &Store, copies: usize, callers: usize) -> Result<[Sample; 
         let store = gets.clone();
         async move { store.get(&key(caller, number)).await.map(drop) }
     };
+    let processes = 1 + others.len();
+    let mut spent = || spent() + others.iter_mut().map(Remote::spent).sum::<Duration>();
     let before = spent();
     let set = repeat(callers, set).await?;
     let between = spent();
@@ -134,6 +155,7 @@ async fn calls(store: &Store, copies: usize, callers: usize) -> Result<[Sample; 
         let ns_per_op = Some(spent.as_nanos() as f64 / calls.count() as f64);
         let mut sample = Sample { ns_per_op, ..calls.sample(name) };
         sample.params.insert("copies".to_owned(), json!(copies));
+        sample.params.insert("processes".to_owned(), json!(processes));
         sample
     };
     Ok([sample("set", set, between - before), sample("get", get, after - between)])

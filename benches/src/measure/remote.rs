@@ -1,0 +1,49 @@
+//! A peer of a ring in a process of its own: this program once more.
+#![allow(clippy::print_stdout, reason = "that is how it answers")]
+
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Child, Command, Stdio};
+use std::time::Duration;
+
+use ponos::Result;
+use ponos::ring::Ring;
+use ponos_test_support::spent;
+
+/// The argument with which this program only does [`serve`].
+pub const PEER: &str = "--ring-peer";
+
+/// Is a peer until its input ends. For each line of that it prints its processor time in nanoseconds.
+///
+/// # Errors
+/// Those of the join.
+pub async fn serve(url: &str) -> Result<()> {
+    let _ring = Ring::join(url).await?;
+    // The peer runs on the threads of the runtime, and this is the main thread.
+    std::io::stdin().lines().map_while(std::io::Result::ok).for_each(|_| println!("{}", spent().as_nanos()));
+    Ok(())
+}
+
+/// Such a process. It ends when this is dropped.
+pub(super) struct Remote(Child);
+
+impl Remote {
+    pub(super) fn start(url: &str) -> Self {
+        let mut command = Command::new(std::env::current_exe().expect("this program has a file"));
+        command.args([PEER, url]).stdin(Stdio::piped()).stdout(Stdio::piped());
+        Self(command.spawn().expect("it starts"))
+    }
+
+    /// The processor time that it has used.
+    pub(super) fn spent(&mut self) -> Duration {
+        let (input, output) = self.0.stdin.as_mut().zip(self.0.stdout.as_mut()).expect("they are pipes");
+        let mut line = String::new();
+        writeln!(input).and_then(|()| BufReader::new(output).read_line(&mut line)).expect("it is there");
+        Duration::from_nanos(line.trim().parse().expect("a number"))
+    }
+}
+
+impl Drop for Remote {
+    fn drop(&mut self) {
+        let _ = self.0.wait(); // which closes its input first
+    }
+}
