@@ -24,6 +24,7 @@ fn case(founders: usize, joining: usize, copies: usize, faults: &[(u64, Fault)])
         rules: Rules { min_members: founders, sizes: Sizes { partitions: 64, copies }, ..Rules::default() },
         lists: false,
         has_siblings: false,
+        has_sloppy_majorities: false,
         clients: 8,
         active: last + 60_000,
         faults: faults.to_vec(),

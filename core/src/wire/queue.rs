@@ -259,12 +259,12 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn what_is_not_urgent_leaves_with_the_next_frame_or_a_moment_later() {
         let (queue, mut batches) = new();
-        let (frames, mut sent) = tokio::sync::mpsc::unbounded_channel();
+        let (frames, mut sent) = tokio::sync::mpsc::channel(10);
         let start = time::now();
         let connection = async move {
             loop {
                 let batch: Vec<Message> = batches.next(|| true).await;
-                frames.send((time::since(start).as_millis(), batch.len())).unwrap();
+                frames.try_send((time::since(start).as_millis(), batch.len())).unwrap();
             }
         };
         let tasks = crate::rt::Tasks::new().unwrap();

@@ -301,11 +301,14 @@ async fn each_reason_is_logged_once_in_an_interval_with_a_count() {
 
 #[tokio::test]
 async fn answers_come_back_on_the_same_connection_in_frames_of_a_limited_size() {
-    let mut answer = messages().into_iter().find(|message| message.body.is_answer()).unwrap();
-    let message::Body::Found(_, Some(record)) = &mut answer.body else { panic!("{answer:?}") };
-    record.value = Some(vec![0; REQUESTS].into());
+    let answer = |request| {
+        let mut answer = messages().into_iter().find(|message| message.body.is_answer()).unwrap();
+        let message::Body::Found(round, Some(record)) = &mut answer.body else { panic!("{answer:?}") };
+        (round.request, record.value) = (request, Some(vec![0; REQUESTS].into()));
+        answer
+    };
     let (port, mut member) =
-        (Port::answering(settings(), vec![answer; 5]).await, Port::new(settings()).await);
+        (Port::answering(settings(), (0..5).map(answer).collect()).await, Port::new(settings()).await);
     member.wire.send_to(port.wire.address(), messages().remove(0));
     for _ in 0..5 {
         assert_eq!(member.next().await.messages.len(), 1);

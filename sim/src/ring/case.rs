@@ -39,6 +39,8 @@ pub struct Case {
     pub lists: bool,
     /// Whether there are keys with several values.
     pub has_siblings: bool,
+    /// Whether some sloppy writes need a majority.
+    pub has_sloppy_majorities: bool,
     /// How many clients there are.
     pub clients: usize,
     /// When the quiet part begins, in milliseconds.
@@ -92,6 +94,20 @@ impl Case {
             faults.retain(|(_, fault)| !fault.may_hide_peers());
         }
         let (lists, has_siblings) = (seed.is_multiple_of(5), seed % 7 == 1);
-        Self { seed, seats, founders, beginning, keeps, rules, lists, has_siblings, clients, active, faults }
+        let has_sloppy_majorities = matches!(seed % 10, 0 | 9);
+        Self {
+            seed,
+            seats,
+            founders,
+            beginning,
+            keeps,
+            rules,
+            lists,
+            has_siblings,
+            has_sloppy_majorities,
+            clients,
+            active,
+            faults,
+        }
     }
 }

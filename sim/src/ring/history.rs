@@ -58,7 +58,7 @@ pub enum Way {
     Strict,
     /// All owners have to acknowledge a write, and one of them is enough for a read.
     Wide,
-    /// Others may stand in for owners. For half of these keys one peer is enough, and the others need a majority.
+    /// Others may stand in for owners, and mostly one peer is enough.
     Loose,
     /// The key has several values. Majorities write and read.
     Beside,

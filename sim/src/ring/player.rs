@@ -86,7 +86,7 @@ impl World {
         let here = held(peer, key).is_some_and(|record| record.version >= version);
         Some(Acks {
             call,
-            wanted: level(key, act).0.of(owners),
+            wanted: self.level(key, act).0.of(owners),
             reported,
             reached: others + usize::from(here),
         })
@@ -154,7 +154,7 @@ impl World {
         let (began, outcome) = (self.now, Outcome::Unknown);
         self.history.calls.push(Call { id, client, seat, key, act, began, ended: None, view: 0, outcome });
         self.players.waits.insert(id, client);
-        let (level, sloppy) = level(key, act);
+        let (level, sloppy) = self.level(key, act);
         let options = Options { level, sloppy, patience: PATIENCE };
         self.at(self.now + PATIENCE + LATER, Event::GiveUp(id));
         let op = match Way::of(key) {
@@ -234,15 +234,15 @@ impl World {
             self.at(self.now, Event::Next(client));
         }
     }
-}
 
-/// How many peers have to answer a call, and whether others may stand in for owners.
-const fn level(key: u64, act: Act) -> (Level, bool) {
-    match (Way::of(key), act) {
-        (Way::Strict | Way::Beside, _) => (Level::Quorum, false),
-        (Way::Wide, Act::Get) => (Level::Count(1), false),
-        (Way::Wide, _) => (Level::All, false),
-        (Way::Loose, _) if key % 8 == 7 => (Level::Quorum, true),
-        (Way::Loose | Way::LooseBeside, _) => (Level::Count(1), true),
+    /// How many peers have to answer a call, and whether others may stand in for owners.
+    const fn level(&self, key: u64, act: Act) -> (Level, bool) {
+        match (Way::of(key), act) {
+            (Way::Strict | Way::Beside, _) => (Level::Quorum, false),
+            (Way::Wide, Act::Get) => (Level::Count(1), false),
+            (Way::Wide, _) => (Level::All, false),
+            (Way::Loose, _) if self.has_sloppy_majorities && key % 8 == 7 => (Level::Quorum, true),
+            (Way::Loose | Way::LooseBeside, _) => (Level::Count(1), true),
+        }
     }
 }

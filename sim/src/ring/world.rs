@@ -102,6 +102,7 @@ pub(super) struct World {
     beginning: Beginning,
     pub(super) lists: bool,
     pub(super) has_siblings: bool,
+    pub(super) has_sloppy_majorities: bool,
     lives: BTreeMap<PeerId, usize>,
     last_life: PeerId,
     net: Net,
@@ -128,6 +129,7 @@ impl World {
             beginning: case.beginning,
             lists: case.lists,
             has_siblings: case.has_siblings,
+            has_sloppy_majorities: case.has_sloppy_majorities,
             lives: BTreeMap::new(),
             last_life: 0,
             net,
@@ -390,14 +392,15 @@ impl World {
         }
         let peers: Vec<&Peer> = self.seats.iter().filter_map(|seat| seat.peer.as_ref()).collect();
         let Some(view) = peers.first().and_then(|peer| peer.view()) else { return Vec::new() };
-        let soon = Stamp::at(EPOCH + self.now + SKEW);
+        // A value counts as long as the slowest clock may show it.
+        let slowest = Stamp::at(EPOCH + self.now - SKEW);
         let mut found = Vec::new();
         for partition in 0..view.newest().sizes().partitions {
             let holds = |seat: &Seat| {
                 seat.peer
                     .as_ref()
                     .and_then(|peer| peer.partitions().get(&partition))
-                    .map(|held| values(held, soon))
+                    .map(|held| values(held, slowest))
             };
             let owns = |seat: &&Seat| view.owns(seat.life, partition);
             let (owners, others): (Vec<&Seat>, Vec<&Seat>) = self.seats.iter().partition(owns);

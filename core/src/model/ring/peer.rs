@@ -272,11 +272,12 @@ impl Peer {
             return Vec::new();
         }
         let slept = now.here.saturating_sub(self.now.here + BEAT);
+        self.now = now;
         if slept > 0 {
             self.company.wake(slept);
             self.woke = now.here;
+            self.forget_old_hints();
         }
-        self.now = now;
         self.awake.get_or_insert(now.here);
         match input {
             Input::Tick => self.tick(),

@@ -1,31 +1,30 @@
 //! After a key was deleted, nobody reads what it had before.
+//!
+//! A write that has failed may take effect much later. So a value counts from when a caller has seen it first.
+
+use std::collections::BTreeMap;
 
 use super::super::history::{Act, Call, Outcome, Way};
 use super::{Breaks, Seen};
 
 pub(super) fn check(seen: &Seen<'_>) -> Breaks {
-    let is_done = |call: &&Call| matches!(call.outcome, Outcome::Done(_));
-    let deleted: Vec<&Call> = seen
-        .history
-        .calls
-        .iter()
-        .filter(is_done)
-        .filter(|call| matches!(call.act, Act::Delete | Act::Remove(_)))
-        .collect();
-    let mut breaks = Breaks::new();
-    for call in
-        seen.history.calls.iter().filter(|call| call.act == Act::Get && Way::of(call.key) == Way::Strict)
-    {
-        let Outcome::Done(Some(found)) = call.outcome else { continue };
-        let writer = found.value.and_then(|value| seen.history.calls.get((value as usize).checked_sub(1)?));
-        let Some(written) = writer else { continue };
-        let between = |delete: &&&Call| {
-            let after = written.ended.is_some_and(|ended| ended < delete.began);
-            delete.key == call.key && after && delete.ended < Some(call.began)
-        };
-        if let Some(delete) = deleted.iter().find(between) {
-            breaks.push(format!("{call:?} reads what {delete:?} deleted"));
+    let calls = || seen.history.calls.iter().filter(|call| Way::of(call.key) == Way::Strict);
+    // Of each value that a call has written.
+    let value = |call: &Call| call.seen()??.value.filter(|value| *value > 0);
+    let (mut first_seen, mut deletes) = (BTreeMap::new(), BTreeMap::<u64, Vec<&Call>>::new());
+    for call in calls().filter(|call| !matches!(call.act, Act::Look(_))) {
+        if let Some((value, ended)) = value(call).zip(call.ended) {
+            first_seen.entry(value).and_modify(|first| *first = ended.min(*first)).or_insert(ended);
+        }
+        if matches!((call.act, call.outcome), (Act::Delete | Act::Remove(_), Outcome::Done(_))) {
+            deletes.entry(call.key).or_default().push(call);
         }
     }
-    breaks
+    let wrong = |read: &Call| {
+        let first = *first_seen.get(&value(read)?)?;
+        let is_between = |delete: &&&Call| first < delete.began && delete.ended < Some(read.began);
+        let delete = deletes.get(&read.key)?.iter().find(is_between)?;
+        Some(format!("{read:?} reads what {delete:?} deleted"))
+    };
+    calls().filter(|call| call.act == Act::Get).filter_map(wrong).collect()
 }

@@ -2,16 +2,19 @@
 //!
 //! That is so unless its peer is in an older view than the write was: a single owner cannot know that it is none any more.
 
+use std::collections::BTreeMap;
+
 use super::super::history::{Act, Call, Outcome, Way};
 use super::{Breaks, Seen};
 
 pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     let calls = seen.history.calls.iter().filter(|call| Way::of(call.key) == Way::Wide);
     let (reads, writes): (Vec<&Call>, Vec<&Call>) = calls.partition(|call| call.act == Act::Get);
-    let mut breaks = Breaks::new();
+    let (mut breaks, mut by_key) = (Breaks::new(), BTreeMap::<u64, Vec<&Call>>::new());
+    writes.into_iter().for_each(|write| by_key.entry(write.key).or_default().push(write));
     for read in reads {
         let Outcome::Done(found) = read.outcome else { continue };
-        let of_key = || writes.iter().filter(|write| write.key == read.key);
+        let of_key = || by_key.get(&read.key).into_iter().flatten();
         let before = of_key().filter(|write| write.ended < Some(read.began) && write.view <= read.view);
         let version = |write: &&Call| match write.outcome {
             Outcome::Done(record) => record.map(|record| record.version),

@@ -28,6 +28,21 @@ impl Peer {
         }
     }
 
+    /// After a pause: messages come before the next tick, and no hint may get out that has become too old meanwhile.
+    pub(super) fn forget_old_hints(&mut self) {
+        let oldest = self.oldest_hint();
+        for (partition, since) in &self.strays {
+            if let Some(held) = self.partitions.get_mut(partition) {
+                drop_old_hints(held, *since, oldest);
+            }
+        }
+    }
+
+    /// Hints from before this time could bring back a deleted key: the owners remember those only for so long.
+    const fn oldest_hint(&self) -> u64 {
+        self.now.here.saturating_sub(self.rules.remember / 2)
+    }
+
     /// Leaves the ring if that is wanted, and nothing depends on this peer any more.
     pub(super) fn go(&mut self) {
         if self.leaves && self.may_go() {
@@ -40,11 +55,8 @@ impl Peer {
     fn keeps(&self, view: &View, partition: PartitionId, held: &mut Partition) -> bool {
         let now = self.now.here;
         if let Some(since) = self.strays.get(&partition) {
-            let half = now.saturating_sub(self.rules.remember / 2);
-            // Also while partitions move, however long that takes: the owners remember deleted keys only for so long.
-            if *since < half {
-                held.drop_old(half);
-            }
+            // Also while partitions move, however long that takes.
+            drop_old_hints(held, *since, self.oldest_hint());
             return !held.is_empty() && !self.is_taken(view, partition, held);
         }
         if !view.is_moving() && self.turned + self.rules.remember < now {
@@ -73,5 +85,12 @@ impl Peer {
         is_idle
             && members.iter().all(|id| knows(id) || !self.company.is_there(*id, self.now.here))
             && held.all(|(partition, held)| held.is_empty() || self.is_taken(view, *partition, held))
+    }
+}
+
+/// Records are hints `since` their partition belongs to others, or since they came.
+fn drop_old_hints(held: &mut Partition, since: u64, oldest: u64) {
+    if since < oldest {
+        held.drop_old(oldest);
     }
 }
