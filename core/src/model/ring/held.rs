@@ -128,6 +128,12 @@ impl Held {
         self.without_value(|record| record.merged(other))
     }
 
+    /// Its record without the [older ones](super::siblings::Siblings::since) of several values, if it has such.
+    #[must_use]
+    pub fn siblings_since(&self, time: Stamp) -> Option<Record> {
+        self.without_value(|record| record.siblings()?.since(time).map(Record::beside))
+    }
+
     /// When it was stored.
     #[must_use]
     pub fn since(&self) -> u64 {

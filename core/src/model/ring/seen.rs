@@ -57,6 +57,20 @@ impl Seen {
         self.spans.iter().any(has)
     }
 
+    /// The same set without one write.
+    #[must_use]
+    pub fn without(&self, write: Version) -> Self {
+        let split = |span: &Span| {
+            let (before, after) = (write.stamp.before().min(span.to), write.stamp.max(span.after));
+            if span.by == write.by {
+                [Span { to: before, ..*span }, Span { after, ..*span }]
+            } else {
+                [*span; 2]
+            }
+        };
+        self.spans.iter().flat_map(split).collect()
+    }
+
     /// The last one.
     #[must_use]
     pub fn newest(&self) -> Version {

@@ -110,6 +110,16 @@ impl Siblings {
         Self::restore(own.chain(new).cloned().collect(), spans.copied().collect())
     }
 
+    /// The same as if it had never heard of the values that were written before this time, so that it replaces none of them. Nothing if it
+    /// has no such value.
+    #[must_use]
+    pub fn since(&self, time: Stamp) -> Option<Self> {
+        let (old, values) =
+            self.values.split_at(self.values.partition_point(|value| value.version.stamp < time));
+        let seen = || old.iter().fold(self.seen.clone(), |seen, value| seen.without(value.version));
+        (!old.is_empty()).then(|| Self { values: values.to_vec(), seen: seen() })
+    }
+
     /// Whether a write may be put together with it: it does not make too many values of those that are there.
     #[must_use]
     pub fn has_room(&self, write: &Self) -> bool {

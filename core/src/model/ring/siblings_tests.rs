@@ -138,3 +138,22 @@ fn a_write_replaces_as_many_values_as_there_can_be() {
     let other = Siblings::default().merged(&last).merged(&add(own(30_000_001)));
     assert_eq!(other.merged(&all).values().len(), 1, "also where none of them was known");
 }
+
+#[test]
+fn old_values_can_be_forgotten_without_replacing_them() {
+    let mut world = World::default();
+    for (peer, sees) in [(0, false), (0, true), (0, false), (0, false)] {
+        world.write(peer, false, sees);
+    }
+    let (all, times) = (&world.peers[0].0, |of: &Siblings| {
+        of.values().iter().map(|value| value.version.stamp.ms()).collect::<Vec<_>>()
+    });
+    let rest = all.since(Stamp::at(4)).unwrap();
+    assert_eq!((times(all), times(&rest)), (vec![2, 3, 4], vec![4]));
+    assert_eq!(&rest.merged(all), all);
+    assert!(
+        rest.seen().has(Version { stamp: Stamp::at(1), by: 0, change: 0 }),
+        "it still replaces the first"
+    );
+    assert_eq!(all.since(Stamp::at(2)), None);
+}

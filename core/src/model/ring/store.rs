@@ -132,9 +132,19 @@ impl Partition {
         self.records.is_empty()
     }
 
-    /// Forgets all that is here since before `time`.
-    pub fn drop_old(&mut self, time: u64) {
-        self.retain(|held| held.since() >= time);
+    /// Forgets all that is here since before `time`. Each write renews a record with several values: of these it forgets those that were
+    /// `written` before that moment.
+    pub fn drop_old(&mut self, (time, written): (u64, Stamp)) {
+        let rest = |held: &Held| {
+            let record = held.siblings_since(written).filter(|_| held.since() >= time)?;
+            Some((Key::copy_from_slice(held.key()), record, held.since()))
+        };
+        let (rests, changed): (Vec<_>, _) = (self.iter().filter_map(rest).collect(), self.changed);
+        self.retain(|held| held.since() >= time && held.siblings_since(written).is_none());
+        for (key, record, since) in rests {
+            self.put(&key, record, since);
+        }
+        self.changed = changed;
     }
 
     fn retain(&mut self, stays: impl Fn(&Held) -> bool) {

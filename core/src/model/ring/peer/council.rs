@@ -47,13 +47,13 @@ impl Peer {
             return self.change_rings(view);
         }
         let (now, me) = (self.now.here, self.me.id);
-        let half = self.rules.remember / 2;
-        if now > self.contact + half {
+        let too_old = self.oldest_hint();
+        if self.contact < too_old.0 {
             // Others may have forgotten meanwhile what was deleted. What counts they remember for this peer.
             let (oldest, sync) = (view.oldest(), &self.sync);
             let counts = |partition| oldest.owns(me, partition) && sync.is_synced(oldest, partition);
             let others = self.partitions.iter_mut().filter(|(partition, _)| !counts(**partition));
-            others.for_each(|(_, held)| held.drop_old(now - half));
+            others.for_each(|(_, held)| held.drop_old(too_old));
         }
         self.strays.retain(|partition, _| !view.owns(me, *partition));
         // Since when others may own it is not known here, but not before the last contact.

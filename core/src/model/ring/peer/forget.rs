@@ -1,5 +1,6 @@
 //! What a peer forgets: what it does not own, once all owners have it, and deleted keys, once all owners know that they are deleted.
 
+use super::super::stamp::Stamp;
 use super::super::store::Partition;
 use super::super::view::View;
 use super::super::{PartitionId, PeerId};
@@ -38,9 +39,11 @@ impl Peer {
         }
     }
 
-    /// Hints from before this time could bring back a deleted key: the owners remember those only for so long.
-    const fn oldest_hint(&self) -> u64 {
-        self.now.here.saturating_sub(self.rules.remember / 2)
+    /// Hints from before this time could bring back a deleted key: the owners remember those only for so long. It is given by the clock
+    /// here, and as a stamp.
+    pub(super) fn oldest_hint(&self) -> (u64, Stamp) {
+        let half = self.rules.remember / 2;
+        (self.now.here.saturating_sub(half), Stamp::at(self.now.wall).minus(half))
     }
 
     /// Leaves the ring if that is wanted, and nothing depends on this peer any more.
@@ -89,8 +92,8 @@ impl Peer {
 }
 
 /// Records are hints `since` their partition belongs to others, or since they came.
-fn drop_old_hints(held: &mut Partition, since: u64, oldest: u64) {
-    if since < oldest {
+fn drop_old_hints(held: &mut Partition, since: u64, oldest: (u64, Stamp)) {
+    if since < oldest.0 {
         held.drop_old(oldest);
     }
 }
