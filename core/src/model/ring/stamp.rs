@@ -82,9 +82,13 @@ impl Version {
 
     /// Its version in another ring. Who has created a key there by a change, such as the first increment of a counter, did not know what
     /// this ring has for it: so that stays.
+    ///
+    /// Peers go over one by one, so both rings may change the same record. Each change of the old ring gets a `by` of its own: otherwise two
+    /// values would have one version, and no repair would notice that they differ.
     #[must_use]
     pub const fn in_another_ring(self) -> Self {
-        if self.change & Self::CREATED == 0 { self } else { Self { stamp: self.stamp.minus(AGES), ..self } }
+        let stamp = if self.change & Self::CREATED == 0 { self.stamp } else { self.stamp.minus(AGES) };
+        Self { stamp, by: self.by.wrapping_add((self.changes() as u64) << u32::BITS), ..self }
     }
 
     /// That of a change which follows this version directly: any other write comes before or after both.
@@ -173,6 +177,16 @@ mod tests {
         assert!(effect > cause && effect.ms() == 5_000);
         assert!(slow.next(3_001) > effect);
         assert_eq!(slow.next(9_000), Stamp::at(9_000), "then its own clock is ahead again");
+    }
+
+    #[test]
+    fn changes_of_one_record_in_two_rings_get_different_versions() {
+        let mut old = Version { stamp: Stamp::at(5_000), by: 8, change: 0 };
+        assert_eq!(old.in_another_ring(), old);
+        for _ in 0..3 {
+            assert!(old.after().in_another_ring() > old.in_another_ring().after());
+            old = old.after();
+        }
     }
 
     #[test]
