@@ -7,7 +7,7 @@ use ponos_sim::ring::run::{Report, Story, run};
 const TEN_MINUTES: u64 = 600_000;
 
 /// Rings in which wrong changes show that few others notice: those of tools/mutants.toml. If the simulation changes, others do.
-const TELLING: [u64; 13] = [2, 3, 11, 13, 14, 24, 26, 53, 248, 615, 1_390, 14_771, 42_157];
+const TELLING: [u64; 14] = [2, 3, 11, 13, 14, 24, 26, 53, 248, 615, 1_390, 14_771, 42_157, 50_227];
 
 /// Runs cases on both cores.
 fn run_all(seeds: impl Iterator<Item = u64> + Clone + Send) -> Vec<(u64, Report)> {

@@ -27,7 +27,8 @@ impl Peer {
     /// There is an older ring, in this view. Once it has this peer as a member, the peer brings along all that it has.
     pub(super) fn change_rings(&mut self, view: Arc<View>) {
         let is_member = self.view.as_ref().is_some_and(|mine| mine.members().contains(&self.me.id));
-        if is_member && !view.newest().has(self.me.id) {
+        // Also in the older layout: a founder may have missed that its ring began, and a hand-over waits for it.
+        if is_member && !view.members().contains(&self.me.id) {
             return;
         }
         // Changes depend on what this ring has: whether one was made cannot be found out in the other.
