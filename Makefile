@@ -13,7 +13,7 @@ DEMO += --url '$(URL)'
 endif
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: ## install what building and testing need beyond the toolchains
 	@tools/setup.sh
@@ -50,6 +50,8 @@ soak: ## run the long randomised tests: [ARGS=…]
 	@PONOS_FUZZ=1000000 PONOS_SEED=$$(date +%s) cargo test -p ponos --lib wire::fuzz_tests::
 	@tools/sim.sh ring --seeds 66667 # nine minutes of faults each: 10,000 simulated hours
 	@cargo run --release -p ponos-tests --bin soak -- $(ARGS)
+	@$(MAKE) --no-print-directory package # the peers of the next one are the installed packages and the Rust driver
+	@cargo build --release -p ponos-tests --bin driver
 	@cargo run --release -p ponos-tests --bin soak_ring -- $(ARGS)
 
 mutants: ## try small wrong changes that a test has to notice; leaves the tree as it was: [ARGS=part of a name]

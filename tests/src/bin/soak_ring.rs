@@ -112,8 +112,7 @@ async fn soak(duration: Duration, seed: u64) -> Result<Vec<String>, String> {
     for caller in callers {
         caller.await.map_err(|error| error.to_string())?;
     }
-    let peer = peers.askers().lock()[0].clone();
-    load.compare(&peer).await?;
+    load.compare(&peers.asker(0)).await?;
     println!(
         "{faults:?} in {} s; whole again {slowest:?} after a fault at the latest",
         begun.elapsed().as_secs()

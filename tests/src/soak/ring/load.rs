@@ -93,10 +93,12 @@ impl Load {
     }
 
     /// The peer with the fewest calls, as a load balancer chooses it. Otherwise all callers would soon wait for a peer with a fault.
-    fn choose(&self, dice: &mut Chance) -> usize {
-        let first = dice.below(PEERS as u64) as usize;
+    /// A peer without a process is left out: it has no calls, so it would get them all, and the others would have no load.
+    fn choose(&self, askers: &Askers, dice: &mut Chance) -> Option<(usize, Asker)> {
+        let (first, askers) = (dice.below(PEERS as u64) as usize, askers.lock());
         let peers = (first..first + PEERS).map(|peer| peer % PEERS);
-        peers.min_by_key(|peer| self.in_flight[*peer].load(Ordering::Relaxed)).unwrap_or(first)
+        let running = peers.filter_map(|peer| Some((peer, askers[peer].clone()?)));
+        running.min_by_key(|(peer, _)| self.in_flight[*peer].load(Ordering::Relaxed))
     }
 
     async fn call(self: Arc<Self>, askers: Askers, mut dice: Chance) {
@@ -104,8 +106,7 @@ impl Load {
         next.set_missed_tick_behavior(MissedTickBehavior::Delay);
         while !self.ends.load(Ordering::Relaxed) {
             next.tick().await;
-            let number = self.choose(&mut dice);
-            let peer = askers.lock()[number].clone();
+            let Some((number, peer)) = self.choose(&askers, &mut dice) else { continue };
             self.in_flight[number].fetch_add(1, Ordering::Relaxed);
             let (begun, was_calm) = (Instant::now(), self.is_calm.load(Ordering::Relaxed));
             let done = match dice.below(10) {
@@ -202,16 +203,20 @@ impl Load {
         let failed = self.failed.lock();
         let of = |was_calm| failed.iter().filter(move |((calm, _), _)| *calm == was_calm);
         let count = |was_calm| of(was_calm).map(|(_, count)| count).sum::<u64>();
-        let why: Vec<String> = of(true).map(|((_, why), count)| format!("{count} {why}")).collect();
+        let why = |was_calm| {
+            let kinds: Vec<String> = of(was_calm).map(|((_, why), count)| format!("{count} {why}")).collect();
+            kinds.join(", ")
+        };
         format!(
-            "{} calls have succeeded; in calm times {} of {} failed ({}), half took {} ms, 99 % {} ms; {} failed beside faults; {} writes are unknown",
+            "{} calls have succeeded; in calm times {} of {} failed ({}), half took {} ms, 99 % {} ms; {} failed beside faults ({}); {} writes are unknown",
             self.succeeded(),
             count(true),
             calm + count(true),
-            why.join(", "),
+            why(true),
             within(0.5),
             within(0.99),
             count(false),
+            why(false),
             self.unknown.load(Ordering::Relaxed),
         )
     }

@@ -26,8 +26,8 @@ struct Peer {
     port: Port,
 }
 
-/// What callers ask the peers with, by their numbers.
-pub type Askers = Arc<Mutex<Vec<Asker>>>;
+/// What callers ask the peers with, by their numbers. A peer has none from the end of its process until the next one has joined.
+pub type Askers = Arc<Mutex<Vec<Option<Asker>>>>;
 
 /// All of them.
 #[derive(Debug)]
@@ -55,7 +55,7 @@ impl Peers {
         for joined in joined.collect::<Vec<_>>() {
             joined.await.map_err(|error| error.to_string())??;
         }
-        let askers = peers.iter().map(|peer| peer.driver.asker()).collect();
+        let askers = peers.iter().map(|peer| Some(peer.driver.asker())).collect();
         let askers = Arc::new(Mutex::new(askers));
         let all = Self { programs, peers, askers };
         all.healed().await?;
@@ -66,6 +66,12 @@ impl Peers {
     #[must_use]
     pub fn askers(&self) -> Askers {
         self.askers.clone()
+    }
+
+    /// What a peer is asked with.
+    #[must_use]
+    pub fn asker(&self, number: usize) -> Asker {
+        self.peers[number].driver.asker()
     }
 
     /// The port of a peer.
@@ -87,16 +93,17 @@ impl Peers {
     pub async fn replace(&mut self, number: usize, leaves: bool) -> Result<(), String> {
         let port = self.peers[number].port.clone();
         if leaves {
-            let left = self.peers[number].driver.asker().ask("ring.leave", "ring", &json!({})).await?;
+            let left = self.asker(number).ask("ring.leave", "ring", &json!({})).await?;
             left.map_err(|error| format!("a peer does not leave: {error}"))?;
         }
         let next = Driver::start(&self.programs[number])?;
         std::mem::replace(&mut self.peers[number].driver, next).kill().await?;
+        self.askers.lock()[number] = None;
         let peer = &self.peers[number];
         peer.connect()?;
         let asker = peer.driver.asker();
         join(asker.clone(), port).await?;
-        self.askers.lock()[number] = asker;
+        self.askers.lock()[number] = Some(asker);
         Ok(())
     }
 
