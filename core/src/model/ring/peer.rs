@@ -60,6 +60,14 @@ pub struct Rules {
     pub max_memory: usize,
 }
 
+impl Rules {
+    /// How long a record may be on its way to the owners, in a hint or in a message. Later it could bring back what was deleted.
+    #[must_use]
+    pub const fn max_delay(&self) -> u64 {
+        self.remember / 2
+    }
+}
+
 impl Default for Rules {
     fn default() -> Self {
         Self {

@@ -135,19 +135,22 @@ impl Partition {
     /// Forgets all that is here since before `time`. Each write renews a record with several values: of these it forgets those that were
     /// `written` before that moment.
     pub fn drop_old(&mut self, (time, written): (u64, Stamp)) {
-        let rest = |held: &Held| {
-            let record = held.siblings_since(written).filter(|_| held.since() >= time)?;
-            Some((Key::copy_from_slice(held.key()), record, held.since()))
-        };
-        let (rests, changed): (Vec<_>, _) = (self.iter().filter_map(rest).collect(), self.changed);
-        self.retain(|held| held.since() >= time && held.siblings_since(written).is_none());
+        let (mut rests, changed) = (Vec::new(), self.changed);
+        self.retain(|held| {
+            if held.since() < time {
+                return false;
+            }
+            let Some(rest) = held.siblings_since(written) else { return true };
+            rests.push((Key::copy_from_slice(held.key()), rest, held.since()));
+            false
+        });
         for (key, record, since) in rests {
             self.put(&key, record, since);
         }
         self.changed = changed;
     }
 
-    fn retain(&mut self, stays: impl Fn(&Held) -> bool) {
+    fn retain(&mut self, mut stays: impl FnMut(&Held) -> bool) {
         let (leaves, bytes) = (&mut self.leaves, &mut self.bytes);
         self.records.retain(|hash, held| {
             let stays = stays(held);

@@ -42,8 +42,8 @@ impl Peer {
     /// Hints from before this time could bring back a deleted key: the owners remember those only for so long. It is given by the clock
     /// here, and as a stamp.
     pub(super) fn oldest_hint(&self) -> (u64, Stamp) {
-        let half = self.rules.remember / 2;
-        (self.now.here.saturating_sub(half), Stamp::at(self.now.wall).minus(half))
+        let delay = self.rules.max_delay();
+        (self.now.here.saturating_sub(delay), Stamp::at(self.now.wall).minus(delay))
     }
 
     /// Leaves the ring if that is wanted, and nothing depends on this peer any more.

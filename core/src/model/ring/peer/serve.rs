@@ -88,7 +88,7 @@ impl Peer {
         {
             let (stamp, by) = (self.clock.next(now.wall), self.me.id);
             let ballot = Ballot { view: view.number(), stamp, by };
-            let old = stamp.minus(self.rules.remember / 2);
+            let old = stamp.minus(self.rules.max_delay());
             let first = Version { stamp: old, by, change: Version::CREATED };
             open.request.claim(Attempt { ballot, since: stamp, first });
         }
