@@ -640,8 +640,9 @@ func KeepDeadFor(d time.Duration) WorkOption { return option{"keep_dead_for", d}
 func MaxBlocked(d time.Duration) WorkOption { return option{"max_blocked", d} }
 
 // MinVersion: a version of the key that a write or a read has returned: this read shows that one or a newer one, also
-// with few Answers. If the peers that answer are behind, most peers are asked, and then all; the error is Quorum if
-// none has it.
+// with few Answers. If the peers that answer are behind, most peers are asked, and then all: up to three reads. If none
+// has it the error is Quorum, unless the version is more than five minutes old: the key may have been deleted since,
+// and the read returns what the peers have.
 func MinVersion(name string) LookupOption { return option{"min_version", name} }
 
 // Live: only those that have sent a heartbeat in the last two seconds. Default: false.

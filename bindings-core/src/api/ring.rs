@@ -113,7 +113,8 @@ pub struct ReadOptions {
 #[derive(Default)]
 pub struct LookupOptions {
     /// A version of the key that a write or a read has returned: this read shows that one or a newer one, also with few `answers`. If the
-    /// peers that answer are behind, most peers are asked, and then all; the error is `quorum` if none has it.
+    /// peers that answer are behind, most peers are asked, and then all: up to three reads. If none has it the error is `quorum`, unless
+    /// the version is more than five minutes old: the key may have been deleted since, and the read returns what the peers have.
     pub min_version: Option<String>,
     /// As for every read.
     pub read: ReadOptions,

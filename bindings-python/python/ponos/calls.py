@@ -2504,8 +2504,9 @@ class Store(Held[V]):
         """Returns the value of a key; nothing if it is absent.
 
         - `min_version`: A version of the key that a write or a read has returned: this read shows that one or a newer
-          one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all; the
-          error is `quorum` if none has it.
+          one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all: up to
+          three reads. If none has it the error is `quorum`, unless the version is more than five minutes old: the key
+          may have been deleted since, and the read returns what the peers have.
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
         - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
@@ -2531,8 +2532,9 @@ class Store(Held[V]):
         """Returns the value of a key with its version; nothing if it is absent.
 
         - `min_version`: A version of the key that a write or a read has returned: this read shows that one or a newer
-          one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all; the
-          error is `quorum` if none has it.
+          one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all: up to
+          three reads. If none has it the error is `quorum`, unless the version is more than five minutes old: the key
+          may have been deleted since, and the read returns what the peers have.
         - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
           Default: as the store says.
         - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.

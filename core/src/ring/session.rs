@@ -22,10 +22,10 @@ impl Store {
                 return Ok(done);
             }
             options.level = match options.level {
-                Level::Count(_) => Level::Quorum,
-                Level::Quorum => Level::All,
+                Level::Count(1) => Level::Quorum,
+                Level::Count(_) | Level::Quorum => Level::All,
                 // No hint is so old. The key was deleted since, and the owners have forgotten that.
-                Level::All if least.stamp.ms() + Rules::default().remember / 2 < time::wall_ms() => {
+                Level::All if least.stamp.ms() + Rules::default().max_delay() < time::wall_ms() => {
                     return Ok(done);
                 }
                 Level::All => {

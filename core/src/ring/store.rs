@@ -180,7 +180,8 @@ impl Store {
 
     /// As [`Store::get`], with options; returns also the version.
     ///
-    /// *Errors*: also `Quorum` if no peer that keeps the key has `min_version`.
+    /// *Errors*: also `Quorum` if no peer that keeps the key has `min_version`. For a version that is more than five minutes old it
+    /// returns what these peers have instead: the key may have been deleted since. *Cost*: with `min_version`, up to three reads.
     pub async fn get_with(&self, key: &str, options: ReadOptions) -> Result<Found> {
         let (least, options) = (options.min_version, self.options(options.answers, options.timeout, false));
         let done = match least {
