@@ -21,14 +21,12 @@ impl Store {
             if done.record.as_ref().is_some_and(|record| record.version >= least) {
                 return Ok(done);
             }
-            options.level = match options.level {
-                Level::Count(1) => Level::Quorum,
-                Level::Count(_) | Level::Quorum => Level::All,
+            let owners = self.owners(key, false)?.peers.len();
+            options.level = match wider(options.level, owners) {
+                Some(level) => level,
                 // No hint is so old. The key was deleted since, and the owners have forgotten that.
-                Level::All if least.stamp.ms() + Rules::default().max_delay() < time::wall_ms() => {
-                    return Ok(done);
-                }
-                Level::All => {
+                None if least.stamp.ms() + Rules::default().max_delay() < time::wall_ms() => return Ok(done),
+                None => {
                     let message = format!(
                         "no peer that keeps key {key:?} has min_version {least} yet: try again if it is a version of this key"
                     );
@@ -37,5 +35,29 @@ impl Store {
             };
             options.patience = time::whole_ms(end.saturating_duration_since(time::now())).max(1);
         }
+    }
+}
+
+/// The next level that asks more of so many owners.
+fn wider(level: Level, owners: usize) -> Option<Level> {
+    [Level::Quorum, Level::All].into_iter().find(|next| next.of(owners) > level.of(owners))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Level::{All, Count, Quorum};
+    use super::*;
+
+    #[test]
+    fn each_read_asks_more_owners_than_the_last() {
+        let next = |level, owners| -> Vec<Level> {
+            std::iter::successors(wider(level, owners), |level| wider(*level, owners)).collect()
+        };
+        assert_eq!(next(Count(1), 3), [Quorum, All]);
+        assert_eq!(next(Count(2), 3), [All]);
+        assert_eq!(next(Count(3), 3), []);
+        assert_eq!(next(Count(2), 5), [Quorum, All]);
+        assert_eq!(next(Count(1), 2), [Quorum]);
+        assert_eq!(next(Quorum, 1), []);
     }
 }
