@@ -159,7 +159,7 @@ impl Ring {
     /// Other parameters are `advertise` (where others reach this peer, if it listens at `0.0.0.0`), `copies` (on how many peers each key is
     /// kept, default 3), `partitions`, `id`, `zone`, `weight`, `timeout`, `join_timeout` and `max_value`; see [`RingUrl`].
     ///
-    /// *Errors*: `Invalid` for a bad URL, or if the address is in use; `Unavailable` if the peer is not in a ring after `join_timeout`: the
+    /// *Errors*: `Invalid` for a bad URL, or if the address stays in use for half a second; `Unavailable` if the peer is not in a ring after `join_timeout`: the
     /// message says who was not there. *Consistency*: when this returns, the peer is a member and takes calls; the keys that it is to keep come later, see
     /// [`RingStatus::ready`]. Wait for that before you stop another peer. *Cost*: a connection to and from each peer.
     pub async fn join(url: &str) -> Result<Self> {

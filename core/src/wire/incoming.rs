@@ -40,6 +40,23 @@ const TLS: u8 = 22;
 /// How long to wait for the rest of it.
 const REST: Duration = Duration::from_millis(10);
 
+/// How long an address may stay in use by a peer that is ending, and how often it is tried meanwhile.
+const RELEASE: Duration = Duration::from_millis(500);
+const BIND_AGAIN: Duration = Duration::from_millis(5);
+
+/// Listens at an address. Nobody can wait for the end of a peer that was dropped, or whose join was cancelled: so the next one waits here.
+pub(super) async fn bind(at: &str) -> io::Result<TcpListener> {
+    let late = time::now() + RELEASE;
+    loop {
+        match TcpListener::bind(at).await {
+            Err(error) if error.kind() == io::ErrorKind::AddrInUse && time::now() < late => {
+                time::sleep(BIND_AGAIN).await;
+            }
+            bound => return bound,
+        }
+    }
+}
+
 /// How long to wait after an error of the listener: it may be out of files.
 const AGAIN: Duration = Duration::from_millis(50);
 

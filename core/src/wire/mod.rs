@@ -28,7 +28,6 @@ use std::time::Duration;
 
 use foldhash::HashMap;
 use parking_lot::Mutex;
-use tokio::net::TcpListener;
 use tonic::Status;
 
 use self::frame::{Frame, Known};
@@ -162,7 +161,7 @@ impl Wire {
         tasks: Arc<Tasks>,
     ) -> Result<Self> {
         let refused = |error| Error::invalid(format!("nobody can listen at {at}: {error}"));
-        let listener = TcpListener::bind(at).await.map_err(refused)?;
+        let listener = incoming::bind(at).await.map_err(refused)?;
         let settings = settings(listener.local_addr().map_err(refused)?)?;
         let (me, addresses, next_try) = (Mutex::default(), Mutex::default(), Mutex::new(time::now()));
         let shared =

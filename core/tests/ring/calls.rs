@@ -253,6 +253,16 @@ async fn who_does_not_belong_to_a_ring_is_refused() {
     assert!(refused.to_string().contains("nobody can listen at"), "{refused}");
 }
 
+/// With one thread, the tasks of the earlier peer cannot end before the next join begins.
+#[tokio::test]
+async fn an_address_can_be_used_at_once_after_a_cancelled_join_or_a_dropped_peer() {
+    let all = addresses(3);
+    let cancelled = tokio::time::timeout(Duration::from_millis(100), join(&all[0], &all, "")).await;
+    assert!(cancelled.is_err(), "it waits for the others");
+    drop(join(&all[0], &all[..1], "").await.unwrap());
+    assert_eq!(join(&all[0], &all[..1], "").await.unwrap().address(), all[0]);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_closed_peer_says_so() {
     let ring = Ring::join("ring://127.0.0.1:0").await.unwrap();
