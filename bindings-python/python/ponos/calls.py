@@ -3318,7 +3318,8 @@ class Ring(Held[Any]):
 
     async def leave(self) -> None:
         """Leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last peer of a
-        ring takes the data with it.
+        ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes
+        fail, and it waits for those in flight.
 
         Errors: `ClosedError` if it has left already.
         Cost: as long as the others need to copy the keys of this peer.

@@ -294,7 +294,8 @@ impl Ring {
     }
 
     /// Leaves the ring: first, other peers get all that only this one has. So nothing is lost, also with one copy of each key. The last
-    /// peer of a ring takes the data with it.
+    /// peer of a ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes fail with
+    /// `Closed`, and it waits for those in flight.
     ///
     /// *Errors*: `Closed` if it has left already. *Cost*: as long as the others need to copy this peer's keys. To give up, drop the future
     /// and call [`Ring::close`].

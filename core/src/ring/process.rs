@@ -177,8 +177,9 @@ impl Process {
     /// Begins a call. Its answer may be there at once.
     pub(super) fn call(&mut self, key: Key, op: Op, options: Options) -> oneshot::Receiver<Answer> {
         let (sender, answer) = oneshot::channel();
-        if self.calls.len() >= IN_FLIGHT {
-            let _ = sender.send(Err(Unmet { why: Why::Overloaded, ..Unmet::OUTSIDE }));
+        let closing = self.peer.is_closing().then_some(Why::Closing);
+        if let Some(why) = closing.or_else(|| (self.calls.len() >= IN_FLIGHT).then_some(Why::Overloaded)) {
+            let _ = sender.send(Err(Unmet { why, ..Unmet::OUTSIDE }));
             return answer;
         }
         self.last += 1;

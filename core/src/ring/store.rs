@@ -512,6 +512,7 @@ fn unmet_error(Unmet { acks, wanted, why, maybe_applied }: Unmet) -> Error {
             );
             return Error::new(ErrorKind::Limited, message);
         }
+        Why::Closing => return super::closed(),
         Why::Late => format!("{acks} of {wanted} peers have answered in time"),
         Why::Full => {
             let message = format!(

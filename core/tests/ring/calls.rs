@@ -157,6 +157,31 @@ async fn writes_are_refused_while_a_peer_has_no_memory_for_them() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_peer_leaves_although_it_always_has_calls_in_flight() {
+    let (_, peers) = ring(4, "").await;
+    let writer = |key: usize| {
+        let store = peers[0].store("s").unwrap();
+        tokio::spawn(async move {
+            let mut written = 0_u64;
+            loop {
+                match store.set(&key.to_string(), (written + 1).to_string()).await {
+                    Ok(_) => written += 1,
+                    Err(error) => return (written, error),
+                }
+            }
+        })
+    };
+    let writers: Vec<_> = (0..64).map(writer).collect();
+    soon("it to leave", peers[0].leave()).await.unwrap();
+    for (key, writer) in writers.into_iter().enumerate() {
+        let (written, error) = writer.await.unwrap();
+        assert!(error.kind() == ErrorKind::Closed && !error.maybe_applied(), "{error}");
+        let kept = peers[1].store("s").unwrap().get(&key.to_string()).await.unwrap();
+        assert_eq!(kept.unwrap(), written.to_string());
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn all_peers_may_leave_at_the_same_time() {
     for (keys, pause) in [(0, 0), (100, 0), (100, 700)] {
         let (_, peers) = ring(4, "").await;

@@ -208,6 +208,7 @@ pub struct Peer {
     /// The number of the last request.
     last: u64,
     leaves: bool,
+    is_closing: bool,
     is_over: bool,
     own: VecDeque<Message>,
     out: Vec<Output>,
@@ -254,6 +255,7 @@ impl Peer {
             lines: BTreeMap::new(),
             last: 0,
             leaves: false,
+            is_closing: false,
             is_over: false,
             own: VecDeque::new(),
             out: Vec::new(),

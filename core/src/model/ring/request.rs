@@ -118,6 +118,8 @@ pub enum Why {
     NoMemory,
     /// Too many calls of this peer are in flight.
     Overloaded,
+    /// The peer is about to end.
+    Closing,
     /// The others have not answered in time.
     Late,
     /// The key has as many values as it can have.

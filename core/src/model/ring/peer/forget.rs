@@ -48,10 +48,18 @@ impl Peer {
 
     /// Leaves the ring if that is wanted, and nothing depends on this peer any more.
     pub(super) fn go(&mut self) {
-        if self.leaves && self.may_go() {
+        let may_go = self.leaves && self.may_go();
+        self.is_closing |= may_go;
+        if may_go && self.open.values().all(|open| open.request.is_told()) {
             self.is_over = true;
             self.out.push(Output::Left);
         }
+    }
+
+    /// Whether it has handed everything over, and waits for its calls in flight. It must get no new ones, or it may wait for ever.
+    #[must_use]
+    pub const fn is_closing(&self) -> bool {
+        self.is_closing
     }
 
     /// Forgets what is old in a partition. Whether the rest is still needed.
@@ -75,18 +83,18 @@ impl Peer {
         !view.is_moving() && self.sync.given(view.newest(), partition) > held.changed()
     }
 
+    /// Whether no other peer needs this one.
     fn may_go(&self) -> bool {
         let Some(view) = &self.view else { return true };
-        let (members, is_idle) = (view.members(), self.open.values().all(|open| open.request.is_told()));
+        let members = view.members();
         if members.contains(&self.me.id) {
             // The last one takes what it has with it, when nobody is about to join, or still has something for it.
-            return is_idle && members.len() == 1 && self.company.is_last(self.me.id, self.now.here);
+            return members.len() == 1 && self.company.is_last(self.me.id, self.now.here);
         }
         // Those who stay have to know that: they cannot choose another view without this peer before.
         let knows = |id: &PeerId| self.company.view(*id) >= Some(view.id());
         let mut held = self.partitions.iter();
-        is_idle
-            && members.iter().all(|id| knows(id) || !self.company.is_there(*id, self.now.here))
+        members.iter().all(|id| knows(id) || !self.company.is_there(*id, self.now.here))
             && held.all(|(partition, held)| held.is_empty() || self.is_taken(view, *partition, held))
     }
 }
