@@ -18,6 +18,11 @@ const fn beside_olric(what: &'static str, label: &'static str) -> Bar {
     bar(what, (RUST, label, RATE), (OLRIC, label, RATE), 1.0, true)
 }
 
+/// Beside the same round trips with no work at either end: they are to be most of a call's time.
+const fn beside_echo(what: &'static str, label: &'static str, echo: &'static str) -> Bar {
+    bar(what, (RUST, label, RATE), (RUST, echo, RATE), 0.5, true).called("TCP echo")
+}
+
 /// The slowest calls beside the median.
 const fn tail(what: &'static str, label: &'static str) -> Bar {
     bar(what, (RUST, label, "p99_us"), (RUST, label, "p50_us"), 5.0, false).called("p50")
@@ -79,6 +84,16 @@ pub(crate) const BARS: &[Bar] = &[
     beside_olric("four processes: get, 1 caller, 1 copy", "get callers=1 copies=1 processes=4"),
     beside_olric("four processes: set, 1 caller, 2 of 3 copies", "set callers=1 copies=3 processes=4"),
     beside_olric("four processes: get, 1 caller, 2 of 3 copies", "get callers=1 copies=3 processes=4"),
+    beside_echo(
+        "four processes: get, 1 caller, 1 copy",
+        "get callers=1 copies=1 processes=4",
+        "echo callers=1 trips=1",
+    ),
+    beside_echo(
+        "four processes: set, 1 caller, 2 of 3 copies",
+        "set callers=1 copies=3 processes=4",
+        "echo callers=1 trips=2",
+    ),
     beside_olric("four processes: set, 64 callers, 1 copy", "set callers=64 copies=1 processes=4"),
     beside_olric("four processes: get, 64 callers, 1 copy", "get callers=64 copies=1 processes=4"),
     beside_olric("four processes: set, 64 callers, 2 of 3 copies", "set callers=64 copies=3 processes=4"),

@@ -1,6 +1,7 @@
 //! What is measured of the crate itself.
 
 mod callers;
+mod echo;
 pub mod failover;
 pub mod pool;
 pub mod read;

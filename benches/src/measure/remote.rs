@@ -1,4 +1,4 @@
-//! A peer of a ring in a process of its own: this program once more.
+//! A peer of a ring, or an echo, in a process of its own: this program once more.
 #![allow(clippy::print_stdout, reason = "that is how it answers")]
 
 use std::io::{BufRead, BufReader, Write};
@@ -9,6 +9,8 @@ use ponos::Result;
 use ponos::ring::Ring;
 use ponos_test_support::spent;
 
+use super::echo;
+
 /// The argument with which this program only does [`serve`].
 pub const PEER: &str = "--ring-peer";
 
@@ -17,7 +19,12 @@ pub const PEER: &str = "--ring-peer";
 /// # Errors
 /// Those of the join.
 pub async fn serve(url: &str) -> Result<()> {
-    let _ring = Ring::join(url).await?;
+    let _ring = if let Some(address) = url.strip_prefix(echo::SCHEME) {
+        tokio::spawn(echo::serve(address.to_owned()));
+        None
+    } else {
+        Some(Ring::join(url).await?)
+    };
     // The peer runs on the threads of the runtime, and this is the main thread.
     std::io::stdin().lines().map_while(std::io::Result::ok).for_each(|_| println!("{}", spent().as_nanos()));
     Ok(())

@@ -13,6 +13,7 @@ use serde_json::json;
 use tokio::task::JoinSet;
 
 use super::callers::repeat;
+use super::echo;
 use super::remote::Remote;
 use crate::sample::Sample;
 
@@ -44,6 +45,7 @@ pub async fn all() -> Result<Vec<Sample>> {
         close(peers).await;
         samples.extend(apart(copies).await?);
     }
+    samples.extend(echo::all().await?);
     samples.extend(join().await?);
     samples.push(replicate().await?);
     samples.push(overhead_apart().ok_or_else(|| ponos::Error::internal("the overhead was not measured"))?);
