@@ -16,7 +16,7 @@ check_rust() {
     stage "generated files" tools/generate.sh --check
     stage "rust: clippy" cargo clippy --workspace --all-targets -- -D warnings
     stage "rust: docs" docs
-    stage "tidy" cargo test -p ponos --test tidy
+    stage "tidy" cargo test -p ponos-tidy
     stage "mutants" python3 tools/mutants.py --check
 }
 

@@ -29,8 +29,6 @@ pub mod border;
 mod client;
 #[cfg_attr(not(feature = "testkit"), doc(hidden))]
 pub mod engine;
-mod error;
-mod limits;
 pub mod map;
 #[cfg_attr(not(feature = "testkit"), doc(hidden))]
 pub mod model;
@@ -49,6 +47,7 @@ mod url;
 mod wire;
 
 pub use bytes::Bytes;
+use ponos_model::{error, limits};
 
 pub use client::{Ponos, Scope};
 pub use engine::ClientStatus;

@@ -190,7 +190,7 @@ impl From<Siblings> for frame::Siblings {
             let [after, to, known] = [after, to, known].map(|stamp| stamp.number());
             frame::Span { by: *by, after, to, known }
         };
-        let value = |Sibling { value, version, expires }: &Sibling| frame::Sibling {
+        let value = |Sibling { value, version, expires, .. }: &Sibling| frame::Sibling {
             stamp: version.stamp.number(),
             by: version.by,
             value: value.clone(),
@@ -387,10 +387,8 @@ impl frame::Record {
 
 impl frame::Siblings {
     fn read(self) -> Siblings {
-        let value = |frame::Sibling { stamp, by, value, expires }| Sibling {
-            value: own(value),
-            version: version(stamp, by, 0),
-            expires,
+        let value = |frame::Sibling { stamp, by, value, expires }| {
+            Sibling::new(own(value), version(stamp, by, 0), expires)
         };
         let span = |frame::Span { by, after, to, known }| {
             let [after, to, known] = [after, to, known].map(Stamp::from_number);

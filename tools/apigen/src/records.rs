@@ -42,7 +42,9 @@ pub(crate) fn names(tree: &UseTree, path: &str) -> Vec<(String, String)> {
 pub(crate) fn read(root: &Path, named: &[Named], surface: &mut Surface) -> Result<(), Vec<String>> {
     let mut found = Found::new();
     if !named.is_empty() {
-        folder(&root.join("core/src"), named, surface, &mut found).map_err(|error| vec![error])?;
+        for sources in ["core/crates", "core/src"] {
+            folder(&root.join(sources), named, surface, &mut found).map_err(|error| vec![error])?;
+        }
     }
     surface.merged = surface.records.remove("Merged").unwrap_or_default();
     let lacking: Vec<String> = named
@@ -66,7 +68,9 @@ fn is_meant(path: &Path, of: &Named, found: &mut Found) -> bool {
     let module = of.path.split("::").nth(1).unwrap_or_default();
     let is_in =
         |parent: &str| path.ancestors().any(|folder| folder.ends_with(Path::new(parent).join(module)));
-    let nearness = 2 * u8::from(is_in("core/src")) + u8::from(is_in("core/src/model"));
+    let is_in_model = is_in("core/crates/model/src")
+        || path.ancestors().any(|folder| folder.ends_with(format!("core/crates/{module}-model")));
+    let nearness = 2 * u8::from(is_in("core/src")) + u8::from(is_in_model);
     let is_meant = found.get(&of.name).is_none_or(|known| nearness > *known);
     if is_meant {
         found.insert(of.name.clone(), nearness);

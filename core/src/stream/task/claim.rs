@@ -361,26 +361,6 @@ impl Scan {
     }
 }
 
-impl Taking {
-    fn at(lane: LaneId, cursor: u64) -> Self {
-        Self { lane, from: cursor, to: cursor, ..Self::default() }
-    }
-
-    /// One more event.
-    fn add(&mut self, seq: u64) {
-        self.to = seq;
-        match self.fresh.last_mut() {
-            Some((_, last)) if *last + 1 == seq => *last = seq,
-            _ => self.fresh.push((seq, seq)),
-        }
-    }
-
-    /// Whether it does anything.
-    fn is_some(&self) -> bool {
-        self.to > self.from || !self.again.is_empty()
-    }
-}
-
 /// The lane that events of a key belong to.
 fn lane_of(key: &str, order: Order) -> LaneId {
     match order {

@@ -1,0 +1,378 @@
+//! What one consumer does with the events it holds: when each is handed to the program, and when it has waited for an
+//! answer long enough.
+//!
+//! Guarantees: no more than `max_in_flight` events are handed out and unanswered; in groups with order no event of a
+//! key is handed out before the one before it is settled; an event is handed out at most once for each time that it
+//! was taken from the group.
+//! Relies on: in groups with order, all events of a lane that are not settled are made known, oldest first, before
+//! newer ones of it: what comes back stays known by [`Consumer::returned`].
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use foldhash::fast::RandomState;
+
+use super::group::{LaneId, Place};
+use crate::backoff;
+
+/// What belongs together in a group with order: the hash of a key.
+pub type KeyHash = u64;
+
+/// How a consumer works.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Rules {
+    /// How long an event may stay unanswered, in milliseconds.
+    pub ack_wait: u64,
+    /// How many may be unanswered at once.
+    pub max_in_flight: usize,
+    /// How many are to lie ready at most.
+    pub prefetch: usize,
+}
+
+/// The number of a batch that was handed out at once; 0 for what was handed out alone.
+pub type BatchId = u64;
+
+/// An event that was handed out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Out {
+    count: u32,
+    deadline: u64,
+    /// Whether the program has answered: what it said is on its way to the group.
+    answered: bool,
+    batch: BatchId,
+}
+
+/// A batch that the program works through, one event after the other.
+#[derive(Clone, Copy, Debug)]
+struct Working {
+    /// How many of its events are out.
+    left: usize,
+    /// When one of them was answered last.
+    answered: u64,
+}
+
+/// What an answer of the program comes to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Answered {
+    /// It counts; the event was delivered so often.
+    Counts(u32),
+    /// There was one before.
+    Again,
+    /// The event is not handed out (any more).
+    TooLate,
+}
+
+/// An event that is handed out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Handed {
+    /// Which one.
+    pub place: Place,
+    /// How often it has been delivered, this time included.
+    pub count: u32,
+}
+
+/// The events that one consumer holds.
+#[derive(Debug)]
+pub struct Consumer {
+    rules: Rules,
+    /// Taken and not handed out yet.
+    ready: BTreeMap<Place, u32>,
+    out: BTreeMap<Place, Out>,
+    deadlines: BTreeSet<(u64, Place)>,
+    /// For lanes with order: all that is known and not settled, by key.
+    order: HashMap<(LaneId, KeyHash), BTreeSet<u64>>,
+    keys: HashMap<Place, KeyHash>,
+    /// Lanes that nothing is handed out from any more.
+    draining: BTreeSet<LaneId>,
+    batches: HashMap<BatchId, Working, RandomState>,
+    /// How many events it takes ahead: as many as the program has shown to work on.
+    ahead: usize,
+    /// How many of the program wait for an event.
+    waiting: usize,
+    /// How many were handed out so far.
+    handed: u64,
+}
+
+impl Consumer {
+    /// A consumer that holds nothing.
+    #[must_use]
+    pub fn new(rules: Rules) -> Self {
+        Self {
+            ahead: rules.prefetch,
+            rules,
+            ready: BTreeMap::new(),
+            out: BTreeMap::new(),
+            deadlines: BTreeSet::new(),
+            order: HashMap::new(),
+            keys: HashMap::new(),
+            draining: BTreeSet::new(),
+            batches: HashMap::default(),
+            waiting: 0,
+            handed: 0,
+        }
+    }
+
+    /// An empty one for the same program.
+    #[must_use]
+    pub fn emptied(&self) -> Self {
+        Self { waiting: self.waiting, ..Self::new(self.rules.clone()) }
+    }
+
+    /// How many events are handed out and unanswered.
+    #[must_use]
+    pub fn in_flight(&self) -> usize {
+        self.out.len()
+    }
+
+    /// How many more events it wants to take.
+    #[must_use]
+    pub fn wants(&self) -> usize {
+        self.target().saturating_sub(self.ready.len())
+    }
+
+    /// Whether it is worth its while to take more: half of what is to lie ready has gone.
+    #[must_use]
+    pub fn wants_more(&self) -> bool {
+        self.ready.len() * 2 <= self.target() && self.wants() > 0
+    }
+
+    fn target(&self) -> usize {
+        self.ahead.max(usize::from(self.waiting > 0 && self.out.len() < self.rules.max_in_flight))
+    }
+
+    /// How many events were handed out so far, and how many lie ready.
+    #[must_use]
+    pub fn pace(&self) -> (u64, usize) {
+        (self.handed, self.ready.len())
+    }
+
+    /// What lay ready goes to others, because the program does not get to it: from now on it takes as many as the program
+    /// asks for, and the double each time that there were too few.
+    pub fn slow_down(&mut self) {
+        self.ahead = 0;
+    }
+
+    /// Whether it still waits for an answer to an event of this lane.
+    #[must_use]
+    pub fn is_busy(&self, lane: LaneId) -> bool {
+        self.out.range((lane, 0)..=(lane, u64::MAX)).next().is_some()
+    }
+
+    /// It has taken this event. With order, `key` says which others it must not overtake.
+    pub fn taken(&mut self, place: Place, count: u32, key: Option<KeyHash>) {
+        self.known(place, key);
+        self.ready.insert(place, count);
+    }
+
+    /// This event of its lane is unsettled, but not (yet) to be had: those of its key wait for it.
+    pub fn returned(&mut self, place: Place, key: Option<KeyHash>) {
+        self.known(place, key);
+        self.forget_out(place);
+        self.ready.remove(&place);
+    }
+
+    fn known(&mut self, place: Place, key: Option<KeyHash>) {
+        if let Some(key) = key {
+            self.keys.insert(place, key);
+            self.order.entry((place.0, key)).or_default().insert(place.1);
+        }
+    }
+
+    /// The program begins to wait for an event. Whether there were too few ahead: then it takes more from now on.
+    pub fn wait(&mut self) -> bool {
+        self.waiting += 1;
+        let too_few = self.waiting == 1 && self.ready.is_empty();
+        if too_few {
+            self.ahead = (self.ahead * 2).max(1).min(self.rules.prefetch);
+        }
+        too_few
+    }
+
+    /// A caller that has waited has got an event, or has given up.
+    pub fn waited(&mut self) {
+        self.waiting = self.waiting.saturating_sub(1);
+    }
+
+    /// The next event to hand out at `now`, if there is one, as a part of this batch.
+    pub fn next(&mut self, now: u64, batch: BatchId) -> Option<Handed> {
+        if self.out.len() >= self.rules.max_in_flight {
+            return None;
+        }
+        let (&place, &count) = self.ready.iter().find(|(place, _)| self.may_go(**place))?;
+        self.ready.remove(&place);
+        let deadline = now.saturating_add(self.rules.ack_wait);
+        self.out.insert(place, Out { count, deadline, answered: false, batch });
+        if batch != 0 {
+            self.batches.entry(batch).or_insert(Working { left: 0, answered: now }).left += 1;
+        }
+        self.handed += 1;
+        self.deadlines.insert((deadline, place));
+        Some(Handed { place, count })
+    }
+
+    fn may_go(&self, place: Place) -> bool {
+        if self.draining.contains(&place.0) {
+            return false;
+        }
+        let Some(key) = self.keys.get(&place) else { return true };
+        self.order.get(&(place.0, *key)).is_none_or(|seqs| seqs.first() == Some(&place.1))
+    }
+
+    /// An event is dealt with: others of its key may go. Whether it was handed out.
+    pub fn settled(&mut self, place: Place) -> bool {
+        if !self.keys.is_empty()
+            && let Some(key) = self.keys.remove(&place)
+            && let Some(seqs) = self.order.get_mut(&(place.0, key))
+        {
+            seqs.remove(&place.1);
+            if seqs.is_empty() {
+                self.order.remove(&(place.0, key));
+            }
+        }
+        let handed_out = self.forget_out(place);
+        if !handed_out {
+            self.ready.remove(&place);
+        }
+        handed_out
+    }
+
+    fn forget_out(&mut self, place: Place) -> bool {
+        let Some(out) = self.out.remove(&place) else { return false };
+        if !out.answered {
+            self.deadlines.remove(&(out.deadline, place));
+        }
+        if let Some(working) = self.batches.get_mut(&out.batch) {
+            working.left -= 1;
+            if working.left == 0 {
+                self.batches.remove(&out.batch);
+            }
+        }
+        true
+    }
+
+    /// The program has answered: the event does not expire any more, and stays in flight until it is
+    /// [`settled`](Self::settled) or [`returned`](Self::returned).
+    pub fn answered(&mut self, place: Place, now: u64) -> Answered {
+        let Some(out) = self.out.get_mut(&place) else { return Answered::TooLate };
+        if std::mem::replace(&mut out.answered, true) {
+            return Answered::Again;
+        }
+        self.deadlines.remove(&(out.deadline, place));
+        if let Some(working) = self.batches.get_mut(&out.batch) {
+            working.answered = now;
+        }
+        Answered::Counts(out.count)
+    }
+
+    /// The answer came to nothing: the event's time begins again.
+    pub fn reopen(&mut self, place: Place, now: u64) {
+        if let Some(out) = self.out.get_mut(&place) {
+            out.answered = false;
+        }
+        self.progress(place, now);
+    }
+
+    /// Forgets what a lane is thought to wait for and does not: somebody has settled it unheard.
+    pub fn retain(&mut self, lane: LaneId, is_open: impl Fn(u64) -> bool) {
+        let known = self.keys.keys().filter(|place| place.0 == lane && !is_open(place.1));
+        for place in known.copied().collect::<Vec<_>>() {
+            self.settled(place);
+        }
+    }
+
+    /// Whether there is an event to hand out.
+    #[must_use]
+    pub fn has_next(&self) -> bool {
+        self.out.len() < self.rules.max_in_flight && self.ready.keys().any(|place| self.may_go(*place))
+    }
+
+    /// The program works on it: its time begins again. Whether it was handed out.
+    pub fn progress(&mut self, place: Place, now: u64) -> bool {
+        let Some(out) = self.out.get_mut(&place).filter(|out| !out.answered) else { return false };
+        self.deadlines.remove(&(out.deadline, place));
+        out.deadline = now.saturating_add(self.rules.ack_wait);
+        self.deadlines.insert((out.deadline, place))
+    }
+
+    /// As [`Consumer::progress`], for a handler that holds the event until its answer has arrived: whether it is still held.
+    pub fn holds(&mut self, place: Place, now: u64) -> bool {
+        self.progress(place, now) || self.out.contains_key(&place)
+    }
+
+    /// The events whose time is over at `now`: as if the program had answered that they are to come again. The time of a
+    /// batch begins again with each answer to one of its events.
+    pub fn expired(&mut self, now: u64) -> Vec<Handed> {
+        let mut expired = Vec::new();
+        while let Some((deadline, place)) =
+            self.deadlines.first().copied().filter(|(deadline, _)| *deadline <= now)
+        {
+            self.deadlines.remove(&(deadline, place));
+            if let Some(out) = self.out.get_mut(&place) {
+                let working = self.batches.get(&out.batch);
+                let until = working.map_or(0, |working| working.answered.saturating_add(self.rules.ack_wait));
+                if until > now {
+                    out.deadline = until;
+                    self.deadlines.insert((until, place));
+                    continue;
+                }
+                out.answered = true;
+                expired.push(Handed { place, count: out.count });
+            }
+        }
+        expired
+    }
+
+    /// When the next event's time is over.
+    #[must_use]
+    pub fn deadline(&self) -> Option<u64> {
+        self.deadlines.first().map(|(deadline, _)| *deadline)
+    }
+
+    /// Hands out nothing more of a lane that is to be given up.
+    pub fn drain(&mut self, lane: LaneId) {
+        self.draining.insert(lane);
+    }
+
+    /// A lane is not to be given up after all.
+    pub fn keep(&mut self, lane: LaneId) {
+        self.draining.remove(&lane);
+    }
+
+    /// What it holds of a lane and has not handed out: nobody has seen these.
+    pub fn unread(&self, lane: LaneId) -> impl Iterator<Item = u64> {
+        self.ready.range((lane, 0)..=(lane, u64::MAX)).map(|((_, seq), _)| *seq)
+    }
+
+    /// Forgets all about a lane.
+    pub fn drop_lane(&mut self, lane: LaneId) {
+        self.ready.retain(|place, _| place.0 != lane);
+        let out: Vec<Place> = self.out.range((lane, 0)..=(lane, u64::MAX)).map(|(place, _)| *place).collect();
+        for place in out {
+            self.forget_out(place);
+        }
+        self.deadlines.retain(|(_, place)| place.0 != lane);
+        self.keys.retain(|place, _| place.0 != lane);
+        self.order.retain(|(other, _), _| *other != lane);
+        self.draining.remove(&lane);
+    }
+}
+
+/// The pause before an event that came back is delivered again: `backoff` has those after the first, second … delivery,
+/// the last of them for all that follow.
+#[must_use]
+pub fn pause(backoff: &[u64], count: u32) -> u64 {
+    let at = usize::try_from(count.saturating_sub(1)).unwrap_or(usize::MAX);
+    backoff.get(at).or_else(|| backoff.last()).copied().unwrap_or(0)
+}
+
+/// The pause after a handler failed: as [`pause`], but a group without pauses of its own gets some that double, from
+/// 100 ms up to 30 s. Else an event that no handler can process would keep its group busy.
+#[must_use]
+pub fn pause_after_failure(backoff: &[u64], count: u32) -> u64 {
+    const FIRST: u64 = 100;
+    const LONGEST: u64 = 30_000;
+    if backoff.is_empty() { backoff::doubled(FIRST, LONGEST, count) } else { pause(backoff, count) }
+}
+
+#[cfg(test)]
+#[path = "consumer_tests.rs"]
+mod tests;

@@ -1,0 +1,459 @@
+//! A peer of a ring: all parts of the model put together, as one machine that gets inputs and gives outputs.
+//!
+//! Its driver gives it what arrives, and a tick every [`TICK`] milliseconds, and does what it says. It has no clock and no chance of
+//! its own, so the same inputs always give the same outputs.
+
+mod command;
+mod council;
+mod forget;
+mod list;
+mod meet;
+mod progress;
+mod repair;
+mod serve;
+mod skew;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use self::list::OpenListing;
+pub use self::progress::Pulled;
+pub use self::skew::Skew;
+use self::skew::Verdict;
+use super::command::{Command, Order, Outcome, Reach, Results};
+use super::company::{BEAT, Company};
+use super::layout::{Member, Sizes};
+use super::message::{Beat, Body, Message};
+use super::placement::partition;
+use super::receipts::Receipts;
+use super::record::{Key, Record};
+use super::request::{Done, Op, Options, Request, Unmet};
+use super::seen::Written;
+use super::stamp::Clock;
+use super::store::Partition;
+use super::sync::Sync;
+use super::turns::Turns;
+use super::view::{View, ViewId};
+use super::vote::{Proposal, Voter};
+use super::{PartitionId, PeerId};
+use ponos_model::limits::{RING_CALL, RING_PARTITIONS};
+
+/// How often a peer needs a tick, in milliseconds.
+pub const TICK: u64 = 100;
+
+/// What the user of a ring may choose. All times are milliseconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Rules {
+    /// How many peers have to be there before they begin a ring. It has to be more than half of all that may begin one, or there
+    /// may be two. Who finds a ring joins it.
+    pub min_members: usize,
+    /// Whether nobody else can know where this peer is. Then it has no ring to wait for, and begins one at once.
+    pub is_unknown: bool,
+    /// What a ring is like that this peer begins.
+    pub sizes: Sizes,
+    /// How long a member may be silent before others get its partitions.
+    pub remove_after: u64,
+    /// How long a deleted key is remembered at least. For half of it a peer keeps what it does not own and the owners have not
+    /// taken, or what it had when it was cut off from the others: later that could bring back what was deleted.
+    pub remember: u64,
+    /// How many bytes of memory its records may take before it refuses to have more written. What other peers have it gets in any case.
+    pub max_memory: usize,
+}
+
+impl Rules {
+    /// How long a record may be on its way to the owners, in a hint or in a message. Later it could bring back what was deleted.
+    #[must_use]
+    pub const fn max_delay(&self) -> u64 {
+        self.remember / 2
+    }
+}
+
+impl Default for Rules {
+    fn default() -> Self {
+        Self {
+            min_members: 1,
+            is_unknown: false,
+            sizes: Sizes { partitions: RING_PARTITIONS, copies: 3 },
+            remove_after: 30_000,
+            remember: 4 * RING_CALL,
+            max_memory: usize::MAX,
+        }
+    }
+}
+
+/// The time, in milliseconds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Moment {
+    /// By a clock that only goes forward, evenly. No other peer knows it.
+    pub here: u64,
+    /// Since 1970, by the machine's clock, which somebody may set.
+    pub wall: u64,
+}
+
+/// What happens to a peer.
+#[derive(Clone, Debug)]
+pub enum Input {
+    /// Some time has passed.
+    Tick,
+    /// A message has come.
+    Message(PeerId, Message),
+    /// The program calls. The number names the call in its [reply](Output::Reply).
+    Call(u64, Key, Op, Options),
+    /// The program wants the owners of a key to run a command: so many have to answer, in so many milliseconds.
+    Execute(u64, Order, Reach, u64),
+    /// The program has [run](Output::Run) a command of this peer, with this number. There is no outcome if it took too long.
+    Ran(PeerId, u64, Option<Outcome>),
+    /// The program says that these members are gone for good, with all that they had.
+    Lost(BTreeSet<PeerId>),
+    /// The program wants to leave the ring: all that the peer has goes to others first.
+    Leave,
+}
+
+/// What its driver is to do.
+#[derive(Clone, Debug)]
+pub enum Output {
+    /// Send this to a peer.
+    Send(PeerId, Message),
+    /// The same, but no caller waits for it: it may wait a moment for other messages to that peer.
+    SendSoon(PeerId, Message),
+    /// Send this to all addresses that discovery has.
+    Announce(Message),
+    /// Tell the program how its call has ended.
+    Reply(u64, Result<Done, Unmet>),
+    /// Tell the program how its command has ended.
+    Results(u64, Results),
+    /// Have the program run a command of another peer, or of this one.
+    Run {
+        /// Who wants it.
+        from: PeerId,
+        /// Its number there.
+        call: u64,
+        /// What to run.
+        order: Arc<Order>,
+        /// How many milliseconds it may take: nobody waits for it after that.
+        patience: u64,
+    },
+    /// The peer has given up its ring, in which it had so many keys, for another one of the same name.
+    ChangedRings(usize),
+    /// The peer has left: nothing depends on it any more.
+    Left,
+    /// This life of the peer is over: there is a later one.
+    Over,
+    /// This life of the peer is over: its clock was far ahead, and the ring has gone on without it. Begin another one.
+    ClockWasAhead,
+}
+
+/// A request under way.
+#[derive(Clone, Debug)]
+struct Open {
+    call: u64,
+    request: Request,
+    asked: u64,
+    end: u64,
+}
+
+/// A peer.
+#[derive(Clone, Debug)]
+pub struct Peer {
+    rules: Rules,
+    me: Member,
+    now: Moment,
+    clock: Clock,
+    skew: Skew,
+    view: Option<Arc<View>>,
+    /// Since when it hears others; none as long as it has not begun.
+    awake: Option<u64>,
+    /// When it woke after a pause: what it had heard before says nothing of now.
+    woke: u64,
+    /// When the view began here, and when a majority of its members was last in it: until then it was surely the newest.
+    turned: u64,
+    contact: u64,
+    company: Company,
+    /// The next times to say that it is there, and to offer others what it has.
+    beat: u64,
+    offer: u64,
+    /// Since when it has keys of another ring, as long as other owners may lack them.
+    mixes: Option<u64>,
+    /// What it has said last, and whether others have said something new since it thought about the next view.
+    said: Option<Beat>,
+    has_news: bool,
+    partitions: BTreeMap<PartitionId, Partition>,
+    /// Those in which it has not looked yet for what may be forgotten.
+    unseen: Vec<PartitionId>,
+    sync: Sync,
+    pulled: Pulled,
+    /// Since when it holds partitions that are not its own.
+    strays: BTreeMap<PartitionId, u64>,
+    voter: Voter,
+    proposal: Option<(Proposal, u64)>,
+    /// The last round of ballots that it has heard of.
+    round: u64,
+    /// Members that are gone for good, as the program has said.
+    lost: BTreeSet<PeerId>,
+    /// Since when it sees that another view is needed.
+    wanted: Option<u64>,
+    /// Who may change the keys that it owns, in this view.
+    turns: Turns,
+    /// When it has written values beside others.
+    written: Written,
+    receipts: BTreeMap<PeerId, Receipts>,
+    open: BTreeMap<u64, Box<Open>>,
+    /// Commands of the program, by its calls.
+    commands: BTreeMap<u64, Command>,
+    /// Commands that the program runs for others.
+    running: BTreeSet<(PeerId, u64)>,
+    listings: BTreeMap<u64, OpenListing>,
+    /// Requests that change a key: one after the other.
+    lines: BTreeMap<Key, VecDeque<u64>>,
+    /// The number of the last request.
+    last: u64,
+    leaves: bool,
+    is_closing: bool,
+    is_over: bool,
+    own: VecDeque<Message>,
+    out: Vec<Output>,
+}
+
+impl Peer {
+    /// A peer that joins a ring, or begins one with others. No peer before has had the id of `me`, and earlier lives of the same seat have lower ones.
+    #[must_use]
+    pub fn new(me: Member, rules: Rules) -> Self {
+        Self {
+            rules,
+            me,
+            now: Moment::default(),
+            clock: Clock::default(),
+            skew: Skew::default(),
+            view: None,
+            awake: None,
+            woke: 0,
+            turned: 0,
+            contact: 0,
+            company: Company::default(),
+            beat: 0,
+            offer: 0,
+            mixes: None,
+            said: None,
+            has_news: false,
+            partitions: BTreeMap::new(),
+            unseen: Vec::new(),
+            sync: Sync::new(me.id),
+            pulled: Pulled::default(),
+            strays: BTreeMap::new(),
+            voter: Voter::default(),
+            proposal: None,
+            round: 0,
+            lost: BTreeSet::new(),
+            wanted: None,
+            turns: Turns::default(),
+            written: Written::default(),
+            receipts: BTreeMap::new(),
+            open: BTreeMap::new(),
+            commands: BTreeMap::new(),
+            running: BTreeSet::new(),
+            listings: BTreeMap::new(),
+            lines: BTreeMap::new(),
+            last: 0,
+            leaves: false,
+            is_closing: false,
+            is_over: false,
+            own: VecDeque::new(),
+            out: Vec::new(),
+        }
+    }
+
+    /// The same peer in another process, which has all that the last one had, except for what was under way.
+    pub fn restart(&mut self) {
+        self.open.clear();
+        self.commands.clear();
+        self.running.clear();
+        self.lines.clear();
+        self.listings.clear();
+        self.proposal = None;
+        self.sync.stop();
+        self.company = Company::default();
+        self.awake = None;
+        self.wanted = None;
+    }
+
+    /// Takes in what happens, and says what is to be done.
+    pub fn step(&mut self, now: Moment, input: Input) -> Vec<Output> {
+        if self.is_over {
+            return Vec::new();
+        }
+        let slept = now.here.saturating_sub(self.now.here + BEAT);
+        self.now = now;
+        if slept > 0 {
+            self.company.wake(slept);
+            self.woke = now.here;
+            self.forget_old_hints();
+        }
+        self.awake.get_or_insert(now.here);
+        match input {
+            Input::Tick => self.tick(),
+            Input::Message(from, message) => self.hear(from, message),
+            Input::Call(call, _, Op::List(wanted), options) => self.list(call, wanted, options),
+            Input::Call(call, key, op, options) => self.call(call, key, op, options),
+            Input::Execute(call, order, reach, patience) => self.execute(call, order, reach, patience),
+            Input::Ran(from, call, outcome) => self.ran(from, call, outcome),
+            Input::Lost(peers) => self.lost.extend(peers),
+            Input::Leave => {
+                self.leaves = true;
+                self.go();
+            }
+        }
+        while let Some(message) = self.own.pop_front() {
+            self.hear(self.me.id, message);
+        }
+        self.pull();
+        std::mem::take(&mut self.out)
+    }
+
+    fn tick(&mut self) {
+        // Others wait for what is new: that a peer leaves, or has got all that it owns.
+        let is_time = self.now.here >= self.beat || self.said != Some(self.hello());
+        if is_time {
+            self.beat = self.now.here + BEAT;
+            self.say_hello();
+        }
+        if is_time || self.has_news {
+            self.has_news = false;
+            self.govern();
+        }
+        self.ask_again();
+        self.commands.keys().copied().collect::<Vec<_>>().into_iter().for_each(|call| self.go_on_with(call));
+        self.list_again();
+        let due = self.turns.tick(self.now.here);
+        self.answer_claims(due);
+        self.repair();
+        self.forget();
+        self.go();
+    }
+
+    fn hear(&mut self, from: PeerId, message: Message) {
+        let (mine, theirs) = (self.view_id(), message.view);
+        let verdict = self.check_clock(from, &message);
+        match message.body {
+            // A peer with a wrong clock still has to learn that the ring has gone on.
+            Body::Beat(_) if verdict == Verdict::Skewed && theirs < mine => {}
+            _ if verdict != Verdict::Accepted => return,
+            Body::Beat(beat) => self.has_news |= self.company.beat(beat, theirs, self.now.here),
+            Body::View(view) => return self.turn(view),
+            body if theirs == mine => return self.answer(from, body),
+            _ => {}
+        }
+        // Who is behind gets the view of the other, and then sends again what it wants.
+        if let Some(view) = self.view.clone().filter(|_| theirs < mine) {
+            self.send(from, Body::View(view));
+        } else if theirs > mine {
+            self.send(from, Body::Beat(self.hello()));
+        }
+    }
+
+    /// A message of the same view.
+    fn answer(&mut self, from: PeerId, body: Body) {
+        match body {
+            Body::Beat(_) | Body::View(_) => {}
+            Body::Hear(..)
+            | Body::Read(..)
+            | Body::Found(..)
+            | Body::Write(..)
+            | Body::TryWrite(..)
+            | Body::Written(_)
+            | Body::Full(_)
+            | Body::Claim(..)
+            | Body::Change(..)
+            | Body::Outbid(_)
+            | Body::Yield(..) => {
+                self.serve(from, body);
+            }
+            Body::Execute(call, order, patience) => self.run(from, call, order, patience),
+            Body::Executed(call, outcome) => self.executed(from, call, outcome),
+            Body::List(round, wanted) => self.find_page(from, round, &wanted),
+            Body::Listed(round, page) => self.take_page(from, round, page),
+            Body::Pull(_) | Body::Records(_) | Body::Offer(..) | Body::Taken(..) => self.exchange(from, body),
+            _ => self.vote(from, body),
+        }
+    }
+
+    fn send(&mut self, to: PeerId, body: Body) {
+        let message = self.message(body);
+        if to == self.me.id {
+            self.own.push_back(message);
+        } else {
+            self.out.push(Output::Send(to, message));
+        }
+    }
+
+    fn message(&self, body: Body) -> Message {
+        Message { view: self.view_id(), stamp: self.clock.now(self.now.wall), body }
+    }
+
+    fn view_id(&self) -> Option<ViewId> {
+        self.view.as_ref().map(|view| view.id())
+    }
+
+    fn hello(&self) -> Beat {
+        let whole = self.view.as_ref().and_then(|view| {
+            let layouts = [view.newest(), view.oldest()];
+            layouts.into_iter().find(|layout| self.sync.is_whole(layout)).map(|layout| layout.number())
+        });
+        let lacks_memory = self.bytes() >= self.rules.max_memory;
+        let is_behind = self.now.here < self.skew.behind_until;
+        Beat { member: self.me, synced: whole.unwrap_or(0), leaves: self.leaves, lacks_memory, is_behind }
+    }
+
+    fn partition_of(&self, key: &Key) -> PartitionId {
+        self.view.as_ref().map_or(0, |view| partition(key, view.oldest().sizes().partitions))
+    }
+
+    /// What it has for a key.
+    fn held(&self, key: &Key) -> Option<Record> {
+        self.partitions.get(&self.partition_of(key))?.get(key)
+    }
+
+    /// Keeps a record, in a partition that may be its own or that of others. Whether it was new.
+    fn keep(&mut self, partition: PartitionId, key: &Key, record: Record) -> bool {
+        let is_new = self.partitions.entry(partition).or_default().put(key, record, self.now.here);
+        if self.view.as_ref().is_none_or(|view| !view.owns(self.me.id, partition)) {
+            self.strays.entry(partition).or_insert(self.now.here);
+        }
+        is_new
+    }
+
+    /// Its view.
+    #[must_use]
+    pub const fn view(&self) -> Option<&Arc<View>> {
+        self.view.as_ref()
+    }
+
+    /// What it holds.
+    #[must_use]
+    pub const fn partitions(&self) -> &BTreeMap<PartitionId, Partition> {
+        &self.partitions
+    }
+
+    /// About how many bytes of memory its records take.
+    #[must_use]
+    pub fn bytes(&self) -> usize {
+        self.partitions.values().map(Partition::bytes).sum()
+    }
+
+    /// Who it is.
+    #[must_use]
+    pub const fn id(&self) -> PeerId {
+        self.me.id
+    }
+
+    /// Whether a peer was heard of lately, or is this one.
+    #[must_use]
+    pub fn hears(&self, peer: PeerId) -> bool {
+        peer == self.me.id || self.company.is_there(peer, self.now.here)
+    }
+
+    /// Whether it has all that it owns, and is not the only one that has it.
+    #[must_use]
+    pub fn is_whole(&self) -> bool {
+        self.mixes.is_none() && self.view.as_ref().is_some_and(|view| self.sync.is_whole(view.newest()))
+    }
+}

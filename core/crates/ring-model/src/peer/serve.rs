@@ -1,0 +1,282 @@
+//! Requests: those of the program, and those that other peers coordinate.
+
+use std::sync::Arc;
+
+use super::super::agreement::{Attempt, Ballot};
+use super::super::company::BEAT;
+use super::super::layout::Layout;
+use super::super::message::{Body, Round};
+use super::super::quorum::{Level, Peers};
+use super::super::record::{Key, Record};
+use super::super::request::{Done, Next, Op, Options, Request, Unmet};
+use super::super::siblings::Edit;
+use super::super::stamp::Version;
+use super::super::turns::{Answer, Claim};
+use super::super::view::View;
+use super::super::{AGAIN, PartitionId, PeerId};
+use super::{Open, Output, Peer};
+use ponos_model::hash::{mix, stable};
+
+impl Peer {
+    pub(super) fn call(&mut self, call: u64, key: Key, mut op: Op, options: Options) {
+        let Some(view) = self.view.clone() else {
+            return self.out.push(Output::Reply(call, Err(Unmet::OUTSIDE)));
+        };
+        self.sync.call(self.now.here);
+        let partition = self.partition_of(&key);
+        if op == Op::Get && self.is_enough(&view, partition, options.level) {
+            let record = self.held(&key);
+            return self.out.push(Output::Reply(call, Ok(Done { record, acks: 1, ..Done::default() })));
+        }
+        self.last += 1;
+        let place = (key.clone(), partition);
+        if let Op::Edit(Edit { replaces, .. }) = &op {
+            // A write is newer than what it replaces.
+            for seen in replaces {
+                self.clock.hear(seen.stamp, self.now.wall);
+            }
+        }
+        let mut version = || self.clock.version(self.now.wall, self.me.id);
+        if let Op::Edit(edit) = &mut op {
+            edit.own = self.written.write(stable(&key), version());
+        }
+        let mut request = Request::new(self.last, place, (op, options), &view, version);
+        let lacks_memory = |peer| self.company.last(peer).is_some_and(|beat| beat.lacks_memory);
+        if let Some(unmet) = request.impossible(lacks_memory) {
+            return self.out.push(Output::Reply(call, Err(unmet)));
+        }
+        let end = self.now.here + request.patience().min(self.rules.remember / 4);
+        if request.changes().is_some() {
+            self.lines.entry(key).or_default().push_back(self.last);
+        } else if let Some(owner) =
+            request.single_owner().filter(|owner| *owner != self.me.id && self.hears(*owner))
+        {
+            let version = self.clock.version(self.now.wall, self.me.id);
+            request.write_directly(owner, version, self.open.keys().next().copied().unwrap_or(self.last));
+        } else {
+            request.narrow(|peer| self.distance(peer, self.last));
+        }
+        self.open.insert(self.last, Box::new(Open { call, request, asked: self.now.here, end }));
+        self.ask(self.last, false);
+    }
+
+    /// Whether a request needs the answer of no other peer.
+    fn is_enough(&self, view: &View, partition: PartitionId, level: Level) -> bool {
+        let is_enough = |layout: &Arc<Layout>| {
+            layout.owns(self.me.id, partition) && level.of(layout.owners(partition).count()) == 1
+        };
+        view.layouts().all(is_enough) && self.may_answer(partition)
+    }
+
+    /// Owners with a lower distance are asked first: this peer itself, then live ones, a different one for each request.
+    fn distance(&self, peer: PeerId, request: u64) -> (bool, u64) {
+        let is_silent = self.company.heard(peer).is_none_or(|at| self.now.here > at + 2 * BEAT);
+        if peer == self.me.id { (false, 0) } else { (is_silent, mix(peer ^ mix(request))) }
+    }
+
+    /// Asks those whose answers a request lacks.
+    fn ask(&mut self, id: u64, late: bool) {
+        let now = self.now;
+        let Some(open) = self.open.get_mut(&id).filter(|open| now.here < open.end) else { return };
+        let line = open.request.changes().and_then(|key| self.lines.get(key));
+        if line.is_some_and(|line| line.front() != Some(&id)) {
+            return; // it begins when those before it have ended
+        }
+        open.asked = now.here;
+        if open.request.claims()
+            && let Some(view) = &self.view
+        {
+            let (stamp, by) = (self.clock.next(now.wall), self.me.id);
+            let ballot = Ballot { view: view.number(), stamp, by };
+            let old = stamp.minus(self.rules.max_delay());
+            let first = Version { stamp: old, by, change: Version::CREATED };
+            open.request.claim(Attempt { ballot, since: stamp, first });
+        }
+        if late {
+            open.request.stop_hearing(|| self.clock.version(now.wall, self.me.id));
+        }
+        let asks = open.request.asks(late);
+        let is_spare = |peer: &PeerId| !late && *peer != self.me.id && open.request.can_spare(*peer);
+        let spare: Peers = asks.iter().map(|(peer, _)| *peer).filter(is_spare).collect();
+        for (peer, body) in asks {
+            if spare.contains(&peer) {
+                self.out.push(Output::SendSoon(peer, self.message(body)));
+            } else {
+                self.send(peer, body);
+            }
+        }
+    }
+
+    /// Asks again, and gives up what takes too long.
+    pub(super) fn ask_again(&mut self) {
+        let now = self.now.here;
+        let late: Vec<u64> =
+            self.open.iter().filter(|(_, open)| now >= open.end).map(|(id, _)| *id).collect();
+        for id in late {
+            if let Some(unmet) = self.open.get(&id).and_then(|open| open.request.give_up()) {
+                self.go_on(id, Next::Fail(unmet));
+            }
+            self.open.remove(&id);
+        }
+        let silent =
+            self.open.iter().filter(|(_, open)| now >= open.asked + AGAIN && !open.request.is_told());
+        for id in silent.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.ask(id, true);
+        }
+    }
+
+    /// The view is another one: requests begin their rounds again.
+    pub(super) fn restart_requests(&mut self) {
+        let Some(view) = self.view.clone() else { return };
+        self.open.retain(|_, open| open.request.restart(&view));
+        for id in self.open.keys().copied().collect::<Vec<_>>() {
+            self.ask(id, false);
+        }
+    }
+
+    pub(super) fn serve(&mut self, from: PeerId, body: Body) {
+        self.sync.call(self.now.here);
+        match body {
+            Body::Hear(round, partition) if self.may_answer(partition) => {
+                self.send(from, Body::Found(round, None));
+            }
+            Body::Read(round, key) if self.may_answer(self.partition_of(&key)) => {
+                self.send(from, Body::Found(round, self.held(&key)));
+            }
+            Body::Write(round, key, record)
+                if record.siblings().is_some()
+                    && self.held(&key).is_some_and(|held| !held.has_room(&record)) =>
+            {
+                self.send(from, Body::Full(round));
+            }
+            // Without an answer the hint does not count, and the writer learns that too few have its write.
+            Body::Write(_, key, _) if self.refuses_hint(&key) => {}
+            Body::Write(round, key, record) => {
+                self.keep(self.partition_of(&key), &key, record);
+                self.send(from, Body::Written(round));
+                self.end_turn(from, &key);
+            }
+            Body::Claim(round, key, ballot, since) if self.may_answer(self.partition_of(&key)) => {
+                let answer = self.turns.claim(Claim { from, round, key, ballot, since }, self.now.here);
+                self.answer_claims(answer);
+            }
+            Body::TryWrite(round, key, record, oldest) => self.try_write(from, round, &key, record, oldest),
+            Body::Yield(key) => self.end_turn(from, &key),
+            Body::Change(round, key, record) => {
+                let holds = record.ballot().is_some_and(|ballot| self.turns.agree(&key, ballot));
+                if holds {
+                    self.keep(self.partition_of(&key), &key, record);
+                }
+                self.send(from, if holds { Body::Written(round) } else { Body::Outbid(round) });
+            }
+            Body::Outbid(round) => {
+                let Some(open) = self.open.get_mut(&round.request) else { return };
+                let next = open.request.outbid(from, round);
+                self.go_on(round.request, next);
+            }
+            Body::Found(round, record) => {
+                let Some(open) = self.open.get_mut(&round.request) else { return };
+                let version = || self.clock.version(self.now.wall, self.me.id);
+                let next = open.request.found(from, round, record, version);
+                self.go_on(round.request, next);
+            }
+            Body::Full(round) => {
+                let Some(open) = self.open.get_mut(&round.request) else { return };
+                let next = open.request.full(round);
+                self.go_on(round.request, next);
+            }
+            Body::Written(round) => {
+                let Some(open) = self.open.get_mut(&round.request) else { return };
+                let next = open.request.written(from, round);
+                self.go_on(round.request, next);
+            }
+            _ => {}
+        }
+    }
+
+    /// Keeps a direct write if it is newer than all that was acknowledged. Only a single owner can know that.
+    fn try_write(&mut self, from: PeerId, round: Round, key: &Key, record: Record, oldest: u64) {
+        let partition = self.partition_of(key);
+        let known = self.receipts.entry(from).or_default().was_kept(round.request, oldest, self.now.here);
+        let Some(was_kept) = known.filter(|_| self.may_answer(partition)) else { return };
+        let is_single = self.view.as_ref().is_some_and(|view| self.is_enough(view, partition, Level::All));
+        let is_new = (is_single || was_kept) && self.keep(partition, key, record);
+        if is_new {
+            self.receipts.entry(from).or_default().add(round.request);
+        }
+        self.send(from, if is_new || was_kept { Body::Written(round) } else { Body::Found(round, None) });
+    }
+
+    /// Whether it has reached its memory limit, and the key belongs to others.
+    fn refuses_hint(&self, key: &Key) -> bool {
+        self.said.is_some_and(|beat| beat.lacks_memory)
+            && self.view.as_ref().is_some_and(|view| !view.owns(self.me.id, self.partition_of(key)))
+    }
+
+    fn end_turn(&mut self, from: PeerId, key: &Key) {
+        let next = self.turns.end(key, from, self.now.here);
+        self.answer_claims(next);
+    }
+
+    /// Tells those that want to change keys that it is their turn, or that it will not be.
+    pub(super) fn answer_claims(&mut self, answers: impl IntoIterator<Item = Answer>) {
+        for answer in answers {
+            let (to, body) = match answer {
+                Answer::Outbid(Claim { from, round, .. }) => (from, Body::Outbid(round)),
+                Answer::Granted(Claim { from, round, key, .. }) => {
+                    (from, Body::Found(round, self.held(&key)))
+                }
+            };
+            self.send(to, body);
+        }
+    }
+
+    /// Whether it has what it owns of a partition. An owner in the newer layout alone may have nothing yet: those in the older one
+    /// are asked as well.
+    pub(super) fn may_answer(&self, partition: PartitionId) -> bool {
+        self.view.as_ref().is_some_and(|view| {
+            !view.oldest().owns(self.me.id, partition) || self.sync.is_synced(view.oldest(), partition)
+        })
+    }
+
+    fn reply(&mut self, id: u64, result: Result<Done, Unmet>) {
+        let Some(open) = self.open.get(&id) else { return };
+        self.out.push(Output::Reply(open.call, result));
+        let (changed, yields) = (open.request.changes().cloned(), open.request.yields());
+        for (owner, body) in yields {
+            self.send(owner, body);
+        }
+        if let Some(key) = changed {
+            self.next_in_line(&key, id);
+        }
+    }
+
+    /// A request that changes a key has ended: the next one begins.
+    fn next_in_line(&mut self, key: &Key, ended: u64) {
+        let Some(line) = self.lines.get_mut(key) else { return };
+        line.retain(|id| *id != ended);
+        match line.front().copied() {
+            Some(next) => self.ask(next, false),
+            None => drop(self.lines.remove(key)),
+        }
+    }
+
+    fn go_on(&mut self, id: u64, next: Next) {
+        match next {
+            Next::Wait => {}
+            Next::Ask => self.ask(id, false),
+            Next::Tell(done) => self.reply(id, Ok(done)),
+            Next::Fail(unmet) => {
+                self.reply(id, Err(unmet));
+                self.open.remove(&id);
+            }
+        }
+        if self.open.get(&id).is_some_and(|open| open.request.is_over()) {
+            self.open.remove(&id);
+        }
+    }
+}
+
+#[cfg(test)]
+#[path = "serve_tests.rs"]
+mod tests;

@@ -1,0 +1,93 @@
+//! A change under way: what its request does next when it has heard a majority of the owners.
+
+use super::super::agreement::{Attempt, ChangeId, Proposal};
+use super::super::change::Change;
+use super::super::record::Record;
+use super::super::stamp::{Stamp, Version};
+use ponos_model::map::op::Refusal;
+
+/// What is known of a change so far.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Changing {
+    pub(super) attempt: Attempt,
+    /// What it was proposed for last: that record, with the change that may follow it.
+    proposed: Option<Record>,
+    /// How it has ended: the caller is told when enough owners have the record that this follows from.
+    pub(super) end: Option<(Option<Record>, Option<Refusal>)>,
+}
+
+/// What is to be done next.
+pub(super) enum Step {
+    /// To have owners agree on the change that may follow this record.
+    Propose(Record),
+    /// To see to it that enough owners have this record, which has decided about the change.
+    Settle(Option<Record>),
+    /// To claim the key again.
+    Claim,
+    /// Nothing: it may have been done, and nobody knows any more.
+    Forgotten,
+}
+
+impl Changing {
+    /// What an attempt begins with: what is known already counts like the answer of an owner.
+    pub(super) fn begin(&mut self, attempt: Attempt) -> Option<Record> {
+        let since = if self.attempt.since == Stamp::default() { attempt.since } else { self.attempt.since };
+        self.attempt = Attempt { since, ..attempt };
+        self.proposed.clone()
+    }
+
+    /// Whether it was done, or may have been: owners were asked to agree on it.
+    pub(super) const fn may_be_done(&self) -> bool {
+        match &self.end {
+            Some((_, refusal)) => refusal.is_none(),
+            None => self.proposed.is_some(),
+        }
+    }
+
+    /// A majority has answered, and this is the newest record that it has.
+    pub(super) fn step(&mut self, change: &Change, request: u64, newest: Option<Record>, now: Stamp) -> Step {
+        let Attempt { ballot, first, .. } = self.attempt;
+        let id = ChangeId { by: ballot.by, request };
+        if let Some(record) = newest.as_ref().filter(|record| record.ballot().is_some()) {
+            if record.ballot() > Some(ballot) {
+                return Step::Claim;
+            }
+            // Owners may have agreed on this change. It has to be finished first, also if it belongs to another request.
+            return Step::Propose(record.clone().with_ballot(ballot));
+        }
+        if let Some(proposed) = self.proposed.take() {
+            match newest.as_ref().and_then(|record| record.change_of(proposed.version)) {
+                Some(done) if done == id => return self.end(Some(proposed.changed()), None, newest),
+                Some(_) => {}
+                None => return Step::Forgotten,
+            }
+        }
+        match change.eval(newest.as_ref(), now) {
+            Ok(Some((value, expires))) => {
+                let version = newest.as_ref().map_or(first, |record| record.version.after());
+                let nothing = || Record::plain(Version::default(), None, Some(now.ms()));
+                let next = Proposal { ballot, id, version, value, expires };
+                let record = newest.unwrap_or_else(nothing).with_next(next);
+                self.proposed = Some(record.clone());
+                Step::Propose(record)
+            }
+            Ok(None) => self.end(newest.clone(), None, newest),
+            Err(refusal) => self.end(newest.clone(), Some(refusal), newest),
+        }
+    }
+
+    fn end(&mut self, result: Option<Record>, refusal: Option<Refusal>, newest: Option<Record>) -> Step {
+        self.end = Some((result, refusal));
+        Step::Settle(newest)
+    }
+
+    /// A majority has agreed on the change that may follow a record. This is what the record becomes.
+    pub(super) fn agreed(&mut self, request: u64, record: &Record) -> Record {
+        let id = ChangeId { by: self.attempt.ballot.by, request };
+        let changed = record.clone().changed();
+        if changed.change_of(record.version) == Some(id) {
+            self.end = Some((Some(changed.clone()), None));
+        }
+        changed
+    }
+}

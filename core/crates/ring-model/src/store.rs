@@ -1,0 +1,180 @@
+//! What a peer holds of one partition, with sums by which two peers find out where they differ.
+//!
+//! Guarantees: a record is replaced by newer ones only, in whatever order they come; one with several values is put together with them.
+//! Two partitions with equal sums hold the same records (unless two hashes of 64 bits collide).
+//!
+//! A write changes one of [`LEAVES`] sums, and costs two hashes. Sums and not XOR: there, what is in twice is not in at all.
+
+use super::held::Held;
+use super::record::{Key, Rank, Record};
+use super::stamp::Stamp;
+use super::table::Table;
+use ponos_model::hash::{mix, stable};
+
+/// How many parts a partition is compared by. Each has an equal range of hashes.
+pub const LEAVES: usize = 64;
+
+/// How many hashes belong to a part.
+const SPAN: u64 = u64::MAX / LEAVES as u64 + 1;
+
+/// The records of one partition.
+#[derive(Clone, Debug)]
+pub struct Partition {
+    records: Table,
+    leaves: [u64; LEAVES],
+    /// When it was changed last, by the clock of its holder.
+    changed: u64,
+    /// About how many bytes of memory its records take.
+    bytes: usize,
+}
+
+/// About how many bytes a record takes beside its key and its values.
+const OWN: usize = 128;
+
+fn size(held: &Held) -> usize {
+    OWN + held.size()
+}
+
+impl Default for Partition {
+    fn default() -> Self {
+        Self { records: Table::default(), leaves: [0; LEAVES], changed: 0, bytes: 0 }
+    }
+}
+
+/// The part that a hash belongs to.
+#[must_use]
+pub const fn leaf(hash: u64) -> usize {
+    (hash / SPAN) as usize
+}
+
+fn term(hash: u64, (version, ballot): Rank) -> u64 {
+    let of = |hash, stamp: Stamp, by| mix(hash ^ mix(stamp.number() ^ mix(by)));
+    let written = of(hash ^ u64::from(version.change), version.stamp, version.by);
+    ballot.map_or(written, |ballot| of(written ^ ballot.view, ballot.stamp, ballot.by))
+}
+
+impl Partition {
+    /// The record of a key.
+    #[must_use]
+    pub fn get(&self, key: &Key) -> Option<Record> {
+        self.records.get(stable(key), key).map(Held::record)
+    }
+
+    /// Takes in a record, unless it has one that is as new. Whether it did.
+    pub fn put(&mut self, key: &Key, record: Record, now: u64) -> bool {
+        let hash = stable(key);
+        let held = self.records.get(hash, key);
+        let before = held.map(Held::rank);
+        let merged = held.and_then(|held| held.merged(&record));
+        let freed = held.map_or(0, size);
+        let is_known = match &merged {
+            Some(merged) => before == Some(merged.rank()),
+            None => before >= Some(record.rank()),
+        };
+        if is_known {
+            return false;
+        }
+        let record = merged.unwrap_or(record);
+        let sum = &mut self.leaves[leaf(hash)];
+        let old = before.map_or(0, |rank| term(hash, rank));
+        *sum = sum.wrapping_sub(old).wrapping_add(term(hash, record.rank()));
+        let held = Held::new(key, record, now);
+        self.bytes = self.bytes - freed + size(&held);
+        self.records.insert(hash, held);
+        self.changed = now;
+        true
+    }
+
+    /// When it was changed last.
+    #[must_use]
+    pub const fn changed(&self) -> u64 {
+        self.changed
+    }
+
+    /// The sums of its parts.
+    #[must_use]
+    pub const fn leaves(&self) -> &[u64; LEAVES] {
+        &self.leaves
+    }
+
+    /// One sum of all.
+    #[must_use]
+    pub fn root(&self) -> u64 {
+        self.leaves.iter().fold(0, |root, leaf| mix(root ^ leaf))
+    }
+
+    /// All records of one part whose hashes are not before `from`, with their hashes.
+    pub fn list(&self, part: usize, from: u64) -> impl Iterator<Item = (u64, &Held)> {
+        let first = part as u64 * SPAN;
+        self.records.between(from.max(first), first + (SPAN - 1))
+    }
+
+    /// All records, in an order that is the same on all peers.
+    pub fn iter(&self) -> impl Iterator<Item = &Held> {
+        self.records.iter()
+    }
+
+    /// How many records there are, those of deleted keys included.
+    #[must_use]
+    pub fn len(&self) -> usize {
+        self.records.len()
+    }
+
+    /// About how many bytes of memory they take.
+    #[must_use]
+    pub const fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// Whether there is none.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.records.is_empty()
+    }
+
+    /// Forgets all that is here since before `time`. Each write renews a record with several values: of these it forgets those that were
+    /// `written` before that moment.
+    pub fn drop_old(&mut self, (time, written): (u64, Stamp)) {
+        let (mut rests, changed) = (Vec::new(), self.changed);
+        self.retain(|held| {
+            if held.since() < time {
+                return false;
+            }
+            let Some(rest) = held.siblings_since(written) else { return true };
+            rests.push((Key::copy_from_slice(held.key()), rest, held.since()));
+            false
+        });
+        for (key, record, since) in rests {
+            self.put(&key, record, since);
+        }
+        self.changed = changed;
+    }
+
+    fn retain(&mut self, mut stays: impl FnMut(&Held) -> bool) {
+        let (leaves, bytes) = (&mut self.leaves, &mut self.bytes);
+        self.records.retain(|hash, held| {
+            let stays = stays(held);
+            if !stays {
+                let sum = &mut leaves[leaf(hash)];
+                *sum = sum.wrapping_sub(term(hash, held.rank()));
+                *bytes -= size(held);
+            }
+            stays
+        });
+    }
+
+    /// Forgets keys without a value that have none since before `old`, and that are here since before `known`: by then all
+    /// others that matter must have known of it. Returns how many.
+    pub fn collect(&mut self, now: Stamp, old: u64, known: u64) -> usize {
+        let before = self.records.len();
+        self.retain(|held| {
+            let is_old = held.gone_since(now).is_some_and(|since| since < old);
+            !is_old || held.since() >= known
+        });
+        before - self.records.len()
+    }
+}
+
+#[cfg(test)]
+#[path = "store_tests.rs"]
+mod tests;

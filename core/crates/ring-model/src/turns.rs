@@ -1,0 +1,153 @@
+//! Whose turn it is to change a key: what an owner has promised to those that have claimed it, and who waits.
+//!
+//! Guarantees: after a claim was granted, an owner agrees to no change with a lower ballot.
+//!
+//! Requests that compete would stop each other again and again. So while one changes a key, younger ones wait. An older one takes the
+//! turn of a younger one, unless the owner has agreed on its change already: otherwise each could have some owners and wait for the
+//! others. Who dies meanwhile loses its turn.
+
+use std::collections::BTreeMap;
+
+use super::PeerId;
+use super::agreement::Ballot;
+use super::message::Round;
+use super::record::Key;
+use super::stamp::Stamp;
+use ponos_model::hash::stable;
+
+/// How long a turn may last while others wait, in milliseconds.
+const TURN: u64 = 500;
+/// How many promises a peer remembers.
+const PROMISES: usize = 16_384;
+
+/// Somebody wants to change a key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Claim {
+    /// The peer that coordinates the request. It makes one for a key at a time.
+    pub from: PeerId,
+    /// The round in which it asks.
+    pub round: Round,
+    /// Which key.
+    pub key: Key,
+    /// Its place among all attempts.
+    pub ballot: Ballot,
+    /// When the request has begun: the oldest one is first.
+    pub since: Stamp,
+}
+
+impl Claim {
+    const fn age(&self) -> (Stamp, PeerId) {
+        (self.since, self.from)
+    }
+}
+
+/// What is to be answered to a claim.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Answer {
+    /// Its turn has come: it gets the record.
+    Granted(Claim),
+    /// It has no turn, or none any more: it has to claim the key with a higher ballot.
+    Outbid(Claim),
+}
+
+#[derive(Clone, Debug)]
+struct Turn {
+    of: Claim,
+    until: u64,
+    /// Whether the owner has agreed on its change.
+    is_agreed: bool,
+    waiting: BTreeMap<PeerId, Claim>,
+}
+
+/// The turns and promises of an owner. Keys are known by their hashes: if two are equal, they wait for each other.
+#[derive(Clone, Debug, Default)]
+pub struct Turns {
+    promised: BTreeMap<u64, Ballot>,
+    /// The highest promise that is forgotten: it counts for all keys.
+    forgotten: Ballot,
+    turns: BTreeMap<u64, Turn>,
+}
+
+impl Turns {
+    /// A claim has come. It gets no answer as long as it waits.
+    pub fn claim(&mut self, claim: Claim, now: u64) -> Vec<Answer> {
+        let hash = stable(&claim.key);
+        if claim.ballot < self.highest(hash) {
+            return vec![Answer::Outbid(claim)];
+        }
+        let Some(mut turn) = self.turns.remove(&hash) else {
+            return vec![self.grant(hash, claim, BTreeMap::new(), now)];
+        };
+        if turn.of.from != claim.from && now < turn.until {
+            if turn.is_agreed || turn.of.age() < claim.age() {
+                turn.waiting.insert(claim.from, claim);
+                self.turns.insert(hash, turn);
+                return Vec::new();
+            }
+            return vec![Answer::Outbid(turn.of), self.grant(hash, claim, turn.waiting, now)];
+        }
+        vec![self.grant(hash, claim, turn.waiting, now)]
+    }
+
+    fn highest(&self, hash: u64) -> Ballot {
+        self.promised.get(&hash).copied().unwrap_or_default().max(self.forgotten)
+    }
+
+    fn grant(&mut self, hash: u64, claim: Claim, mut waiting: BTreeMap<PeerId, Claim>, now: u64) -> Answer {
+        if self.promised.len() >= PROMISES {
+            let promised = std::mem::take(&mut self.promised);
+            self.forgotten = promised.into_values().fold(self.forgotten, Ballot::max);
+        }
+        self.promised.insert(hash, claim.ballot);
+        waiting.remove(&claim.from);
+        let turn = Turn { of: claim.clone(), until: now + TURN, is_agreed: false, waiting };
+        self.turns.insert(hash, turn);
+        Answer::Granted(claim)
+    }
+
+    /// Whether the owner agrees on the change of a ballot: nobody else has got a promise since.
+    pub fn agree(&mut self, key: &Key, ballot: Ballot) -> bool {
+        let hash = stable(key);
+        if let Some(turn) = self.turns.get_mut(&hash).filter(|turn| turn.of.ballot == ballot) {
+            turn.is_agreed = true;
+        }
+        self.promised.get(&hash) == Some(&ballot)
+    }
+
+    /// A peer does not want to change a key any more. What is to be answered to those that waited for it.
+    pub fn end(&mut self, key: &Key, from: PeerId, now: u64) -> Vec<Answer> {
+        if self.turns.is_empty() {
+            return Vec::new(); // as long as nobody changes keys, this costs nothing
+        }
+        let hash = stable(key);
+        let Some(turn) = self.turns.get_mut(&hash) else { return Vec::new() };
+        turn.waiting.remove(&from);
+        if turn.of.from == from { self.go_on(hash, now) } else { Vec::new() }
+    }
+
+    /// Ends turns that take too long.
+    pub fn tick(&mut self, now: u64) -> Vec<Answer> {
+        let late = self.turns.iter().filter(|(_, turn)| now >= turn.until).map(|(hash, _)| *hash);
+        let late: Vec<u64> = late.collect();
+        late.into_iter().flat_map(|hash| self.go_on(hash, now)).collect()
+    }
+
+    /// The oldest one gets the turn. Those that wait with lower ballots have to claim the key again.
+    fn go_on(&mut self, hash: u64, now: u64) -> Vec<Answer> {
+        let Some(Turn { waiting, .. }) = self.turns.remove(&hash) else { return Vec::new() };
+        let (late, mut waiting): (Vec<Claim>, Vec<Claim>) =
+            waiting.into_values().partition(|claim| claim.ballot < self.highest(hash));
+        let mut answers: Vec<Answer> = late.into_iter().map(Answer::Outbid).collect();
+        waiting.sort_by_key(Claim::age);
+        let mut waiting = waiting.into_iter();
+        if let Some(next) = waiting.next() {
+            let waiting = waiting.map(|claim| (claim.from, claim)).collect();
+            answers.push(self.grant(hash, next, waiting, now));
+        }
+        answers
+    }
+}
+
+#[cfg(test)]
+#[path = "turns_tests.rs"]
+mod tests;
