@@ -1,6 +1,6 @@
 # Thin on purpose: each target is a script of tools/, or one cargo command. `make help` lists them.
 .DEFAULT_GOAL := help
-.PHONY: help setup demo demo-ring test verify generate fix bench soak mutants package
+.PHONY: help setup demo demo-ring test verify generate fix bench soak mutants package release
 
 # LANG is also the locale's name in every environment: it means a language only on make's own command line,
 # and then it is kept from the programs, whose locale it is not.
@@ -60,3 +60,6 @@ mutants: ## try small wrong changes that a test has to notice; leaves the tree a
 package: ## build the wheel, the npm tarball and the Go module, and install them under target/
 	@tools/package.sh all
 	@tools/install.sh all
+
+release: ## build the packages with all optimisations, the sdist, the crates and the tagged repository ponos-go
+	@tools/release.sh

@@ -69,4 +69,4 @@ case " $* " in *" tables "*) parts= ;; esac
 if [[ $parts == *streams* ]]; then nats; fi
 if [[ $parts == *pools* ]]; then bullmq && arq; fi
 if [[ $parts == *calls* ]]; then clients; fi
-exec cargo run --profile dist -p ponos-benches -- "$@"
+exec cargo run --profile "${PONOS_PROFILE:-dist}" -p ponos-benches -- "$@"

@@ -20,13 +20,12 @@
 //! - Callers: [`calls`]: the calls of an event loop that wait, with what the binding needs when they are answered; [`pause`]: when that
 //!   loop is to have its turn, though calls are ready at once. [`watched`]: the same for a loop that watches file descriptors;
 //!   [`waited`]: calls that block their thread. [`decoded`]: what codecs have made of the entries of a map.
-//! - C: [`handle`], [`deliver`]: handles as numbers and answers as bytes, for languages that speak C; with the cargo feature `c`, `c` has
+//! - C: [`handle`], [`deliver`]: handles as numbers and answers as bytes, for languages that speak C; [`c`] has
 //!   the functions that they call.
 
 pub mod api;
 pub mod args;
 pub mod blocking;
-#[cfg(feature = "c")]
 pub mod c;
 pub mod calls;
 pub mod decoded;

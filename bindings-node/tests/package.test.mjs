@@ -1,0 +1,29 @@
+// What the package says about itself, and what it carries beside its code.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { test } from "node:test";
+
+const folder = dirname(createRequire(import.meta.url).resolve("@ponos/ponos/package.json"));
+const read = (...path) => readFileSync(join(...path), "utf8");
+const manifest = JSON.parse(read(folder, "package.json"));
+
+test("the package names the platform of its library", () => {
+  assert.deepEqual([manifest.os, manifest.cpu, manifest.libc], [["linux"], [process.arch], ["glibc"]]);
+});
+
+test("the package has its licence and the notices of what is linked in", () => {
+  assert.equal(read(folder, "LICENSE"), read(process.env.PONOS_ROOT, "LICENSE"));
+  assert.match(read(folder, "THIRD-PARTY-NOTICES.txt"), /^napi \d.*Mozilla Public License/ms);
+});
+
+test("an install from git gets the same package, on any platform", () => {
+  const root = read(process.env.PONOS_ROOT, "package.json");
+  const fromGit = JSON.parse(root.replaceAll("./bindings-node/", "./"));
+  for (const field of ["name", "version", "description", "license", "engines", "main", "types", "exports"]) {
+    assert.deepEqual(fromGit[field], manifest[field], field);
+  }
+  assert.deepEqual([fromGit.os, fromGit.cpu, fromGit.libc], [undefined, undefined, undefined]);
+});

@@ -1,0 +1,78 @@
+#!/usr/bin/env bash
+# Writes everything that a release consists of into target/packages, and uploads nothing: the packages of tools/package.sh with all
+# optimisations (unless PONOS_PROFILE names another profile), the sdist, the crates, and the git repository ponos-go.
+# PONOS_GO_REPOSITORY names a clone of ponos-go to add the release to; without it a new repository is made.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+export PONOS_PROFILE=${PONOS_PROFILE:-fat}
+packages=$PWD/target/packages
+staging=$PWD/target/staging
+version=$(cargo pkgid --package ponos | sed 's/.*[#@]//')
+
+sdist() {
+    rm -f "$packages"/ponos-[0-9]*.tar.gz
+    .venv/bin/maturin sdist --manifest-path bindings-python/Cargo.toml --out "$packages"
+}
+
+# Each crate as a registry takes it, and all of them in one archive, in which they find each other by path.
+crates() {
+    local names name bundle=$staging/ponos-crates
+    mapfile -t names < <(cargo tree --quiet --package ponos --all-features --edges normal,build --prefix none |
+        awk '$3 ~ /^\(\// { print $1 }' | sort -u)
+    rm -rf "$bundle" "$packages"/*.crate "$packages"/ponos-crates-*.tar.gz
+    # tools/installs.sh builds them, as a user does.
+    cargo package --quiet --no-verify --allow-dirty --target-dir "$staging" "${names[@]/#/--package=}"
+    for name in "${names[@]}"; do
+        cp "$staging/package/$name-$version.crate" "$packages"
+        mkdir -p "$bundle/$name"
+        tar -xf "$packages/$name-$version.crate" -C "$bundle/$name" --strip-components 1
+        if [ ! -f "$bundle/$name/LICENSE" ]; then
+            echo "release: the crate $name has no LICENSE; put a link to the tree's into its folder" >&2
+            exit 1
+        fi
+    done
+    for name in "${names[@]}"; do
+        sed -i "/dependencies\.$name\]$/a path = \"../$name\"" "$bundle"/*/Cargo.toml
+    done
+    tar -czf "$packages/ponos-crates-$version.tar.gz" -C "$staging" ponos-crates
+}
+
+# `go get` compiles no Rust, so the module has a repository of its own that contains the library. It gets the files of the module's
+# zip: Go then computes the same checksum from both.
+go_repository() {
+    local repository=${PONOS_GO_REPOSITORY:-$packages/ponos-go} unpacked=$staging/ponos-go author=()
+    rm -rf "$unpacked"
+    if [ -z "${PONOS_GO_REPOSITORY:-}" ]; then
+        rm -rf "$repository"
+        git init --quiet --initial-branch main "$repository"
+    fi
+    python3 -m zipfile --extract "$packages"/goproxy/github.com/*/ponos-go/@v/"v$version.zip" "$unpacked"
+    cd "$repository"
+    if ! git config user.email >/dev/null; then
+        author=(-c user.name="The Ponos developers" -c user.email=)
+    fi
+    git rm -r --quiet --ignore-unmatch .
+    cp -R "$unpacked"/github.com/*/"ponos-go@v$version"/. .
+    git add --all --force
+    git "${author[@]}" commit --quiet --message "Release $version"
+    git "${author[@]}" tag --annotate --message "Release $version" "v$version"
+    echo "release: $repository has the tag v$version"
+}
+
+# Before the long build. A tag never moves: Go refuses a version whose checksum has changed.
+if [ -n "${PONOS_GO_REPOSITORY:-}" ]; then
+    if [ ! -e "$PONOS_GO_REPOSITORY/.git" ] || [ -n "$(git -C "$PONOS_GO_REPOSITORY" status --porcelain)" ]; then
+        echo "release: $PONOS_GO_REPOSITORY is not a git repository, or has changes that are not committed" >&2
+        exit 1
+    fi
+    if [ -n "$(git -C "$PONOS_GO_REPOSITORY" tag --list "v$version")" ]; then
+        echo "release: $PONOS_GO_REPOSITORY has the tag v$version already; raise the version" >&2
+        exit 1
+    fi
+fi
+tools/package.sh all
+sdist
+crates
+(go_repository)
+echo "release: $version, built with the profile $PONOS_PROFILE, is in target/packages"
