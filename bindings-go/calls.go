@@ -321,6 +321,13 @@ func (s *Stream[T]) DeleteGroup(ctx context.Context, group string) (bool, error)
 	return do(ctx, s.handle, "stream.delete_group", (*answer).flag, group)
 }
 
+// Disband is the deprecated name of DeleteGroup.
+//
+// Deprecated: use DeleteGroup.
+func (s *Stream[T]) Disband(ctx context.Context, group string) (bool, error) {
+	return do(ctx, s.handle, "stream.disband", (*answer).flag, group)
+}
+
 // Reader opens a reader. It gets every event from its start on, in order, each once.
 //
 // Errors: [ErrInvalid] for a bad start, pattern or speed; [ErrNotFound] if the reader is to start after an event, and
@@ -1559,6 +1566,9 @@ func (p *Pool[T]) Codec() string { return p.codec.Name() }
 func (p *Pool[T]) String() string { return fmt.Sprintf("ponos.Pool(%q, %s)", p.Name(), p.Codec()) }
 
 // Task is a task of a pool.
+//
+// Errors: [ErrNotFound] if it has ended long ago; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: one round trip to read it, two to change it.
 type Task[T any] struct{ coded[T] }
 
 func (p *Pool[T]) readTask(a *answer) *Task[T] {

@@ -97,7 +97,7 @@ func redis(t *testing.T) server {
 	t.Helper()
 	program, err := exec.LookPath(orDefault(os.Getenv("PONOS_REDIS_SERVER"), "redis-server"))
 	if err != nil {
-		t.Skip("there is no redis-server")
+		t.Fatalf("there is no redis-server; run make setup, or name one in PONOS_REDIS_SERVER: %v", err)
 	}
 	listener := ok(net.Listen("tcp", "127.0.0.1:0"))
 	_, port, _ := net.SplitHostPort(listener.Addr().String())

@@ -97,12 +97,10 @@ func TestConditionsAndTimesToLive(t *testing.T) {
 		_, err := m.Set(ctx, "k", []byte("2"), when)
 		fails(t, err, ErrConflict, false)
 	}
-	for _, when := range []Condition{IfRevision(7), IfValue([]byte("2"))} {
+	for _, when := range []Condition{IfAbsent(), IfRevision(7), IfValue([]byte("2"))} {
 		_, err := m.Delete(ctx, "k", when)
 		fails(t, err, ErrConflict, false)
 	}
-	_, err := m.Delete(ctx, "k", IfAbsent())
-	fails(t, err, ErrInvalid, false) // nothing could be removed
 	for _, when := range []Condition{IfPresent(), IfRevision(2), IfValue([]byte("2")), nil} {
 		ok(m.Set(ctx, "k", []byte("2"), when))
 	}
@@ -112,7 +110,7 @@ func TestConditionsAndTimesToLive(t *testing.T) {
 		t.Fatal(entry)
 	}
 	equal(t, entry.Revision, 6)
-	_, err = m.Touch(ctx, "k", 0)
+	_, err := m.Touch(ctx, "k", 0)
 	fails(t, err, ErrInvalid, false)
 	_, err = m.Set(ctx, "k", nil, IfPresent(), IfRevision(6))
 	fails(t, err, ErrInvalid, false)

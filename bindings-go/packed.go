@@ -2,7 +2,10 @@
 
 package ponos
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // list is values that are packed already.
 type list struct {
@@ -50,6 +53,8 @@ func named[O anyOption](options []O) *record {
 			headers.add(v)
 		case bytesCodec:
 			given.codec = v
+		case *record: // several at once
+			given.count, given.packed, given.codec = given.count+v.count, append(given.packed, v.packed...), cmp.Or(v.codec, given.codec)
 		default:
 			given.add(name, value)
 		}

@@ -1,4 +1,5 @@
 //! @generated from `api/` by `make generate`: the operations by name, and their options.
+#![allow(deprecated, reason = "deprecated operations still have to work")]
 
 use ponos::model::map::op::Op;
 use ponos::{Condition, Error, Result};
@@ -315,6 +316,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         }
         "stream.delete_group" => {
             &Operation { name: "stream.delete_group", writes: true, local: false, begin: stream_delete_group }
+        }
+        "stream.disband" => {
+            &Operation { name: "stream.disband", writes: true, local: false, begin: stream_disband }
         }
         "stream.reader" => {
             &Operation { name: "stream.reader", writes: false, local: false, begin: stream_reader }
@@ -1310,6 +1314,12 @@ fn stream_delete_group(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.delete_group(group)))
 }
 
+fn stream_disband(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Stream = target(on)?;
+    let group = args.take("the group")?;
+    Ok(waits(on.disband(group)))
+}
+
 fn stream_reader(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Stream = target(on)?;
     let options = args.options()?;
@@ -1599,14 +1609,20 @@ impl Options for api::CompareOptions {
 }
 
 impl Options for api::DeleteOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("if_present", None), ("if_revision", Some(<u64 as Argument>::WANTED)), ("if_value", None)];
+    const HIDDEN: usize = 1;
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
+        ("if_present", None),
+        ("if_revision", Some(<u64 as Argument>::WANTED)),
+        ("if_value", None),
+        ("if_absent", None),
+    ];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
             if_present: args.option("if_present")?,
             if_revision: args.option("if_revision")?,
             if_value: args.option("if_value")?,
+            if_absent: args.option("if_absent")?,
         })
     }
 }

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "f9f0d701d7173d6a";
+pub(crate) const SCHEMA: &str = "8cf5a56f0c037891";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[

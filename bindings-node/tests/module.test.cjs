@@ -17,7 +17,9 @@ test("require gives the same classes and the same event loop as import", async (
     "merge",
     "open",
     "setLogger",
+    "str",
     "text",
+    "version",
   ];
   assert.deepEqual(Object.keys(ponos).sort(), names);
   for (const [name, value] of Object.entries(ponos)) assert.equal(imported[name], value);
@@ -35,4 +37,8 @@ test("a map works from CommonJS", async () => {
 test("the package needs no other", () => {
   const { dependencies, optionalDependencies, peerDependencies } = require("@ponos/ponos/package.json");
   assert.deepEqual([dependencies, optionalDependencies, peerDependencies], [undefined, undefined, undefined]);
+});
+
+test("the package says its version", () => {
+  assert.equal(ponos.version, require("@ponos/ponos/package.json").version);
 });

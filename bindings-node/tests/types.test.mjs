@@ -10,7 +10,6 @@ import { fileURLToPath } from "node:url";
 const modules = join(process.env.PONOS_ROOT ?? "", "bindings-node", "node_modules");
 const tsc = join(modules, "typescript", "bin", "tsc");
 const here = join(dirname(fileURLToPath(import.meta.url)), "types");
-const skip = !existsSync(tsc) && "PONOS_ROOT has no bindings-node/node_modules/typescript";
 
 /** A file with the examples of the documentation, each in a block after what they take for given. */
 function examples() {
@@ -22,7 +21,8 @@ function examples() {
   return file;
 }
 
-test("the examples compile with --strict, and a program that uses everything runs", { skip }, () => {
+test("the examples compile with --strict, and a program that uses everything runs", () => {
+  assert.ok(existsSync(tsc), `there is no ${tsc}: set PONOS_ROOT, and run make setup`);
   const out = join(here, "out");
   const flags =
     "--strict --exactOptionalPropertyTypes --module nodenext --target es2022 --lib es2022,esnext.disposable";

@@ -398,6 +398,15 @@ export class Stream<T> extends Named<T> {
   }
 
   /**
+   * Is the deprecated name of `deleteGroup`.
+   *
+   * @deprecated use `deleteGroup`.
+   */
+  async disband(group: string, options?: CallOptions): Promise<boolean> {
+    return await call(this[NATIVE], "stream.disband", [group], options);
+  }
+
+  /**
    * Opens a reader. It gets every event from its start on, in order, each once.
    *
    * *Errors*: `invalid` for a bad start, pattern or speed; `not_found` if the reader is to start after an

@@ -34,6 +34,9 @@ export const bytes: BytesCodec<Uint8Array> = { name: "bytes", encode: same, deco
 /** Values are strings, in UTF-8. */
 export const text: TextCodec<string> = { name: "text", text: true, encode: same, decode: same };
 
+/** @deprecated Use {@link text}. */
+export const str: TextCodec<string> = text;
+
 function same<V>(value: V): V {
   return value;
 }

@@ -26,7 +26,8 @@
  */
 
 export type { Client } from "./client.js";
-export { type BytesCodec, bytes, type Codec, json, type TextCodec, text } from "./codec.js";
+export { type BytesCodec, bytes, type Codec, json, str, type TextCodec, text } from "./codec.js";
+export type { Changed, Conditions, PublishConditions, ReadFrom, RemoveEvent } from "./deprecated.js";
 export { type ErrorCode, PonosError } from "./error.js";
 export { exactJson } from "./exact.js";
 export * from "./exports.js";
@@ -36,7 +37,7 @@ export type { Handler, HandlerContext, TaskHandler } from "./handling.js";
 export type { StreamEvent, StreamItem } from "./item.js";
 export { type LogLevel, type LogRecord, setLogger } from "./log.js";
 export type { PonosMap, Status } from "./map.js";
-export type { CallOptions } from "./queue.js";
+export { type CallOptions, version } from "./queue.js";
 export type { Delivery, SinkItem } from "./sink.js";
 export type { Snapshot } from "./snapshot.js";
 export { Step } from "./txn.js";

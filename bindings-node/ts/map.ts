@@ -2,8 +2,10 @@
 
 import { MapCalls } from "./calls.js";
 import { keyed } from "./checks.js";
+import type { Values } from "./codec.js";
 import { data } from "./data.js";
-import { NATIVE, VALUES } from "./held.js";
+import { bindEdits } from "./deprecated.js";
+import { type Handle, NATIVE, VALUES } from "./held.js";
 import { Mirror } from "./mirror.js";
 import { loop, note, read } from "./queue.js";
 
@@ -29,6 +31,12 @@ export type Status =
 export class PonosMap<T> extends MapCalls<T> {
   /** Decoded values, if they are frozen. */
   #mirror: Mirror<T> | undefined;
+
+  /** @internal */
+  constructor(native: Handle, values: Values<T>) {
+    super(native, values);
+    bindEdits(this);
+  }
 
   /**
    * The value of `key` in the local copy; `undefined` if it is absent.

@@ -124,3 +124,6 @@ export function onAbort(signal: AbortSignal, abort: () => void): () => void {
 const found = read<string>(undefined, "schema");
 if (found !== SCHEMA)
   throw new Error(`@ponos/ponos has another library than its package: ${found}, not ${SCHEMA}; reinstall it`);
+
+/** The version of the package. */
+export const version: string = read(undefined, "version");

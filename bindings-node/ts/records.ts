@@ -2,11 +2,12 @@
 
 import type { Values } from "./codec.js";
 import { data, later } from "./data.js";
+import { formerly } from "./deprecated.js";
 import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "f9f0d701d7173d6a";
+export const SCHEMA = "8cf5a56f0c037891";
 
 /**
  * Why a handler should stop, mildest first.
@@ -362,13 +363,16 @@ export interface Edited {
    * by others may be included.
    */
   readonly len: number;
+  /** @deprecated Use `len`. */
+  readonly size: number;
 }
 
 /** @internal As it crosses the border. */
 export type EditedFields = [revision: bigint, changed: boolean, len: number];
 
 /** @internal */
-export const edited = ([revision, changed, len]: EditedFields): Edited => data({ revision, changed, len });
+export const edited = ([revision, changed, len]: EditedFields): Edited =>
+  formerly(data({ revision, changed, len }), "size", len);
 
 /** One key's value, with the revision that last changed it. */
 export interface Entry<T> {
@@ -378,6 +382,8 @@ export interface Entry<T> {
   readonly revision: bigint;
   /** When its time to live ends, by the engine's clock. */
   readonly expires: Date | undefined;
+  /** @deprecated Use `expires`. */
+  readonly deadline: Date | undefined;
   /** Whether the value is plain, a list or a set. */
   readonly shape: Shape;
 }
@@ -387,7 +393,7 @@ export type EntryFields = [value: Content, revision: bigint, expires: Date | und
 
 /** @internal */
 export const entry = <T>([value, revision, expires, shape]: EntryFields, values: Values<T>): Entry<T> =>
-  data({ value: values.decode(value), revision, expires, shape });
+  formerly(data({ value: values.decode(value), revision, expires, shape }), "deadline", expires);
 
 /** Events that are not available any more. */
 export interface Gap {

@@ -11,10 +11,7 @@ import type { Step } from "./txn.js";
  * A task of a pool.
  *
  * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
- * *Cost*: one round trip.
- *
- * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
- * *Cost*: two round trips.
+ * *Cost*: one round trip to read it, two to change it.
  */
 export class Task<T> extends Held<T> {
   /** Returns its id, the same in all programs. */

@@ -1,8 +1,10 @@
 // Transactions on one map, and steps on several maps and streams.
 
 import type { Stream } from "./calls.js";
+import type { Values } from "./codec.js";
+import { bindEdits } from "./deprecated.js";
 import { type Message, messages } from "./given.js";
-import { ADD, Held, NATIVE, PARTS, VALUES } from "./held.js";
+import { ADD, type Handle, Held, NATIVE, PARTS, VALUES } from "./held.js";
 import type { Txn } from "./parts.js";
 import { type CallOptions, call } from "./queue.js";
 
@@ -11,6 +13,12 @@ export abstract class Parts<T> extends Held<T> {
   /** @internal The conditions, and the operations of the two branches. */
   readonly [PARTS]: [unknown[][], unknown[][], unknown[][]] = [[], [], []];
   #branch: 1 | 2 = 1;
+
+  /** @internal */
+  constructor(native: Handle, values: Values<T>) {
+    super(native, values);
+    bindEdits(this);
+  }
 
   /** From here on, operations are for the case that a condition does not hold. */
   otherwise(): this {

@@ -346,7 +346,8 @@ impl Ponos {
 
     /// Returns a scope: a set of maps and streams that can be changed together in one atomic step, see
     /// [`StepBuilder`](crate::StepBuilder). On Redis they are in one hash slot. A map or stream that
-    /// is opened by [`Ponos::map`] or [`Ponos::stream`] is in the scope with its own name.
+    /// is opened by [`Ponos::map`] or [`Ponos::stream`] is in the scope with its own name:
+    /// `scope("shop").map("shop")` is the same map as `map("shop")`.
     ///
     /// *Errors*: a bad name is refused when a map or stream of the scope is opened.
     #[must_use]
@@ -425,7 +426,7 @@ impl Scope {
     /// As [`Ponos::map_with`], in this scope.
     pub async fn map_with(&self, name: &str, options: MapOptions) -> Result<Map> {
         let opened = async {
-            self.check(name)?;
+            name::check(&self.name)?;
             self.client.open_map(&self.name, name, options).await
         };
         opened.await.map_err(|error| error.at("map.open", name))
@@ -439,7 +440,7 @@ impl Scope {
     /// As [`Ponos::stream_with`], in this scope.
     pub async fn stream_with(&self, name: &str, options: StreamOptions) -> Result<Stream> {
         let opened = async {
-            self.check(name)?;
+            name::check(&self.name)?;
             self.client.open_stream(&self.name, name, options).await
         };
         opened.await.map_err(|error| error.at("stream.open", name))
@@ -453,23 +454,10 @@ impl Scope {
     /// As [`Ponos::pool_with`], of this scope.
     pub async fn pool_with(&self, name: &str, options: PoolOptions) -> Result<Pool> {
         let opened = async {
-            self.check(name)?;
+            name::check(&self.name)?;
             self.client.open_pool(&self.name, name, options).await
         };
         opened.await.map_err(|error| error.at("pool.open", name))
-    }
-
-    /// An object that is opened by its name alone begins a scope of that name, and has that name in it.
-    fn check(&self, name: &str) -> Result<()> {
-        name::check(&self.name)?;
-        if name == self.name {
-            let message = format!(
-                "in the scope {name:?} this is the name of what the client itself opens as {name:?}: open it there, \
-                 or choose another name"
-            );
-            return Err(Error::invalid(message));
-        }
-        Ok(())
     }
 }
 

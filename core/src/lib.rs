@@ -67,3 +67,6 @@ pub use pool::{Pool, PoolOptions};
 pub use step::StepBuilder;
 pub use stream::{Delivery, EventId, Item, Reader, Serving, Sink, Stream, StreamOptions};
 pub use url::{Blocking, Callers, EngineUrl, OpenOptions, RedisUrl, Settings, TlsFiles};
+
+/// The version of this crate, and of the packages of all languages that are built with it.
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");

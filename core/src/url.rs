@@ -19,7 +19,7 @@ pub(crate) use options::add;
 pub use ring::RingUrl;
 
 /// What a URL says.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct Settings {
     /// Which engine.
     pub engine: EngineUrl,
@@ -45,6 +45,19 @@ pub enum Callers {
     /// a millisecond, inside this function, to have its answer sooner.
     Far(Blocking),
 }
+
+/// Two `Far` are equal if their functions have the same address.
+impl PartialEq for Callers {
+    fn eq(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Near, Self::Near) => true,
+            (Self::Far(one), Self::Far(other)) => std::ptr::fn_addr_eq(*one, *other),
+            _ => false,
+        }
+    }
+}
+
+impl Eq for Callers {}
 
 /// Runs what blocks a caller's thread, and lets go meanwhile of what other threads need, such as an interpreter's lock.
 pub type Blocking = fn(&mut (dyn FnMut() + Send));

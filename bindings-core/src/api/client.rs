@@ -73,7 +73,7 @@ impl OpenOptions {
 /// The version of the core.
 #[doc(hidden)]
 pub fn version() -> Result<&'static str> {
-    Ok(env!("CARGO_PKG_VERSION"))
+    Ok(ponos::VERSION)
 }
 
 /// Names this description: the packages of the languages are made from the same one.

@@ -89,6 +89,9 @@ pub struct DeleteOptions {
     pub if_revision: Needed<u64>,
     /// Only if the key has exactly this value.
     pub if_value: Option<Value>,
+    /// Only if the key is absent: nothing is removed, and it is a conflict if the key is present.
+    #[doc(hidden)]
+    pub if_absent: bool,
 }
 
 /// The limits of an integer counter.
@@ -308,7 +311,7 @@ impl SetOptions {
 
 impl DeleteOptions {
     pub(crate) fn condition(&self) -> Result<Condition> {
-        condition(self.if_present, self.if_revision, self.if_value.clone(), false)
+        condition(self.if_present, self.if_revision, self.if_value.clone(), self.if_absent)
     }
 }
 

@@ -8,10 +8,13 @@
 //! - The methods of an object, and functions without one, are **operations**. An `async` one may have to
 //!   wait, the others never do.
 //! - A hidden operation is not public: the languages build iterators and loggers with it.
+//! - An operation with `#[deprecated = "use …"]` is marked in each language's own way. A released operation is
+//!   never removed: its old name stays as a deprecated one that calls the new one.
 //! - The heading of an `impl` applies to all of its operations. `# Writes`: they change something, so their
 //!   errors say `maybe_applied`. `# Local`: any thread may call them, also in a forked child.
 //! - A struct whose name ends with `Options` is a set of **options**. An option that is left out is absent:
-//!   the core has the defaults.
+//!   the core has the defaults. Hidden options come last, and only Go can give them: its types let a call take
+//!   options of another one.
 //! - A struct of the core that is named here by `pub use` is a **record**: all languages have it with the
 //!   same fields. So is a struct of this folder whose name does not end with `Options`. Bytes with a shape
 //!   beside them are a value, which the codec of the program decodes. An enum whose variants have fields is a

@@ -607,7 +607,7 @@ pub struct Task(pub ponos::pool::Task);
 
 /// # Reads
 ///
-/// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+/// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip to read it, two to change it.
 impl Task {
     /// Returns its id, the same in all programs.
     pub fn id(&self) -> Result<String> {
@@ -647,7 +647,7 @@ impl Task {
 
 /// # Writes
 ///
-/// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+/// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip to read it, two to change it.
 impl Task {
     /// Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried.
     pub async fn cancel(self) -> Result<()> {

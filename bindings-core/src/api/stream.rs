@@ -160,6 +160,12 @@ impl Stream {
     pub async fn delete_group(self, group: String) -> Result<bool> {
         self.0.delete_group(&group).await
     }
+
+    /// Is the deprecated name of `delete_group`.
+    #[deprecated = "use `delete_group`"]
+    pub async fn disband(self, group: String) -> Result<bool> {
+        self.delete_group(group).await
+    }
 }
 
 /// # Reading

@@ -54,6 +54,9 @@ pub(crate) trait Options: Sized {
     /// The names in their order, and what an option must be that cannot be there without a value.
     const NAMES: &'static [(&'static str, Option<&'static str>)];
 
+    /// How many of them, at the end, only Go can give.
+    const HIDDEN: usize = 0;
+
     /// Reads them in that order.
     fn read(args: &mut Args) -> Result<Self>;
 }
@@ -92,7 +95,8 @@ impl Args {
 
     /// Options may come as a list, or as a record for languages that name them by an object, instead of in their order.
     pub(crate) fn options<O: Options>(&mut self) -> Result<O> {
-        self.name(O::NAMES)?;
+        let hidden = if spoken() == Language::Go { 0 } else { O::HIDDEN };
+        self.name(&O::NAMES[..O::NAMES.len() - hidden])?;
         O::read(self)
     }
 

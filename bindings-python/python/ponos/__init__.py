@@ -23,6 +23,7 @@ A stream is an ordered log of events: readers each see all of it, the sinks of a
 """
 
 from ._ponos import Delivery, Event, Merged, StreamEvent
+from ._ponos import Handle as _Handle
 from .calls import Job, Multistore, Pool, Ring, Serving, Store, Stream, Task, Txn, Worker
 from .cli import App
 from .client import Client, Scope, Step
@@ -45,6 +46,13 @@ from .runtime import Opening
 bytes = raw
 """The codec of values that are bytes and stay so."""
 
+# It does not warn: `from ponos import *` would then warn in every program.
+Watch = Watcher
+"""The deprecated name of `Watcher`."""
+
+__version__: str = _Handle(waits=True)._ask("version")
+"""The version of the package."""
+
 __all__ = ["App", "Client", "Codec", "Opening", "Scope", "cancellation", "disable_logging", "enable_logging"]
 __all__ += ["Kept", "MemberInfo", "Multistore", "Ring", "RingStatus", "Store", "join_ring", "merge", "text"]
 __all__ += ["Counted", "Edited", "Entry", "Event", "Map", "Snapshot", "Status", "Txn", "TxnDone", "Watcher"]
@@ -53,3 +61,5 @@ __all__ += ["Reader", "ServeCounts", "Serving", "Sink", "Step", "Stream", "Strea
 __all__ += ["Job", "MapEvent", "Owners", "Pool", "RingEvent", "Task", "TaskInfo", "Worker", "WorkerInfo"]
 __all__ += ["ClosedError", "ConflictError", "FencedError", "InternalError", "InvalidError", "LimitedError"]
 __all__ += ["NotFoundError", "PonosError", "QuorumError", "UnavailableError", "Written"]
+__all__ += ["Backlog", "Batch", "Reconciled", "ScheduleInfo", "SetResult", "StoreEntry", "TaskCount"]
+__all__ += ["Watch", "raw"]

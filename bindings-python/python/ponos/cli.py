@@ -75,7 +75,10 @@ def main() -> None:
     """Runs the command."""
     import argparse  # which other programs have no use for
 
+    from . import __version__
+
     parser = argparse.ArgumentParser(prog="ponos")
+    parser.add_argument("--version", action="version", version=f"ponos {__version__}")
     worker = parser.add_subparsers(required=True, metavar="command").add_parser(
         "worker",
         help="run the handlers of a program for the tasks of a pool",

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar
 
+from .deprecated import Unpackable
 from .encode import Headers
 from .record import Data
 
@@ -17,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "f9f0d701d7173d6a"
+SCHEMA = "8cf5a56f0c037891"
 
 
 @dataclass(frozen=True)
@@ -314,8 +315,8 @@ class SetResult(Data):
     """Whether the write may have been applied although it has failed."""
 
 
-@dataclass(frozen=True)
-class Status(Data):
+@dataclass(frozen=True, eq=False)
+class Status(Data, Unpackable):
     """Whether a map's local copy is up to date."""
 
     state: Literal["live", "stale", "resyncing", "closed"]

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Literal, TypeAlias, TypedDict
+from typing import TYPE_CHECKING, Literal, TypeAlias, TypedDict
+
+if TYPE_CHECKING:
+    from typing_extensions import ReadOnly
 
 
 class Behind(TypedDict):
     """With the event after this one, or after the position of a reader. What is gone by then comes as a gap."""
 
-    behind: str
+    behind: ReadOnly[str]
 
 
 class Time(TypedDict):
@@ -17,13 +20,13 @@ class Time(TypedDict):
     later.
     """
 
-    time: float | datetime
+    time: ReadOnly[float | datetime]
 
 
 class Last(TypedDict):
     """With the last events, this many."""
 
-    last: int
+    last: ReadOnly[int]
 
 
 #: Where a group or a reader starts. A `datetime` is one with a time zone.

@@ -191,6 +191,12 @@ pub enum From {
     /// Several edits of a list or set can come as one event with the final value. A position of generation 0
     /// means the current generation.
     Behind(Position),
+    /// With the first change after this revision of the current generation.
+    #[deprecated(
+        since = "0.2.0",
+        note = "use `From::Behind`: a position also notices that the history has changed"
+    )]
+    Revision(u64),
 }
 
 /// What to watch.

@@ -246,6 +246,7 @@ impl Map {
         let now = shared.engine.now();
         let view = shared.local.attach(&channel);
         let (link, begins) = (shared.link.clone(), channel.clone());
+        #[allow(deprecated, reason = "the variant still has to work")]
         match options.from {
             From::Now => channel.start_with_events([Event::Synced { revision: view.position.revision }]),
             From::Snapshot if view.entries.len() <= AT_ONCE || shared.is_closed() => {
@@ -254,6 +255,10 @@ impl Map {
             From::Snapshot => shared.tasks.spawn(async move { begins.start_with_snapshot(view, now) }),
             From::Behind(from) => shared.tasks.spawn(async move {
                 let events = past(&*link, from, &view, now).await;
+                begins.start_with_events(events);
+            }),
+            From::Revision(revision) => shared.tasks.spawn(async move {
+                let events = past(&*link, Position { generation: 0, revision }, &view, now).await;
                 begins.start_with_events(events);
             }),
         }

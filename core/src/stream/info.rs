@@ -106,6 +106,12 @@ impl Stream {
         deleted.await.map_err(|error: Error| error.at("stream.delete_group", self.name()))
     }
 
+    /// Is the deprecated name of [`Stream::delete_group`].
+    #[deprecated(since = "0.2.0", note = "use `delete_group`")]
+    pub async fn disband(&self, group: &str) -> Result<bool> {
+        self.delete_group(group).await
+    }
+
     /// Closes the stream everywhere in this client: readers end, and sinks leave their groups. A second call
     /// does nothing.
     pub async fn close(&self) {

@@ -16,6 +16,7 @@
 //! 7. **Failover.** If a consumer dies, other consumers get its events after about five seconds.
 
 mod buffer;
+mod deprecated;
 mod event;
 mod info;
 mod local;
@@ -36,6 +37,7 @@ pub use crate::model::stream::cursor::Gap;
 pub use crate::model::stream::log::{Retention, WhenBehind};
 pub use crate::model::stream::record::EventId;
 pub use crate::model::stream::settings::{Order, Start};
+pub use deprecated::StepBuilder;
 pub use event::{Event, Item};
 pub use info::{GroupInfo, StreamInfo};
 pub use merge::{MAX_WAIT, Merged, MergedReader, merge};

@@ -112,7 +112,8 @@ pub struct PublishOptions {
 }
 
 impl PublishOptions {
-    /// Adds a header.
+    /// Adds a header. Names that begin with `ponos-` are those that Ponos gives to dead letters and requests. Such an event can be
+    /// published again with its headers; if it is given up, they are replaced.
     #[must_use]
     pub fn header(mut self, name: &str, value: impl Into<Bytes>) -> Self {
         self.headers.push((name.to_owned(), value.into()));
@@ -165,13 +166,6 @@ impl PublishOptions {
             }
         }
         for (name, _) in &self.headers {
-            if name.starts_with(OURS) {
-                let message = format!(
-                    "the header {name:?}: names that begin with {OURS:?} are kept for what ponos itself says of an \
-                     event; choose another"
-                );
-                return Err(Error::invalid(message));
-            }
             if name.is_empty() || name.len() > MAX_HEADER {
                 return Err(Error::invalid(format!("the header {name:?} must have 1 to {MAX_HEADER} bytes")));
             }

@@ -2,6 +2,7 @@
 
 mod conformance;
 mod costs;
+mod deprecated;
 mod endings;
 mod far;
 mod load;

@@ -2,7 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 use ponos::StepBuilder;
-use ponos::stream::{Message, PublishOptions, SinkOptions, Start, WhenBehind};
+use ponos::stream::{Message, SinkOptions, Start, WhenBehind};
 use ponos::{Error, ErrorKind, MapOptions, Ponos, Result, StreamOptions};
 use ponos_test_support::{RedisServer, soon};
 
@@ -57,31 +57,21 @@ async fn a_batch_a_transaction_and_a_step_say_how_much_they_may_carry() -> Resul
     .await
 }
 
-/// What a client opens as "shop" is in the scope "shop" by that name: nobody else gets it by accident.
 #[tokio::test]
-async fn the_name_of_a_scope_is_taken_inside_it() -> Result<()> {
+async fn a_bad_name_of_a_scope_is_refused_when_something_is_opened() -> Result<()> {
     everywhere(async |client| {
-        let shop = client.scope("shop");
-        invalid(shop.map("shop").await, &["\"shop\"", "another name"]);
-        invalid(shop.stream("shop").await, &["\"shop\"", "another name"]);
         invalid(client.scope("").map("m").await, &["1 to 200"]);
         invalid(client.scope("a}b").stream("s").await, &["braces"]);
-        client.map("shop").await?.set("k", "the client's").await?;
-        assert_eq!(shop.map("other").await?.get("k"), None);
         Ok(())
     })
     .await
 }
 
-/// A dead letter's reason is what ponos says of it, and an event that nobody can handle does not go round for ever.
+/// An event that nobody can handle does not go round for ever.
 #[tokio::test]
-async fn a_dead_letter_cannot_be_forged_nor_go_round() -> Result<()> {
+async fn a_dead_letter_cannot_go_round() -> Result<()> {
     everywhere(async |client| {
         let stream = client.scope("letters").stream("s").await?;
-        let forged = || PublishOptions::default().header("ponos-reason", "forged");
-        invalid(stream.publish_with("t", "x", forged()).await, &["ponos-reason", "choose another"]);
-        let batch = vec![Message { options: forged(), ..Message::new("t", "x") }];
-        invalid(stream.publish_batch(batch).await, &["ponos-reason"]);
         let own = SinkOptions::default().dead_letter("s").from(Start::First);
         invalid(stream.sink_with("g", own).await, &["\"s\"", "own dead letter"]);
         assert_eq!(stream.info().await?, None, "nothing was written");

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 
-use crate::docs::camel;
+use crate::docs::{ACK, camel};
 use crate::surface::{Object, Operation, Surface};
 
 /// Names that do not follow from the description.
@@ -91,7 +91,9 @@ impl<'a> Names<'a> {
                     "\n## {title}\n\n| what it does | Rust | Python | Node | Go |\n|---|---|---|---|---|"
                 );
             }
-            let about = operation.docs.split("\n\n").next().unwrap_or_default();
+            // The page names the method of one event.
+            let docs = if operation.id == "sink.ack" { ACK } else { &operation.docs };
+            let about = docs.split("\n\n").next().unwrap_or_default();
             let does = about.split_once(". ").map_or(about, |(first, _)| first);
             let does = does.lines().collect::<Vec<_>>().join(" ").trim_end_matches('.').replace('|', "\\|");
             let _ = writeln!(out, "| {does} | `{}` |", names.join("` | `"));

@@ -46,7 +46,7 @@ impl Words for Node {
     }
 
     fn heading(&self, name: &str) -> String {
-        format!("*{name}*:")
+        if name == "Deprecated" { "@deprecated".to_owned() } else { format!("*{name}*:") }
     }
 }
 

@@ -124,7 +124,7 @@ impl Reader {
             self.surface.records.insert(name, records::record(item, &of));
             return;
         }
-        let mut options = Options { docs: docs(&item.attrs), fields: Vec::new() };
+        let mut options = Options { docs: docs(&item.attrs), fields: Vec::new(), hidden: Vec::new() };
         for field in &fields.named {
             let Some(ident) = &field.ident else { continue };
             self.documented(&field.attrs, ident.span(), &format!("{name}.{ident}"));
@@ -135,7 +135,9 @@ impl Reader {
                     self.refuse(ident.span(), format!("{name}.{ident} {wrong}"));
                 }
                 Ok(kind) => {
-                    options.fields.push(Field { name: ident.to_string(), kind, docs: docs(&field.attrs) });
+                    let list =
+                        if is_hidden(&field.attrs) { &mut options.hidden } else { &mut options.fields };
+                    list.push(Field { name: ident.to_string(), kind, docs: docs(&field.attrs) });
                 }
                 Err(unknown) => self.refuse(field.ty.span(), unknown),
             }
@@ -231,12 +233,15 @@ impl Reader {
         let public = !is_hidden(attributes);
         let body = body.to_token_stream().to_string().replace(' ', "");
         let calls_with = body.contains(&format!(".{function}_with("));
-        let (result, docs) = (result(&signature.output), docs(attributes));
+        let (result, deprecated) = (result(&signature.output), texts(attributes, "deprecated").next());
+        let docs = docs(attributes)
+            + &deprecated.as_ref().map(|note| format!("\n\n*Deprecated*: {note}.")).unwrap_or_default();
         Some(Operation {
             id,
             function,
             place,
             public,
+            deprecated,
             waits,
             on_object,
             writes,
@@ -274,8 +279,13 @@ fn result(output: &syn::ReturnType) -> String {
 
 /// The text of the documentation.
 pub(crate) fn docs(attributes: &[Attribute]) -> String {
-    let line = |attribute: &Attribute| match &attribute.meta {
-        Meta::NameValue(named) if named.path.is_ident("doc") => match &named.value {
+    texts(attributes, "doc").collect::<Vec<_>>().join("\n")
+}
+
+/// The texts of the attributes `#[name = "text"]`.
+fn texts(attributes: &[Attribute], name: &str) -> impl Iterator<Item = String> {
+    let line = move |attribute: &Attribute| match &attribute.meta {
+        Meta::NameValue(named) if named.path.is_ident(name) => match &named.value {
             Expr::Lit(text) => match &text.lit {
                 Lit::Str(text) => Some(text.value().trim().to_owned()),
                 _ => None,
@@ -284,7 +294,7 @@ pub(crate) fn docs(attributes: &[Attribute]) -> String {
         },
         _ => None,
     };
-    attributes.iter().filter_map(line).collect::<Vec<_>>().join("\n")
+    attributes.iter().filter_map(line)
 }
 
 /// What `#[doc(…)]` says besides text: names, each with its value if it has one.
@@ -338,6 +348,15 @@ mod tests {
         );
         assert_eq!(operation.arguments.len(), 2);
         assert_eq!(surface.operations().count(), 1);
+    }
+
+    #[test]
+    fn a_deprecated_operation_says_what_to_use() {
+        let surface = read("impl Map {\n/// Puts.\n#[deprecated = \"use `set`\"]\npub fn put(&self) {}\n}")
+            .expect("right");
+        let (_, operation) = surface.operations().next().expect("one");
+        assert_eq!(operation.deprecated.as_deref(), Some("use `set`"));
+        assert_eq!(operation.docs, "Puts.\n\n*Deprecated*: use `set`.");
     }
 
     #[test]

@@ -10,6 +10,7 @@ use crate::surface::{Choice, Field, Member, Object, Operation, Options, Record, 
 use crate::types::Type;
 
 const HEAD: &str = "//! @generated from `api/` by `make generate`: the operations by name, and their options.
+#![allow(deprecated, reason = \"deprecated operations still have to work\")]
 
 use ponos::model::map::op::Op;
 use ponos::{Condition, Error, Result};
@@ -177,8 +178,11 @@ fn begin(out: &mut String, object: Option<&Object>, operation: &Operation) {
 
 fn options(out: &mut String, name: &str, options: &Options, surface: &Surface) {
     let _ = writeln!(out, "\nimpl Options for api::{name} {{");
+    if !options.hidden.is_empty() {
+        let _ = writeln!(out, "const HIDDEN: usize = {};", options.hidden.len());
+    }
     out.push_str("const NAMES: &'static [(&'static str, Option<&'static str>)] = &[\n");
-    for Field { name: field, kind, .. } in surface.each(&options.fields) {
+    for Field { name: field, kind, .. } in surface.each(&options.fields).into_iter().chain(&options.hidden) {
         let wanted = match kind {
             Type::Needed(inner) => format!("Some(<{} as Argument>::WANTED)", inner.name()),
             _ => "None".to_owned(),
@@ -186,7 +190,7 @@ fn options(out: &mut String, name: &str, options: &Options, surface: &Surface) {
         let _ = writeln!(out, "({field:?}, {wanted}),");
     }
     out.push_str("];\n\nfn read(args: &mut Args) -> Result<Self> {\nOk(Self {\n");
-    for Field { name: field, kind, .. } in &options.fields {
+    for Field { name: field, kind, .. } in options.fields.iter().chain(&options.hidden) {
         let _ = match kind {
             Type::All(_) => writeln!(out, "{field}: Options::read(args)?,"),
             _ if kind.may_be_absent() => writeln!(out, "{field}: args.option({field:?})?,"),

@@ -162,6 +162,8 @@ pub(crate) struct Operation {
     pub(crate) place: String,
     /// Whether languages have it under this name; else it is a part of what they have.
     pub(crate) public: bool,
+    /// What to use instead, if it is deprecated.
+    pub(crate) deprecated: Option<String>,
     /// Whether it may have to wait.
     pub(crate) waits: bool,
     /// Whether it is done on an object.
@@ -185,6 +187,8 @@ pub(crate) struct Operation {
 pub(crate) struct Options {
     pub(crate) docs: String,
     pub(crate) fields: Vec<Field>,
+    /// Those that the core reads, and that no language shows.
+    pub(crate) hidden: Vec<Field>,
 }
 
 /// One of them.

@@ -5,7 +5,7 @@ use crate::sizes::lines_of_code;
 use crate::tree;
 
 /// The folders of each binding, and the most lines of code that are written by hand there, in Rust and in its own language. Tests,
-/// benches and generated files do not count. What remains is event loops, codecs, iterators, handlers, and what the language expects
+/// benches, deprecated names and generated files do not count. What remains is event loops, codecs, iterators, handlers, and what the language expects
 /// of data. `tools/apigen` generates only what follows from `bindings-core/src`: code that would be the same for any description
 /// belongs in these folders.
 const BINDINGS: [(&str, usize, &[&str]); 3] = [
@@ -58,6 +58,7 @@ fn lines_within(folders: &[&str]) -> usize {
             && within
             && (is_driver || !source.is_test())
             && !source.is_generated()
+            && !source.is_deprecated()
             && !source.path.contains("/bench/")
     };
     tree::files().iter().filter(counts).map(lines_of_code).sum()

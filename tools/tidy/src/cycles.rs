@@ -26,7 +26,8 @@ type Uses = BTreeMap<String, BTreeMap<String, String>>;
 fn modules_side_by_side_have_no_circle() {
     let mut found = Vec::new();
     for folder in CRATES {
-        let files: Vec<&Source> = tree::rust().filter(|source| !source.is_test()).collect();
+        let files: Vec<&Source> =
+            tree::rust().filter(|source| !source.is_test() && !source.is_deprecated()).collect();
         assert!(files.iter().any(|source| source.path.starts_with(folder)), "there is no code in {folder}");
         found.extend(circles(folder, files));
     }

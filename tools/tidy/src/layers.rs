@@ -27,7 +27,7 @@ const MODELS: &str = "core/crates/";
 
 #[test]
 fn a_module_uses_its_own_layer_and_those_below_it() {
-    let offenders: Vec<String> = core().flat_map(upward).collect();
+    let offenders: Vec<String> = core().filter(|source| !source.is_deprecated()).flat_map(upward).collect();
     expect_none(
         "dependencies of core/src point down (the rows are in tools/tidy/src/layers.rs):",
         &offenders,

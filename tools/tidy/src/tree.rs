@@ -38,6 +38,11 @@ impl Source {
             || self.name().contains(".test.")
     }
 
+    /// Whether it keeps names of earlier releases. Those may lead anywhere, and their number cannot shrink.
+    pub(crate) fn is_deprecated(&self) -> bool {
+        self.name().starts_with("deprecated.")
+    }
+
     /// Whether a tool wrote it, by the sentence that such tools put at the top.
     pub(crate) fn is_generated(&self) -> bool {
         const MARKS: &[&str] =

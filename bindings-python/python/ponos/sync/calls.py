@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
 
 from .._ponos import Handle, StreamEvent
 from ..codec import Held, known, raw
+from ..deprecated import deprecated
 from ..encode import Headers, Topics, encode_all, given, packed
 from ..errors import ClosedError
 from ..records import (
@@ -837,6 +838,14 @@ class Stream(Held[V]):
         Cost: one round trip.
         """
         return do(self._ask, "stream.delete_group", group)
+
+    @deprecated("disband is deprecated: use delete_group")
+    def disband(self, group: str) -> bool:
+        """Is the deprecated name of `delete_group`.
+
+        Deprecated: use `delete_group`.
+        """
+        return do(self._ask, "stream.disband", group)
 
     def reader(
         self, *, from_: Start | None = None, topics: Topics = (), replay: float | None = None
@@ -2018,9 +2027,7 @@ class Task(Held[V]):
     end.
 
     Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
-    Cost: one round trip.
-    Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
-    Cost: two round trips.
+    Cost: one round trip to read it, two to change it.
     """
 
     __slots__ = ()

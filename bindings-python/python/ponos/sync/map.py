@@ -10,6 +10,7 @@ from typing import TypeVar
 
 from .._ponos import Handle
 from ..codec import Codec
+from ..deprecated import renamed
 from ..map import Reads, Snapshot
 from .calls import MapCalls
 from .feeds import Watcher
@@ -62,7 +63,13 @@ class Map(Reads[V], MapCalls[V]):
         """The entries of one revision, in no order: those of a snapshot."""
         return self.snapshot().items()
 
-    def watch(self, *patterns: str, prefix: str | None = None, from_: str | int = "now") -> Watcher[V]:
+    def watch(
+        self,
+        *patterns: str,
+        prefix: str | None = None,
+        from_: str | int = "now",
+        start: str | int | None = None,
+    ) -> Watcher[V]:
         r"""The changes from `from_` on of the keys that match one of `patterns` or begin with `prefix`; of all keys
         without either.
 
@@ -70,7 +77,8 @@ class Map(Reads[V], MapCalls[V]):
         The watcher is registered when this returns. `from_` is `"now"` (a `synced` event, then the changes),
         `"snapshot"` (a `set` for every entry, by key, then `synced`, then the changes), or a `position` (the changes
         after it, then `synced`, then the rest; `resynced` and a `set` for every entry if the log does not reach back so
-        far, or the map has another history by now). A number is a revision of the present generation.
+        far, or the map has another history by now). A number is a revision of the present generation. `start` is the
+        deprecated name of `from_`.
 
         Errors: `InvalidError` for another `from_`; `ClosedError` in a forked child.
         Consistency: an event comes after the local copy shows its change.
@@ -85,6 +93,7 @@ class Map(Reads[V], MapCalls[V]):
                         break
             assert (change.key, change.value, change.old) == ("btc", 64_000, None)
         """
+        from_ = from_ if start is None else renamed("start", "from_", start)
         prefixes = [] if prefix is None else [{"prefix": prefix}]
         return Watcher(self._ask("map.watch", [*patterns, *prefixes] or "*", from_))
 

@@ -12,12 +12,16 @@ const HEAD: &str = r#"// @generated from bindings-core/src/api by `make generate
 
 import type { Values } from "./codec.js";
 import { data, later } from "./data.js";
+import { formerly } from "./deprecated.js";
 import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 "#;
 
 /// Records that Node has in another form: one of several, and what a reader makes of it.
 const BY_HAND: &[&str] = &["Status"];
+
+/// Fields that had another name in an earlier release: the record, the field, and that name.
+const RENAMED: &[(&str, &str, &str)] = &[("Edited", "len", "size"), ("Entry", "expires", "deadline")];
 
 /// Choices that cross by number among events, and what their words are called together.
 const NUMBERED: &[(&str, &str)] = &[("EventKind", "EVENT_KINDS"), ("Reason", "REASONS"), ("Shape", "SHAPES")];
@@ -144,6 +148,7 @@ fn record(
         let _ = writeln!(out, "  readonly kind: {kind:?};");
     }
     let (mut names, mut taken, mut made) = (Vec::new(), Vec::new(), Vec::new());
+    let renamed = RENAMED.iter().find(|(record, ..)| *record == name);
     let (mut late, mut later) = (String::new(), String::new());
     for field in record.fields.shown() {
         let value = record.fields.shape_of(field).is_some();
@@ -153,6 +158,9 @@ fn record(
         let docs = &record.fields.0.iter().find(|known| camel(&known.name) == field.trim_end_matches("Ms"));
         let docs = docs.map(|field| field.docs.as_str()).unwrap_or_default();
         let _ = writeln!(out, "{}  readonly {field}: {kind};", comment(words, "  ", docs, None));
+        if let Some((.., former)) = renamed.filter(|(_, known, _)| *known == field) {
+            let _ = writeln!(out, "  /** @deprecated Use `{field}`. */\n  readonly {former}: {kind};");
+        }
         taken.push(format!("{field}: {crosses}"));
         if value && kind.contains("undefined") {
             // A value that the codec cannot read must not make a write that is done look failed.
@@ -183,9 +191,10 @@ fn record(
     let head = format!(
         "export const {reads} = {generic}([{names}]: {name}Fields{crossing}{values}): {name}{generic} =>"
     );
-    let _ = match late.is_empty() {
-        true => writeln!(out, "{head} data({{ {made} }});"),
-        false => writeln!(
+    let _ = match (late.is_empty(), renamed) {
+        (true, None) => writeln!(out, "{head} data({{ {made} }});"),
+        (true, Some((_, now, was))) => writeln!(out, "{head} formerly(data({{ {made} }}), {was:?}, {now});"),
+        (false, _) => writeln!(
             out,
             "{head} {{\n  {late}  const record = {{ {made} }} as {name}{generic};\n  {later}  return data(record, true);\n}};"
         ),

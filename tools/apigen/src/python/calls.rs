@@ -27,6 +27,7 @@ from ._ponos import Delivery, Handle, StreamEvent
 from .encode import Headers, Topics, encode_all, given, packed
 from .feeds import Reader, Sink
 from .codec import Held, known, raw
+from .deprecated import deprecated
 from .errors import ClosedError
 from .record import adopt
 from .records import RECORDS
@@ -329,6 +330,9 @@ fn method(
     let is_property = !operation.waits
         && operation.arguments.is_empty()
         && ["bool", "int", "str", "V", "V | None"].contains(&&*returned);
+    if let Some(note) = &operation.deprecated {
+        let _ = write!(out, "\n    @deprecated(\"{function} is deprecated: {}\")", note.replace('`', ""));
+    }
     let _ = writeln!(
         out,
         "\n    {}def {function}({takes}) -> {returned}:\n        {}\n        {read}",

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar
 
+from .deprecated import Unpackable
 from .encode import Headers
 from .record import Data
 
@@ -27,6 +28,9 @@ N = TypeVar("N", int, float)
 
 /// Records that Python has as text.
 const TEXT: &[&str] = &["Position"];
+
+/// Records that were named tuples in an earlier release.
+const TUPLES: &[&str] = &["Status"];
 
 const LATER: &str = "It is decoded when it is first asked for.";
 const VALUE: &str = "The value, decoded when it is first asked for; of a list a list, of a set a frozen set.";
@@ -79,7 +83,9 @@ pub(super) fn made(surface: &Surface, name: &str, found: &str) -> String {
 fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Result<(), String> {
     let generic = if record.any.is_some() { ", Generic[N]" } else { "" };
     let docs = docstring(&record.docs, &[], None, "    ");
-    let _ = writeln!(out, "\n\n@dataclass(frozen=True)\nclass {name}(Data{generic}):\n    {docs}\n");
+    let (eq, base) = if TUPLES.contains(&name) { (", eq=False", ", Unpackable") } else { ("", "") };
+    let _ =
+        writeln!(out, "\n\n@dataclass(frozen=True{eq})\nclass {name}(Data{base}{generic}):\n    {docs}\n");
     if let Some(kind) = &record.kind {
         let _ = writeln!(out, "    kind: ClassVar[Literal[{kind:?}]] = {kind:?}");
     }

@@ -11,7 +11,10 @@ const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Literal, TypeAlias, TypedDict
+from typing import TYPE_CHECKING, Literal, TypeAlias, TypedDict
+
+if TYPE_CHECKING:
+    from typing_extensions import ReadOnly
 "#;
 
 /// The whole file.
@@ -30,7 +33,7 @@ pub(crate) fn starts(surface: &Surface, root: &Path) -> Result<String, String> {
         };
         let unit = "seconds since 1970, or a `datetime` with a time zone";
         let docs = docstring(&place.docs.replace("milliseconds since 1970", unit), &[], None, "    ");
-        let _ = writeln!(out, "\n\nclass {name}(TypedDict):\n    {docs}\n\n    {word}: {kind}");
+        let _ = writeln!(out, "\n\nclass {name}(TypedDict):\n    {docs}\n\n    {word}: ReadOnly[{kind}]");
         kinds.push(name);
     }
     let _ = writeln!(

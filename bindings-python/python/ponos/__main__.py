@@ -1,0 +1,6 @@
+"""`python -m ponos` is the command `ponos`."""
+
+from .cli import main
+
+if __name__ == "__main__":
+    main()
