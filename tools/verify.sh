@@ -92,7 +92,7 @@ go_vet() {
 }
 
 check_go() {
-    local sources=(bindings-go tests/drivers/go)
+    local sources=(bindings-go tests/drivers/go tools/api/go)
     if [ ! -d bindings-go ]; then
         skip "go" "there is no bindings-go yet"
         return
@@ -114,5 +114,6 @@ check_rust
 check_python
 check_node
 check_go
+stage "released APIs" tools/api.sh
 stage "licences" licences
 tally

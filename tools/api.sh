@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# Keeps the public API of every release: tools/api/main.py says how.
+#   tools/api.sh [python|node|go|rust]…     fails if something of a listing in tests/api is gone or narrower
+#   tools/api.sh --write RELEASE            lists the API of this tree as that of a release
+set -euo pipefail
+cd "$(dirname "$0")/.."
+if [ ! -x .venv/bin/python ]; then
+    echo "there is no .venv: run make setup" >&2
+    exit 1
+fi
+PYTHONDONTWRITEBYTECODE=1 exec .venv/bin/python tools/api/main.py "$@"
