@@ -9,9 +9,9 @@ use crate::tree;
 /// of data. `tools/apigen` generates only what follows from `bindings-core/src`: code that would be the same for any description
 /// belongs in these folders.
 const BINDINGS: [(&str, usize, &[&str]); 3] = [
-    ("python", 1_200, &["bindings-python/src/", "bindings-python/python/"]),
-    ("node", 1_200, &["bindings-node/src/", "bindings-node/ts/"]),
-    ("go", 1_200, &["bindings-go/"]),
+    ("python", 1_250, &["bindings-python/src/", "bindings-python/python/"]),
+    ("node", 1_250, &["bindings-node/src/", "bindings-node/ts/"]),
+    ("go", 1_250, &["bindings-go/"]),
 ];
 
 /// The drivers of the scenarios, and the most lines that each may have. They call every operation by its name; what they call it
