@@ -37,7 +37,7 @@ def main() -> None:
         shown = f"{statistics.median(ratios):.3f} | {low:.2f} to {high:.2f} | {best:.3f}"
         lines.append(f"| {program} | {bench}, {unit} | {before:,.0f} | {now:,.0f} | {shown} |")
     table = "\n".join(lines) + "\n"
-    Path("benches/results", f"since-{commit}.md").write_text(table)
+    Path("target/compare", f"since-{commit}.md").write_text(table)
     print(table)
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures this tree beside another commit on one machine: tools/compare.sh COMMIT [ROUNDS] [rust|python|node|go …]. Each program of
 # the one runs right after the same program of the other, as machines change their speed. The ratios go to
-# benches/results/since-COMMIT.md. Peers are left out: they are the same for both.
+# target/compare/since-COMMIT.md. Peers are left out: they are the same for both.
 #
 # The other commit is built in a clone of its own, under target/compare; PONOS_OTHER names one that is there. With PONOS_BUILT=1 both
 # are built already.

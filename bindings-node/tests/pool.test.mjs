@@ -100,6 +100,7 @@ test("SIGTERM drains as the guide shows", () => {
       },
     };
     ${/```js\n(.*?)```/s.exec(guide)[1]}
+    await workUntilSigterm(pool, handlers);
     console.log((await task.info()).state);
     await client.close();`;
   const printed = execFileSync(process.execPath, ["--input-type=module", "--eval", program], LIMIT);

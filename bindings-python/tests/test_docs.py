@@ -37,12 +37,6 @@ def examples():
         blocks = re.findall(r"(?m)(?<=\n\n)(?: {4}.*\n?|\n)+", text + "\n")
         if blocks:
             yield pytest.param(inspect.cleandoc("\n" + "".join(blocks)), id=name)
-    for page in ("connecting.md", "maps.md", "streams.md", "values.md"):
-        text = (Path(__file__).parents[2] / "docs" / page).read_text()
-        for number, program in enumerate(re.findall(r"(?s)```python\n(.*?)```", text)):
-            yield pytest.param(program, id=f"{page}-{number}")
-    guide = (Path(__file__).parents[2] / "docs/pool.md").read_text()
-    yield pytest.param(re.findall(r"(?s)## Residents.*?```python\n(.*?)```", guide)[0], id="residents")
 
 
 @pytest.mark.parametrize("program", [*examples()])

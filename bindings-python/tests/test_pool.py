@@ -188,11 +188,6 @@ def test_a_handler_that_blocks_the_loop_and_the_gil_keeps_its_lease_and_is_repor
         ponos.disable_logging()
 
 
-def test_the_program_of_the_guide_prints_what_it_says(python):
-    done = python(PROGRAMS[0])
-    assert done.stdout == re.search(r"```text\n(.*?)```", GUIDE, re.DOTALL)[1], done.stderr
-
-
 #: A handler that returns only when its worker is closing.
 DRAINED = """
 async def main():
@@ -210,7 +205,7 @@ asyncio.run(main())
 
 
 def test_sigterm_drains_as_the_guide_shows():
-    command = [sys.executable, "-c", f"import asyncio, signal, ponos\n{PROGRAMS[1]}{DRAINED}"]
+    command = [sys.executable, "-c", PROGRAMS[1] + DRAINED]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout.readline() == "begun\n"

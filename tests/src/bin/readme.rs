@@ -1,81 +1,181 @@
-//! Runs the programs of the README as they stand there, in each language on the installed packages: all print the same.
+//! Runs the programs of the READMEs and guides as they stand there, on the installed packages: `readme [PAGE…]`.
+//!
+//! A block of `text` after a program is what it has to print. Python and TypeScript are also type-checked, and links are followed.
 #![allow(clippy::print_stdout, reason = "a program prints")]
 
-use std::path::Path;
+use std::fs;
+use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
 use ponos_tests::report::Report;
 
-const WANTED: &str = "btc 64000\nbill 7\n";
+/// Its blocks are files for frameworks, which `tools/runtimes.sh` installs and runs.
+const FRAMEWORKS: &str = "docs/frameworks.md";
+/// Its programs are the README's in the other languages, and print the same.
+const LANGUAGES: &str = "docs/languages.md";
+/// The kinds of blocks that are no programs. Any other kind is run, so a misspelt one fails.
+const NOT_PROGRAMS: [&str; 7] = ["", "text", "sh", "toml", "json", "diff", "lua"];
 
-/// What the program of a ring prints, which is the second one in Python.
-const RING: &str = "admin\n";
+struct Block {
+    /// `page:line`.
+    place: String,
+    language: String,
+    text: String,
+    prints: Option<String>,
+}
 
 fn main() -> ExitCode {
     let root = std::env::var("PONOS_ROOT").unwrap_or_else(|_| ".".to_owned());
-    let root = std::fs::canonicalize(root).expect("PONOS_ROOT is a folder");
-    let readme = std::fs::read_to_string(root.join("README.md")).expect("a README");
-    let mut report = Report::default();
-    let programs = [
-        ("python", 1, WANTED),
-        ("js", 1, WANTED),
-        ("go", 1, WANTED),
-        ("rust", 1, WANTED),
-        ("python", 2, RING),
-    ];
-    for (language, number, wanted) in programs {
-        let program = readme.split(&format!("```{language}\n")).nth(number);
-        let program = program.and_then(|rest| rest.split_once("```")).ok_or("the README has no such program");
-        // Somebody else may have the port.
-        let printed = program.map_err(str::to_owned).and_then(|(program, _)| {
-            run(&root, language, &program.replace("ring://127.0.0.1:7400", "ring://127.0.0.1:0"))
-        });
-        report.add(
-            &format!("{language} {number}"),
-            printed
-                .and_then(|text| if text == wanted { Ok(()) } else { Err(format!("it printed {text:?}")) }),
-        );
+    std::env::set_current_dir(root).expect("PONOS_ROOT is a folder");
+    let installed = fs::canonicalize("target/installed").expect("`make package` has run");
+    for language in ["python", "node", "go"] {
+        let folder = installed.join(language).join("snippets");
+        drop(fs::remove_dir_all(&folder));
+        fs::create_dir(folder).expect("the package of each language is installed");
     }
+    let named: Vec<String> = std::env::args().skip(1).collect();
+    let mut report = Report::default();
+    let mut all = Vec::new();
+    for page in if named.is_empty() { pages() } else { named } {
+        report.add(&format!("links of {page}"), links(&page));
+        if page != FRAMEWORKS && !page.starts_with("docs/internals/") {
+            all.extend(programs(&page));
+        }
+    }
+    let save = |block: &Block| save(&installed, block);
+    let files: Vec<PathBuf> = all.iter().map(save).collect();
+    let with = |extension: &str| -> Vec<&PathBuf> {
+        files.iter().filter(|file| file.extension().is_some_and(|each| each == extension)).collect()
+    };
+    report.add("types of TypeScript", compile_typescript(&installed, &with("mts")));
+    std::thread::scope(|scope| {
+        let mypy = scope.spawn(|| check_python(&installed, &with("py")));
+        for (block, file) in all.iter().zip(&files) {
+            report.add(&block.place, run(&installed, block, file));
+        }
+        report.add("types of Python", mypy.join().expect("the check does not panic"));
+    });
     report.end()
 }
 
-/// What a program prints.
-fn run(root: &Path, language: &str, program: &str) -> Result<String, String> {
-    let installed = root.join("target/installed");
-    let put = |path: &str| {
-        let path = installed.join(path);
-        let folder = path.parent().unwrap_or(&path);
-        std::fs::create_dir_all(folder)
-            .and_then(|()| std::fs::write(&path, program))
-            .map_err(|error| error.to_string())
-    };
-    let mut command = match language {
-        "python" => {
-            let mut python = Command::new(installed.join("python/bin/python"));
-            python.args(["-c", program]);
-            python
+/// The pages at the root, in its folders and in `docs/internals`.
+fn pages() -> Vec<String> {
+    let within =
+        |folder: &Path| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    let folders = within(Path::new(".")).chain([".", "./docs/internals"].map(PathBuf::from));
+    let files = folders.flat_map(|folder| within(&folder).collect::<Vec<_>>());
+    let pages = files.filter(|file| file.extension().is_some_and(|extension| extension == "md"));
+    let mut pages: Vec<String> = pages.map(|page| page.to_string_lossy()[2..].to_owned()).collect();
+    pages.retain(|page| !page.starts_with('.'));
+    pages.sort();
+    pages
+}
+
+fn read(page: impl AsRef<Path>) -> String {
+    fs::read_to_string(&page).unwrap_or_else(|error| panic!("{}: {error}", page.as_ref().display()))
+}
+
+fn programs(page: &str) -> Vec<Block> {
+    let source = read(page);
+    let mut lines = source.lines().zip(1..);
+    let mut blocks: Vec<Block> = Vec::new();
+    while let Some((line, number)) = lines.next() {
+        let Some(language) = line.trim_start().strip_prefix("```") else { continue };
+        let indent = line.len() - line.trim_start().len();
+        let inside = lines.by_ref().take_while(|(line, _)| line.trim() != "```");
+        let text: String = inside.flat_map(|(line, _)| [line.get(indent..).unwrap_or(""), "\n"]).collect();
+        if let Some(before) = blocks.last_mut().filter(|_| language == "text") {
+            before.prints = Some(text.clone());
         }
-        "js" => {
-            put("node/readme.mjs")?;
-            let mut node = Command::new("node");
-            node.arg(installed.join("node/readme.mjs"));
-            node
-        }
-        "go" => {
-            put("go/readme/main.go")?;
-            let mut go = Command::new("go");
-            go.args(["run", "./readme"]).current_dir(installed.join("go"));
-            go.env("GOENV", installed.join("go/goenv"));
-            go
-        }
-        _ => {
-            let here = std::env::current_exe().map_err(|error| error.to_string())?;
-            Command::new(here.with_file_name("readme_program"))
-        }
-    };
-    let output = command.output().map_err(|error| format!("{command:?}: {error}"))?;
-    if !output.status.success() {
-        return Err(String::from_utf8_lossy(&output.stderr).into_owned());
+        let prints = (page == LANGUAGES).then(|| programs("README.md").remove(0).prints).flatten();
+        blocks.push(Block { place: format!("{page}:{number}"), language: language.to_owned(), text, prints });
     }
-    String::from_utf8(output.stdout).map_err(|error| error.to_string())
+    blocks.retain(|block| !NOT_PROGRAMS.contains(&block.language.as_str()));
+    blocks
+}
+
+/// Writes a program where it finds its package, under a name that says where it comes from.
+fn save(installed: &Path, block: &Block) -> PathBuf {
+    let name = block.place.replace(|letter: char| !letter.is_ascii_alphanumeric(), "_");
+    let file = installed.join(match block.language.as_str() {
+        "python" => format!("python/snippets/{name}.py"),
+        "js" if !block.place.starts_with(LANGUAGES) => format!("node/snippets/{name}.mjs"),
+        "js" | "ts" => format!("node/snippets/{name}.mts"),
+        "go" => format!("go/snippets/{name}.go"),
+        _ => return PathBuf::new(),
+    });
+    fs::write(&file, &block.text).expect("the folder can be written to");
+    file
+}
+
+fn run(installed: &Path, block: &Block, file: &Path) -> Result<(), String> {
+    let mut command = Command::new("timeout");
+    command.arg("120");
+    match block.language.as_str() {
+        "python" => command.arg(installed.join("python/bin/python")).arg(file),
+        "js" | "ts" => command.arg("node").arg(file.with_extension("mjs")),
+        "go" => {
+            command.env("GOENV", installed.join("go/goenv")).current_dir(installed.join("go"));
+            command.args(["go", "run"]).arg(file)
+        }
+        "rust" => {
+            let here = std::env::current_exe().map_err(|error| error.to_string())?;
+            command.arg(here.with_file_name("readme_program")).arg(&block.text)
+        }
+        other => return Err(format!("blocks of {other:?} cannot be run")),
+    };
+    let printed = output(&mut command)?;
+    match &block.prints {
+        Some(wanted) if *wanted != printed => Err(format!("it printed {printed:?}, not {wanted:?}")),
+        _ => Ok(()),
+    }
+}
+
+fn check_python(installed: &Path, files: &[&PathBuf]) -> Result<(), String> {
+    if files.is_empty() {
+        return Ok(());
+    }
+    let mut mypy = Command::new(installed.join("python/bin/python"));
+    output(mypy.args(["-m", "mypy", "--strict", "--cache-dir", "target/mypy-snippets"]).args(files)).map(drop)
+}
+
+/// Checks the files, and writes each as JavaScript beside it.
+fn compile_typescript(installed: &Path, files: &[&PathBuf]) -> Result<(), String> {
+    if files.is_empty() {
+        return Ok(());
+    }
+    let modules = fs::canonicalize("bindings-node/node_modules").map_err(|error| error.to_string())?;
+    let flags = "--ignoreConfig --strict --target es2022 --module nodenext --lib esnext --types node";
+    let mut tsc = Command::new("node");
+    tsc.arg(modules.join("typescript/bin/tsc")).args(flags.split(' ')).current_dir(installed.join("node"));
+    output(tsc.arg("--typeRoots").arg(modules.join("@types")).args(files)).map(drop)
+}
+
+fn output(command: &mut Command) -> Result<String, String> {
+    let output = command.output().map_err(|error| format!("{command:?}: {error}"))?;
+    let printed = String::from_utf8_lossy(&output.stdout).into_owned();
+    if output.status.success() {
+        return Ok(printed);
+    }
+    Err(format!("{}\n{printed}{}", output.status, String::from_utf8_lossy(&output.stderr)))
+}
+
+/// Every link within the tree leads to a file, and to a heading if it names one.
+fn links(page: &str) -> Result<(), String> {
+    let text = read(page);
+    let prose: String = text.split("```").step_by(2).flat_map(|part| part.split('`').step_by(2)).collect();
+    let targets = prose.split("](").skip(1).filter_map(|rest| Some(rest.split_once(')')?.0));
+    let is_broken = |target: &&str| {
+        let (file, anchor) = target.split_once('#').unwrap_or((target, ""));
+        let file = if file.is_empty() { page.into() } else { Path::new(page).with_file_name(file) };
+        !file.exists() || (!anchor.is_empty() && !read(file).lines().any(|line| anchor_of(line) == anchor))
+    };
+    let broken: Vec<&str> = targets.filter(|target| !target.contains("://")).filter(is_broken).collect();
+    if broken.is_empty() { Ok(()) } else { Err(format!("these lead nowhere: {}", broken.join(", "))) }
+}
+
+/// The anchor of a heading; empty for other lines.
+fn anchor_of(line: &str) -> String {
+    let heading = line.strip_prefix('#').unwrap_or_default().trim_start_matches('#').trim().to_lowercase();
+    heading.replace(' ', "-").replace(|letter: char| !letter.is_alphanumeric() && !"-_".contains(letter), "")
 }

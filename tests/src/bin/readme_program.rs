@@ -1,4 +1,16 @@
-//! The program in Rust of the README.
+//! The programs in Rust of the docs. It runs the one whose text is its argument.
 #![allow(clippy::print_stdout, reason = "a program prints")]
 
+use std::process::ExitCode;
+
+/// The text of a program, and the program.
+type Program = (&'static str, fn() -> ExitCode);
+
 include!(concat!(env!("OUT_DIR"), "/readme.rs"));
+
+fn main() -> ExitCode {
+    let wanted = std::env::args().nth(1).unwrap_or_default();
+    let program = PROGRAMS.iter().find(|(text, _)| *text == wanted);
+    let (_, run) = program.expect("the program is built in: add its page to tests/build.rs, and build again");
+    run()
+}

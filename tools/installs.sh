@@ -1,0 +1,122 @@
+#!/usr/bin/env bash
+# Installs Ponos as users do, in empty folders outside the checkout, and runs the README's program: tools/installs.sh [LANGUAGE…]
+# The commands are those of the README's table, from a git URL and from a built package. The repository is a copy of this tree as it is now.
+# PONOS_PROFILE is the profile of the packages and of the builds from source: `dist`, or `dev` to try it sooner.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+source tools/stages.sh
+
+root=$PWD
+languages=("$@")
+[ $# -gt 0 ] || languages=(go python node rust)
+export PONOS_PROFILE=${PONOS_PROFILE:-dist}
+scratch=$(mktemp -d)
+export PONOS=$scratch/ponos
+
+# The files that git has or would add, so nothing that was built; the packages lie where the README says.
+snapshot() {
+    mkdir -p "$PONOS/target"
+    git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$PONOS"
+    git -C "$PONOS" init --quiet --initial-branch main
+    git -C "$PONOS" add --all
+    git -C "$PONOS" -c user.name=test -c user.email= commit --quiet --message "The tree under test"
+    ln -s "$root/target/packages" "$PONOS/target/packages"
+}
+
+# block PAGE LANGUAGE: the first block of code in this language.
+block() { awk -v fence="\`\`\`$2" 'inside && $0 == "```" { exit } inside; $0 == fence { inside = 1 }' "$root/$1"; }
+
+# commands LANGUAGE git|package: those of a cell of the README's table, one a line.
+commands() {
+    local column=3
+    [ "$2" = git ] || column=4
+    # shellcheck disable=SC2016 # the backticks are Markdown's
+    grep -i "^| $1 ≥" "$root/README.md" | cut -d '|' -f "$column" | grep -o '`[^`]*`' | tr -d '`'
+}
+
+# What a user has before Ponos: an empty project with the program in it.
+project_python() {
+    python3 -m venv venv
+    PATH=$PWD/venv/bin:$PATH
+    block README.md python >main.py
+    program=(python main.py)
+}
+
+project_node() {
+    npm init --yes >/dev/null
+    block docs/languages.md js >main.mjs
+    program=(node main.mjs)
+}
+
+project_go() {
+    # A cache of its own, or the module of an earlier install would be found there. The README sets git's global options.
+    export GOMODCACHE=$PWD.modules GOFLAGS=-modcacherw GIT_CONFIG_GLOBAL=$PWD.gitconfig GIT_ALLOW_PROTOCOL=file
+    go mod init user
+    block docs/languages.md go >main.go
+    program=(go run .)
+}
+
+project_rust() {
+    cargo init --quiet --vcs none --name user
+    cargo add --quiet tokio --features full
+    block docs/languages.md rust >src/main.rs
+    program=(cargo run --quiet)
+}
+
+# enter LANGUAGE FOLDER
+enter() {
+    mkdir "$scratch/$2"
+    cd "$scratch/$2"
+    # The builds from source share their dependencies, also with the next run.
+    export CARGO_TARGET_DIR=$root/target/installs MATURIN_PEP517_ARGS="--profile $PONOS_PROFILE" PIP_NO_CACHE_DIR=1
+    "project_$1"
+}
+
+prints_what_the_readme_says() {
+    "${program[@]}" >printed
+    block README.md text | diff - printed
+}
+
+# installs LANGUAGE git|package
+installs() {
+    local lines
+    mapfile -t lines < <(commands "$1" "$2")
+    if [ ${#lines[@]} -lt 1 ] || [ ${#lines[@]} -gt 2 ]; then
+        echo "the README has ${#lines[@]} commands for this, not one or two" >&2
+        return 1
+    fi
+    enter "$1" "$1-$2"
+    printf '%s\n' "${lines[@]}" | bash -ex
+    prints_what_the_readme_says
+}
+
+sdist() {
+    enter python python-sdist
+    pip install "$PONOS"/target/packages/ponos-[0-9]*.tar.gz
+    prints_what_the_readme_says
+}
+
+go_without_library() {
+    enter go go-without-library
+    go mod edit -require github.com/ponos-dev/ponos-go@v0.0.0 -replace "github.com/ponos-dev/ponos-go=$PONOS/bindings-go"
+    if go build . 2>errors; then
+        echo "it builds without a library" >&2
+        return 1
+    fi
+    grep 'make setup package' errors || { cat errors && false; }
+}
+
+stage "release" tools/release.sh
+if [ "$stage_status" -eq 0 ]; then
+    stage "copy of the tree" snapshot
+    for language in "${languages[@]}"; do
+        stage "$language from a package" installs "$language" package
+        stage "$language from git" installs "$language" git
+        case $language in
+        python) stage "python from the sdist" sdist ;;
+        go) stage "go without its library" go_without_library ;;
+        esac
+    done
+fi
+rm -rf "$scratch"
+tally
