@@ -55,7 +55,7 @@ go_repository() {
     git rm -r --quiet --ignore-unmatch .
     cp -R "$unpacked"/github.com/*/"ponos-go@v$version"/. .
     git add --all --force
-    git "${author[@]}" commit --quiet --message "Release $version"
+    git "${author[@]}" commit --quiet --allow-empty --message "Release $version"
     git "${author[@]}" tag --annotate --message "Release $version" "v$version"
     echo "release: $repository has the tag v$version"
 }
