@@ -33,7 +33,7 @@ libraries() {
     if [ "$profile" = dev ]; then
         # The features of `cargo test --workspace`, whose core and dependencies are then used as they are. There are no
         # examples to build: asking for them is what makes cargo count the features of dev-dependencies.
-        crates=(--workspace --exclude ponos-benches --examples)
+        crates=(--workspace --exclude ponos-benches --exclude ponos-tidy --examples)
     fi
     RUSTC_WRAPPER=$root/tools/packaging/rustc.sh PONOS_LINKER=$root/tools/packaging/zig.sh \
         cargo build --profile "$profile" --lib "${crates[@]}"

@@ -1,4 +1,4 @@
-//! Ponos: replicated maps and streams for programs in Rust, Python, Node and Go.
+//! Ponos: replicated maps, streams, worker pools and rings for programs in Rust, Python, Node and Go.
 //!
 //! - A [`Map`] is a replicated key-value store: every process reads its own copy without a round trip, writes
 //!   are atomic, and changes arrive in order, with their data, without gaps.

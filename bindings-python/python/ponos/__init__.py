@@ -1,4 +1,4 @@
-"""Ponos: replicated maps and streams for asyncio, embedded or on Redis, shared with Rust, Node and Go.
+"""Ponos: replicated maps, streams, worker pools and rings for asyncio, shared with Rust, Node and Go.
 
 Every node reads its own copy with no round trip; writes are atomic; changes arrive in order, with data, without gaps.
 

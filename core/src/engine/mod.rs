@@ -1,6 +1,6 @@
 //! Where the truth of maps, streams and pools lives: the contract of an engine, and the engines.
 //!
-//! An engine does five things for a map and nothing else; what it does for a stream is in [`stream`], and for a pool in
+//! What an engine does for a map is in [`MapEngine`]; what it does for a stream is in [`stream`], and for a pool in
 //! [`pool`]. It holds no retries, no deadlines and no user events: those are above it, once for all engines. `testkit` (a
 //! feature) checks the rules below.
 //!
