@@ -1,5 +1,7 @@
 //! The client: opens an engine by URL and gives out handles by name.
 
+mod destroy;
+
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -268,7 +270,7 @@ impl Ponos {
                 opened.await.map(Arc::new)
             })
             .await?;
-        if *shared.options() != options {
+        if shared.options().listed() != options.listed() {
             return Err(differs("map", shared.options().listed(), options.listed()));
         }
         Ok(Map { shared: shared.clone() })
@@ -303,7 +305,7 @@ impl Ponos {
             stream::Shared::open(engine, id, options.clone(), timeout, max_value, gate)
         };
         let shared = cell.get_or_try_init(open).await?;
-        if *shared.options() != options {
+        if shared.options().listed() != options.listed() {
             return Err(differs("stream", shared.options().listed(), options.listed()));
         }
         Ok(Stream { shared: shared.clone() })

@@ -11,6 +11,7 @@
 use smol_str::SmolStr;
 
 use super::Reply;
+use crate::error::Error;
 use crate::model::pool::cells::Board;
 use crate::model::pool::cells::{Cell, News, Redraw, Verdict, Write};
 use crate::model::pool::limit::Meter;
@@ -103,4 +104,9 @@ pub trait PoolEngine: Send + Sync {
 
     /// Some cells, from `cursor` on (0 to begin). One that exists throughout the scan is given at least once.
     fn scan(&self, slot: SlotId, cursor: u64) -> Reply<'_, Page>;
+
+    /// Deletes the board and all cells; returns whether there were any.
+    fn destroy(&self) -> Reply<'_, bool> {
+        Box::pin(std::future::ready(Err(Error::invalid("this engine cannot destroy pools"))))
+    }
 }

@@ -87,7 +87,14 @@ pub trait StreamEngine: Send + Sync {
     /// Where the stream is; `None` if it does not exist.
     fn tail(&self) -> Reply<'_, Option<Tail>>;
 
-    /// Events from the number `from` on, in order: about `most` of them, or none if there are no more.
+    /// Does one bounded step of the migration of a stream whose [`tail`](Self::tail) says that its format is outdated; returns
+    /// whether the migration is complete.
+    fn migrate(&self) -> Reply<'_, bool> {
+        Box::pin(std::future::ready(Ok(true)))
+    }
+
+    /// Events from the number `from` on, in order: about `most` of them, or none if there are no more. Unreadable events
+    /// are left out, and a batch follows them, which may be empty.
     fn read(&self, from: u64, most: usize) -> Reply<'_, Vec<Batch>>;
 
     /// The number of the first event that was appended at `at` (milliseconds) or later, or of the next one.

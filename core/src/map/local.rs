@@ -31,7 +31,7 @@ use crate::time::{self, Instant};
 pub enum Status {
     /// It is up to date: changes arrive as they happen.
     Live,
-    /// The engine cannot be reached: reads show the last known state.
+    /// The engine cannot be reached, or the stored map cannot be read: reads show the last known state.
     Stale {
         /// Since when: milliseconds since 1970, by the local clock.
         since: u64,

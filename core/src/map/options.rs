@@ -8,7 +8,7 @@ use crate::error::{Error, Result};
 use crate::model::map::filter::Filter;
 use crate::model::map::op::Condition;
 use crate::model::map::value::Position;
-use crate::model::name;
+use crate::model::{format, name};
 
 /// How to open a map.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,7 +65,11 @@ impl MapOptions {
     /// All options with their names, for errors.
     pub(crate) fn listed(&self) -> [(&'static str, String); 3] {
         let Self { codec, ordered, watch_queue } = self;
-        [("codec", codec.clone()), ("ordered", ordered.to_string()), ("watch_queue", watch_queue.to_string())]
+        [
+            ("codec", format::canonical_codec(codec).to_owned()),
+            ("ordered", ordered.to_string()),
+            ("watch_queue", watch_queue.to_string()),
+        ]
     }
 }
 

@@ -1,7 +1,7 @@
 //! What all handles of one map in one client share: its replica, its link to the engine, its task.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use tracing::Instrument;
@@ -61,6 +61,18 @@ impl Shared {
         tasks.spawn(task.run());
         let (gate, seq) = (Gate::default(), AtomicU64::new(0));
         Ok(Self { id, options, timeout, max_value, engine, link, local, tasks, gate, client, seq })
+    }
+
+    /// Destroys a map without loading it; returns whether it existed.
+    pub(crate) async fn destroy(engine: &dyn Engine, id: MapId) -> Result<bool> {
+        let link = engine.map(id, Weak::<LocalMap>::new()).await?;
+        let existed = match link.tip().await {
+            Err(error) if error.passes() => return Err(error),
+            tip => !matches!(tip, Ok(None)),
+        };
+        let id = OpId { writer: time::random_u64(), seq: 1 };
+        link.write(Request { id, write: Write::Destroy, retry_after: None }).await?;
+        Ok(existed)
     }
 
     /// Whether it was closed, or the runtime that it was opened in has ended.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::local::{Cause, LocalMap, Need, Status};
 use crate::engine::{Engine, Log, MapEngine, MapId, Page, Request, Scanned, Sink, Source, Tip};
 use crate::error::{Error, Result};
+use crate::model::format;
 use crate::model::map::change::Batch;
 use crate::model::map::join::Join;
 use crate::model::map::op::Op;
@@ -73,8 +74,23 @@ impl Task {
             };
             if let Err(error) = work {
                 tracing::debug!(map = self.id.name, %error, "map repair failed, will try again");
+                if !error.passes() {
+                    self.wait_until_readable(&error).await;
+                }
                 self.local.ask(need.max(Need::Repair));
                 time::sleep(time::jitter(PAUSE)).await;
+            }
+        }
+    }
+
+    /// Keeps the last state while the stored map is damaged, or has a newer format or another codec.
+    async fn wait_until_readable(&self, error: &Error) {
+        tracing::warn!(map = self.id.name, %error, "the map cannot be read: reads show its last state");
+        self.local.set_status(Status::Stale { since: time::wall_ms() });
+        loop {
+            time::sleep(time::jitter(SILENCE)).await;
+            if checked_tip(&*self.link, &self.id).await.is_ok() {
+                return;
             }
         }
     }
@@ -99,6 +115,9 @@ impl Task {
         }
         loop {
             for batch in &page.batches {
+                if self.has_hole_before(batch) {
+                    return self.rejoin(Cause::Trimmed).await;
+                }
                 self.local.batch(batch, Source::Push);
             }
             match (self.local.need(), page.next) {
@@ -112,6 +131,13 @@ impl Task {
                 }
             }
         }
+    }
+
+    /// Whether the log lacks changes between the replica and a batch of it: they are unreadable, or were just trimmed.
+    fn has_hole_before(&self, batch: &Batch) -> bool {
+        let known = self.local.position();
+        let is_later = batch.changes.first().is_some_and(|first| first.revision > known.revision + 1);
+        is_later && batch.generation == known.generation && self.local.need().0 <= Need::Repair
     }
 
     /// Where to read the log from: for a map that did not exist so far, from the first change of its life.
@@ -145,9 +171,14 @@ impl Task {
         if matches!(self.local.status(), Status::Stale { .. }) {
             return Ok(()); // the engine will say when it is back
         }
-        match self.stand(self.local.position()).await? {
+        let before = self.local.position();
+        match self.stand(before).await? {
             Standing::Current => Ok(()),
-            Standing::Behind => self.repair().await,
+            Standing::Behind => {
+                self.repair().await?;
+                // The end of the log is unreadable.
+                if self.local.position() == before { self.rejoin(Cause::Trimmed).await } else { Ok(()) }
+            }
             Standing::Forked => self.rejoin(Cause::Forked).await,
             Standing::NewGeneration if self.local.position().generation == 0 => self.repair().await,
             Standing::NewGeneration => self.rejoin(Cause::NewGeneration).await,
@@ -207,17 +238,12 @@ impl Task {
 /// more effects than there are keys: the server reads it in a tenth of the time that a scan takes.
 pub(super) async fn load(link: &dyn MapEngine, id: &MapId) -> Result<Snapshot> {
     for attempt in 0..LOADS {
-        let (tip, replayable) = tokio::join!(link.tip(), link.replayable());
+        let (tip, replayable) = tokio::join!(checked_tip(link, id), link.replayable());
         let (Some(tip), replayable) = (tip?, replayable?) else { return Ok(Snapshot::default()) };
-        if tip.codec != id.codec {
-            let message =
-                format!("the map's codec is {:?}, not {:?}; open it with that one", tip.codec, id.codec);
-            return Err(Error::invalid(message));
-        }
         if attempt == 0 && tip.position.revision <= replayable {
             let birth = Position { revision: 0, ..tip.position };
             let replayed = catch_up(link, Join::start(birth, OpId::default()), replayable).await?;
-            if let Some(snapshot) = replayed {
+            if let Some(snapshot) = replayed.filter(|snapshot| snapshot.position >= tip.position) {
                 return Ok(snapshot);
             }
         }
@@ -230,6 +256,13 @@ pub(super) async fn load(link: &dyn MapEngine, id: &MapId) -> Result<Snapshot> {
         "the map changes faster than it can be loaded: its log was trimmed under {LOADS} attempts; \
          open it with a larger log_len"
     )))
+}
+
+/// The newest position of a map that has the caller's codec.
+async fn checked_tip(link: &dyn MapEngine, id: &MapId) -> Result<Option<Tip>> {
+    let tip = link.tip().await?;
+    tip.iter().try_for_each(|tip| format::check_codec("map", &tip.codec, &id.codec))?;
+    Ok(tip)
 }
 
 /// Reads the entries, while writes may overlap.

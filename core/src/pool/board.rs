@@ -1,10 +1,9 @@
 //! Changes of the board of a pool: taken on a copy of it, and made if nobody was faster.
 
 use crate::engine::pool::PoolEngine;
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::model::pool::NodeId;
-use crate::model::pool::cells::Board;
-use crate::model::pool::cells::Redraw;
+use crate::model::pool::cells::{self, Board, Redraw};
 use crate::model::pool::store::{Store, difference};
 use crate::time;
 
@@ -23,8 +22,7 @@ pub(super) struct Nodes {
 /// The store that a board stands for.
 pub(super) fn read(board: &Board) -> Result<Store> {
     let mut store = Store::copy();
-    let foreign = || Error::internal("the board of the pool is not one that this version of ponos can read");
-    store.put_board(board).ok_or_else(foreign)?;
+    store.put_board(board).map_err(|why| why.error("the pool"))?;
     Ok(store)
 }
 
@@ -38,21 +36,24 @@ pub(super) async fn change<T>(
 ) -> Result<Option<(T, Drawn)>> {
     loop {
         let is_new = known.is_none();
-        let (from, board) = match known.take() {
+        let (from, mut board) = match known.take() {
             Some(known) => known,
             None => engine.board().await?,
         };
         let mut store = read(&board)?;
+        // Only what the step changes is written: the other cells keep what a later release has added.
+        let known_cells = |store: &Store| if store.is_founded() { store.board() } else { Board::new() };
+        let before = known_cells(&store);
         let value = step(&mut store)?;
-        let after = if store.is_founded() { store.board() } else { Board::new() };
-        let cells = difference(&board, &after);
+        let cells = difference(&before, &known_cells(&store));
         if cells.is_empty() {
             return Ok(Some((value, (from, board))));
         }
         let to = time::random_u64().max(1);
         let Nodes { come, gone, dead } = nodes.clone();
+        cells::set(&mut board, &cells);
         if engine.redraw(Redraw { from, to, cells, dead, come, gone }).await? {
-            return Ok(Some((value, (to, after))));
+            return Ok(Some((value, (to, board))));
         }
         // Somebody was faster, or one that is to be dead lives: who has looked just now has seen all others.
         if is_new && !nodes.dead.is_empty() {

@@ -38,6 +38,7 @@ mod resident;
 mod schedule;
 mod shared;
 mod task;
+mod unreadable;
 pub(crate) mod worker;
 mod workers;
 mod zones;

@@ -225,7 +225,8 @@ impl Pool {
             let _pass = self.shared.enter()?;
             let now = self.shared.engine.now();
             let remove = |store: &mut Store| Ok(((), store.remove_schedule(now, 0, name)?));
-            self.find((name, vec![schedule_cell(name)]), remove).await.map(drop).map_err(missing)
+            let find = || self.find((name, vec![schedule_cell(name)]), remove);
+            self.shared.deleting_unreadable(find).await.map_err(missing)
         };
         removed.await.map_err(|error| error.at("pool.unschedule", self.name()))
     }
@@ -248,7 +249,9 @@ impl Pool {
     /// *Cost*: it reads all tasks of the pool, some hundreds at a time.
     pub async fn schedules(&self) -> Result<Vec<ScheduleInfo>> {
         let info = |slot, name: &str, cell: &[u8]| {
-            store::schedule(name, cell).map(|(name, schedule)| ScheduleInfo::new(slot, name, schedule))
+            name.strip_prefix('s')?;
+            let (name, schedule) = store::schedule(name, cell).or_else(|| self.left_out(slot, name))?;
+            Some(ScheduleInfo::new(slot, name, schedule))
         };
         let mut all =
             self.scan(usize::MAX, info).await.map_err(|error| error.at("pool.schedules", self.name()))?;

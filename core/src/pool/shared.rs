@@ -9,6 +9,7 @@ use tokio::sync::{Notify, watch};
 
 use super::board;
 use super::options::{GROUP, PoolOptions};
+use super::unreadable::UnreadableCell;
 use crate::engine::pool::{PoolEngine, PoolId, PoolSink, Topic};
 use crate::engine::step::Home;
 use crate::engine::{Engine, Reply};
@@ -143,6 +144,11 @@ impl Shared {
         Ok(Arc::new(shared))
     }
 
+    /// Destroys a pool without opening it; returns whether it existed.
+    pub(crate) async fn destroy(engine: &dyn Engine, id: PoolId) -> Result<bool> {
+        engine.pool(id, Weak::<Ends>::new()).await?.destroy().await
+    }
+
     pub(crate) const fn options(&self) -> &PoolOptions {
         &self.options
     }
@@ -205,8 +211,8 @@ impl Shared {
     /// A job as it is now.
     pub(super) async fn job(&self, slot: SlotId, id: &JobId) -> Result<Option<Record>> {
         let cell = self.ask(|| self.link.read(slot, vec![job_cell(id)])).await?.pop().flatten();
-        let foreign = || Error::internal("the job is not one that this version of ponos can read");
-        cell.map(|cell| record(&cell).ok_or_else(foreign)).transpose()
+        let unreadable = || UnreadableCell { slot, cell: (job_cell(id), None) }.error();
+        cell.map(|cell| record(&cell).ok_or_else(unreadable)).transpose()
     }
 
     /// What the engine answers to something that changes nothing. If the connection is lost meanwhile, it is asked again.
@@ -309,6 +315,23 @@ impl Shared {
         self.step(slot, vec![root], |store| step(store).map(|changes| ((), changes))).await
     }
 
+    /// Runs a call that removes something. If it meets an unreadable cell, it deletes that cell and runs again.
+    pub(super) async fn deleting_unreadable<T, F: Future<Output = Result<T>>>(
+        &self,
+        call: impl Fn() -> F,
+    ) -> Result<()> {
+        let mut has_deleted = false;
+        loop {
+            let Err(error) = call().await else { return Ok(()) };
+            let cause = std::error::Error::source(&error).and_then(|cause| cause.downcast_ref());
+            let Some(unreadable): Option<UnreadableCell> = cause.cloned() else {
+                return if has_deleted && error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) };
+            };
+            self.answer(self.link.write(unreadable.deletion())).await?;
+            has_deleted = true;
+        }
+    }
+
     async fn visit<T>(
         &self,
         slot: SlotId,
@@ -329,8 +352,8 @@ impl Shared {
                 } else {
                     self.link.read(slot, names.clone()).await?
                 };
-                let foreign = || Error::internal("the pool holds what this version of ponos cannot read");
-                visit.put(names.into_iter().zip(values).collect()).ok_or_else(foreign)?;
+                let cells = names.into_iter().zip(values).collect();
+                visit.put(cells).map_err(|cell| UnreadableCell { slot, cell }.error())?;
                 names = visit.missing();
             }
             let (value, write) = match visit.step(new, &step) {

@@ -267,9 +267,16 @@ impl Pool {
     ) -> Result<Vec<T>> {
         let task = |slot, name: &str, cell: &[u8]| {
             let id = name.strip_prefix('j')?.into();
-            pick(Task { shared: self.shared.clone(), slot, id }, record(cell)?)
+            let record = record(cell).or_else(|| self.left_out(slot, name))?;
+            pick(Task { shared: self.shared.clone(), slot, id }, record)
         };
         self.scan(most, task).await
+    }
+
+    /// Leaves an unreadable cell out of a listing, with a warning.
+    pub(super) fn left_out<T>(&self, slot: SlotId, cell: &str) -> Option<T> {
+        super::unreadable::warn(self.name(), slot, cell);
+        None
     }
 
     /// Reads the cells of all slots, each once, until `pick` has picked enough.
@@ -413,13 +420,14 @@ impl Task {
     }
 
     /// Cancels the task. If it waits, it does not start. If it runs, its handler is
-    /// [notified](super::Job::cancelled), and it is not retried.
+    /// [notified](super::Job::cancelled), and it is not retried. A task whose stored record is unreadable is deleted.
     ///
     /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Consistency*:
     /// idempotent. *Cost*: two round trips.
     pub async fn cancel(&self) -> Result<()> {
         let now = self.shared.engine.now();
-        self.change("task.cancel", |store| store.cancel(now, 0, &self.id)).await
+        let cancel = || self.change("task.cancel", |store| store.cancel(now, 0, &self.id));
+        self.shared.deleting_unreadable(cancel).await.map_err(self.at("task.cancel"))
     }
 
     /// Starts a task again that was given up or parked, with all its retries, and with another payload if

@@ -5,12 +5,12 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use crate::error::{Error, Result};
-use crate::model::name;
 use crate::model::stream::group::LaneId;
 use crate::model::stream::log::{Retention, WhenBehind};
 use crate::model::stream::record::{MAX_HEADER, MAX_HEADERS, MAX_KEY};
 use crate::model::stream::settings::{Order, Settings, Start};
 use crate::model::stream::topic::Topics;
+use crate::model::{format, name};
 
 /// How a stream is opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,7 +81,7 @@ impl StreamOptions {
         let Retention { max_len, max_bytes, max_age, when_behind } = self.retention;
         let age = Duration::from_millis(max_age);
         [
-            ("codec", self.codec.clone()),
+            ("codec", format::canonical_codec(&self.codec).to_owned()),
             ("max_len", max_len.to_string()),
             ("max_bytes", max_bytes.to_string()),
             ("max_age", if age.is_zero() { "none".into() } else { format!("{age:?}") }),

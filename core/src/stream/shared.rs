@@ -13,6 +13,7 @@ use crate::engine::Engine;
 use crate::engine::step::Home;
 use crate::engine::stream::{StreamEngine, StreamId, StreamSink, Tail};
 use crate::error::{Error, Result};
+use crate::model::format::{self, Unreadable};
 use crate::model::op_id::OpId;
 use crate::model::stream::lineage::Lineage;
 use crate::model::stream::record::EventId;
@@ -60,7 +61,12 @@ impl Shared {
         let sink: Arc<dyn StreamSink> = local.clone();
         let opening = engine.stream(id.clone(), Arc::downgrade(&sink));
         let link = time::within(deadline, "opening", opening).await?;
-        let tail = time::within(deadline, "opening", link.tail()).await?;
+        let tail = match time::within(deadline, "opening", link.tail()).await {
+            Err(error) if Unreadable::of(&error) == Some(Unreadable::Outdated) => {
+                migrate(&*link, &id, timeout).await
+            }
+            tail => tail,
+        }?;
         let (gate, desks, seq) = (Gate::default(), Mutex::default(), AtomicU64::new(0));
         let writer = time::random_u64();
         let shared = Self {
@@ -84,6 +90,11 @@ impl Shared {
         Ok(shared)
     }
 
+    /// Destroys a stream without opening it; returns whether it existed.
+    pub(crate) async fn destroy(engine: &dyn Engine, id: StreamId) -> Result<bool> {
+        engine.stream(id, Weak::<LocalStream>::new()).await?.destroy().await
+    }
+
     /// From now on all that happens to the stream is notified here; whether it was not before, so that what was has to be
     /// asked for.
     pub(super) async fn listen(&self) -> Result<bool> {
@@ -99,11 +110,7 @@ impl Shared {
             }
             return Ok(EventId::default());
         };
-        if tail.codec != self.id.codec {
-            let (theirs, ours) = (&tail.codec, &self.id.codec);
-            let message = format!("the stream's codec is {theirs:?}, not {ours:?}; open it with that one");
-            return Err(Error::invalid(message));
-        }
+        format::check_codec("stream", &tail.codec, &self.id.codec)?;
         self.local.learn(tail.last);
         if let Some(due) = tail.due {
             self.local.delayed(due);
@@ -206,6 +213,13 @@ impl Shared {
     pub(super) fn next_ids(&self, number: usize) -> OpId {
         OpId { writer: self.writer, seq: self.seq.fetch_add(number as u64, Ordering::Relaxed) + 1 }
     }
+}
+
+/// Migrates a stream to today's format. The time limit holds for each step: a long stream may need many.
+async fn migrate(link: &dyn StreamEngine, id: &StreamId, timeout: Duration) -> Result<Option<Tail>> {
+    tracing::info!(stream = id.name, "migrating the stream to format {}", format::CURRENT);
+    while !time::within(time::now() + timeout, "migrating", link.migrate()).await? {}
+    time::within(time::now() + timeout, "opening", link.tail()).await
 }
 
 impl std::fmt::Debug for Shared {

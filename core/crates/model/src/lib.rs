@@ -10,6 +10,7 @@ pub mod backoff;
 pub mod call;
 pub mod clock;
 pub mod error;
+pub mod format;
 pub mod hash;
 pub mod lease;
 pub mod limits;

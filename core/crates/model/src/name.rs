@@ -27,8 +27,10 @@ pub fn check(name: &str) -> Result<()> {
 /// # Errors
 /// `Invalid`, with the limit.
 pub fn check_codec(codec: &str) -> Result<()> {
-    if codec.is_empty() || codec.len() > MAX_CODEC {
-        return Err(Error::invalid(format!("the codec's name {codec:?} must have 1 to {MAX_CODEC} bytes")));
+    if codec.is_empty() || codec.len() > MAX_CODEC || codec.starts_with('\0') {
+        let message =
+            format!("the codec's name {codec:?} must have 1 to {MAX_CODEC} bytes, and not begin with a zero");
+        return Err(Error::invalid(message));
     }
     Ok(())
 }

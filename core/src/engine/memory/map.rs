@@ -8,7 +8,8 @@ use parking_lot::Mutex;
 use smallvec::smallvec;
 
 use crate::engine::{Log, MapEngine, MapId, Page, Reply, Request, Sink, Source, Tip, Verdict};
-use crate::error::{Error, Result};
+use crate::error::Result;
+use crate::model::format;
 use crate::model::map::change::{Batch, Change};
 use crate::model::map::entries::Entries;
 use crate::model::map::op::Context;
@@ -90,10 +91,9 @@ impl MapState {
             return Ok(Prepared::Known(verdict));
         }
         if let Some(tip) = &self.tip
-            && tip.codec != id.codec
+            && request.write != Write::Destroy
         {
-            let message = format!("the map's codec is {:?}, not {:?}", tip.codec, id.codec);
-            return Err(Error::invalid(message));
+            format::check_codec("map", &tip.codec, &id.codec)?;
         }
         Ok(match txn::eval(&request.write, &self.entries, context) {
             Err(refusal) => Prepared::Known(Verdict::Refused(refusal)),

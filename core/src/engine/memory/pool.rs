@@ -156,6 +156,11 @@ impl PoolEngine for Attached {
         Box::pin(ready(Ok(self.state.lock().cells.read(slot, &names))))
     }
 
+    fn destroy(&self) -> Reply<'_, bool> {
+        let cells = std::mem::take(&mut self.state.lock().cells);
+        Box::pin(ready(Ok(cells != Cells::default())))
+    }
+
     fn scan(&self, slot: SlotId, _cursor: u64) -> Reply<'_, Page> {
         let state = self.state.lock();
         let cells = state.cells.all(slot).map(|(name, value)| (name.clone(), value.clone())).collect();

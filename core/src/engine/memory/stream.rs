@@ -9,6 +9,7 @@ use parking_lot::Mutex;
 use crate::engine::Reply;
 use crate::engine::stream::{GroupEngine, Joined, StreamEngine, StreamId, StreamSink, Tail};
 use crate::error::{Error, Result};
+use crate::model::format;
 use crate::model::stream::group::{Answer, ConsumerId, Group, Request};
 use crate::model::stream::lineage::Lineage;
 use crate::model::stream::log::{Log, Publish, Retention, Verdict};
@@ -60,12 +61,11 @@ impl StreamState {
 
     /// The error for a caller that opens the stream with another codec.
     pub(super) fn check_codec(&self, id: &StreamId) -> Result<()> {
-        if self.log.generation() != 0 && self.codec != id.codec {
-            let message =
-                format!("the stream's codec is {:?}, not {:?}; open it with that one", self.codec, id.codec);
-            return Err(Error::invalid(message));
+        if self.log.generation() == 0 {
+            Ok(())
+        } else {
+            format::check_codec("stream", &self.codec, &id.codec)
         }
-        Ok(())
     }
 
     /// The verdict on a request that will not be done (again).

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use super::resp::Value;
 use super::room;
 use crate::error::{Error, ErrorKind, Result};
+use crate::model::format::Unreadable;
 use crate::url::{EngineUrl, RedisUrl};
 
 /// Why a command has no answer.
@@ -120,7 +121,24 @@ impl Refusal {
         self.0.strip_prefix("ERR unknown command '")?.split('\'').next()
     }
 
-    fn error(&self, server: &str) -> Error {
+    /// Why a script of ours refuses the stored data of an object, if that is the refusal.
+    fn unreadable(&self) -> Option<Unreadable> {
+        let (code, detail) = self.0.split_once(' ').unwrap_or((&self.0, ""));
+        // The server puts `ERR` in front of a refusal that is a single word.
+        let (code, detail) = if code == "ERR" { (detail, "") } else { (code, detail) };
+        match code {
+            "PONOSOUTDATED" => Some(Unreadable::Outdated),
+            "PONOSFORMAT" => Some(Unreadable::marked(detail.as_bytes())),
+            "PONOSFIELD" => Some(detail.parse().map_or(Unreadable::Damaged, Unreadable::Required)),
+            "PONOSDAMAGED" => Some(Unreadable::Damaged),
+            _ => None,
+        }
+    }
+
+    pub(super) fn error(&self, server: &str) -> Error {
+        if let Some(unreadable) = self.unreadable() {
+            return unreadable.error("the stored data");
+        }
         let error = match self.class() {
             Some(class) => {
                 // Ours names the codec, so the message can as well.
@@ -160,6 +178,11 @@ impl Failure {
 /// The refusal behind an error, if the server has answered at all.
 pub(super) fn refusal(error: &Error) -> Option<&Refusal> {
     std::error::Error::source(error)?.downcast_ref()
+}
+
+/// Whether a command has failed because its key has another type.
+pub(super) fn is_wrong_type(error: &Error) -> bool {
+    refusal(error).is_some_and(|refusal| refusal.code() == "WRONGTYPE")
 }
 
 /// What a refusal means before a connection has done anything. Unless it is one of "not now", the url is wrong: its

@@ -1,5 +1,6 @@
 //! Numbers that the scripts and the engine both go by. They are written here, and put into the scripts by name.
 
+use crate::model::format;
 use crate::model::map::op::Refusal;
 use crate::model::map::value::Shape;
 use crate::model::stream::log;
@@ -22,7 +23,7 @@ pub(super) fn definitions() -> Vec<(&'static str, String)> {
     let refused = |refusal: Refusal| -i64::from(refusal as u8);
     let unpublished = |refusal: log::Refusal| i64::from(refusal as u8);
     let shape = |shape: Shape| i64::from(shape as u8);
-    let groups: [(&str, &[(&str, i64)]); 7] = [
+    let groups: [(&str, &[(&str, i64)]); 8] = [
         (
             "--REFUSALS\n",
             &[
@@ -54,6 +55,7 @@ pub(super) fn definitions() -> Vec<(&'static str, String)> {
             "--SHAPES\n",
             &[("PLAIN", shape(Shape::Plain)), ("LIST", shape(Shape::List)), ("SET", shape(Shape::Set))],
         ),
+        ("--FIELDS\n", &[("REQUIRED", format::REQUIRED.into()), ("VERSION", format::VERSION.into())]),
         ("--LONG\n", &[("LONG", LONG.into())]),
         ("--LARGE\n", &[("LARGE", LARGE)]),
         ("--UNKNOWN\n", &[("UNKNOWN", UNKNOWN)]),

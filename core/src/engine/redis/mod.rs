@@ -125,7 +125,7 @@ impl Redis {
         let subscription = subscribed?;
         let writes = Writes::new(self.link.clone(), sink, keys, &id.codec, self.log_len, self.max_value);
         let batcher = Batcher::new(self.link.clone(), writes);
-        Ok(Arc::new(RedisMap::new(self.link.clone(), batcher, subscription)))
+        Ok(Arc::new(RedisMap::new(self.link.clone(), &id.name, batcher, subscription)))
     }
 
     async fn attach_stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Result<Arc<dyn StreamEngine>> {

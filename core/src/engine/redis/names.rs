@@ -120,6 +120,21 @@ impl StreamKeys {
         &self.publish[1]
     }
 
+    /// The stream's name in its scope.
+    pub(super) fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Where a migration builds the new log.
+    pub(super) fn migrated_log(&self) -> Vec<u8> {
+        format!("{}:s:{}:log2", self.scope, self.name).into_bytes()
+    }
+
+    /// The parts and the consumers of a group. Only while the stream has format 1: these may be keys of another stream.
+    pub(super) fn group_in_format_1(&self, group: &str) -> [Vec<u8>; 2] {
+        ["g", "p"].map(|kind| format!("{}:s:{}:{kind}:{group}", self.scope, self.name).into_bytes())
+    }
+
     pub(super) fn group(&self, group: &str) -> GroupKeys {
         let Self { scope, name, .. } = self;
         let key = |kind: &str| format!("{scope}:{kind}:{}:{name}:{group}", name.len()).into_bytes();

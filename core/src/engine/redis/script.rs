@@ -48,7 +48,7 @@ scripts! {
     /// Gives a map that has lost changes a new generation.
     RENEW = Always, whole(include_str!("lua/map/renew.lua"));
     /// Removes a map.
-    DESTROY = Always, include_str!("lua/map/destroy.lua");
+    DESTROY = Always, whole(include_str!("lua/map/destroy.lua"));
     /// Appends events.
     APPEND = Roomy, streams(include_str!("lua/stream/append.lua"));
     /// Publishes what has conditions, ids or delays.
@@ -63,6 +63,8 @@ scripts! {
     REMOVE = Always, streams(include_str!("lua/stream/remove.lua"));
     /// Removes a stream.
     DESTROY_STREAM = Always, streams(include_str!("lua/stream/destroy.lua"));
+    /// Does one step of the migration of a stream from format 1.
+    MIGRATE = Roomy, streams(include_str!("lua/stream/migrate.lua"));
     /// Becomes a member of a group.
     JOIN = Always, streams(include_str!("lua/stream/join.lua"));
     /// Undoes that.
@@ -79,6 +81,8 @@ scripts! {
     RENEW_LEASE = Always, include_str!("lua/pool/renew.lua");
     /// Gives a node of a pool permits of limits.
     PERMIT = Always, include_str!("lua/pool/permit.lua");
+    /// Removes a pool.
+    DESTROY_POOL = Always, include_str!("lua/pool/destroy.lua");
     /// Does several things to objects of a scope: each part is a function with keys and arguments of its own.
     STEP = Roomy, step();
 }
@@ -103,7 +107,15 @@ const STREAM_PARTS: &[(&str, &str)] = &[
     ("--BEGIN\n", include_str!("lua/stream/begin.lua")),
     ("--STORE\n", include_str!("lua/stream/store.lua")),
     ("--TELL\n", include_str!("lua/stream/tell.lua")),
+    ("--STREAM_HEAD\n", include_str!("lua/stream/head.lua")),
+    ("--OUTDATED\n", include_str!("lua/stream/outdated.lua")),
+];
+
+/// The parts that maps and streams share.
+const SHARED_PARTS: &[(&str, &str)] = &[
     ("--GENERATION\n", include_str!("lua/generation.lua")),
+    ("--HEAD\n", include_str!("lua/head.lua")),
+    ("--EMPTY_LOG\n", include_str!("lua/empty_log.lua")),
 ];
 
 /// What the scripts for maps have in common, and the parts of the long one, by the lines that they stand for.
@@ -112,7 +124,6 @@ const PARTS: &[(&str, &str)] = &[
     ("--APPLY\n", include_str!("lua/map/apply.lua")),
     ("--BEGIN\n", include_str!("lua/map/begin.lua")),
     ("--LOG\n", include_str!("lua/map/log.lua")),
-    ("--GENERATION\n", include_str!("lua/generation.lua")),
     ("--STATE\n", include_str!("lua/map/state.lua")),
     ("--OPS\n", include_str!("lua/map/ops.lua")),
     ("--NUMBERS\n", include_str!("lua/map/number.lua")),
@@ -128,7 +139,8 @@ fn whole(script: &str) -> String {
 
 /// Puts parts in the place of their lines, and then the numbers that the engine knows as well.
 fn together(script: &str, parts: &[(&str, &str)]) -> String {
-    let whole = parts.iter().fold(script.to_owned(), |script, (line, part)| script.replace(line, part));
+    let parts = parts.iter().chain(SHARED_PARTS);
+    let whole = parts.fold(script.to_owned(), |script, (line, part)| script.replace(line, part));
     constants::definitions().iter().fold(whole, |script, (line, part)| script.replace(line, part))
 }
 

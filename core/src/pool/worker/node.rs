@@ -21,6 +21,7 @@ use super::run::Run;
 use crate::engine::pool::{PoolEngine, PoolSink, Topic};
 use crate::engine::{ClientStatus, Engine};
 use crate::error::{Error, Result};
+use crate::model::format::Unreadable;
 use crate::model::hash::FixedMap;
 use crate::model::pool::cells::Board;
 use crate::model::pool::cells::{Cell, News, slot_cell};
@@ -39,6 +40,7 @@ use crate::model::pool::{JobId, NodeId, SlotId, pause};
 use crate::pool::board::{self, Drawn, Nodes};
 use crate::pool::options::WorkOptions;
 use crate::pool::shared::{Shared, error, found};
+use crate::pool::unreadable;
 use crate::rt::{Tasks, set};
 use crate::time::{self, Instant};
 
@@ -84,6 +86,8 @@ pub(crate) struct Node {
 
 /// What a node knows and does.
 pub(super) struct State {
+    /// The name of the pool, for warnings.
+    pool: String,
     pub(super) me: NodeId,
     pub(super) life: Life,
     pub(super) holding: Holding,
@@ -181,11 +185,12 @@ impl Drop for Living {
 }
 
 impl State {
-    fn new(me: NodeId, handlers: &Handlers, options: &WorkOptions, lease: Duration) -> Self {
+    fn new(me: NodeId, handlers: &Handlers, options: &WorkOptions, pool: &Shared) -> Self {
         let moving = Moving { drain_time: time::whole_ms(options.grace), ..Moving::default() };
         Self {
+            pool: pool.id.name.clone(),
             me,
-            life: Life::new(time::whole_ms(lease)),
+            life: Life::new(time::whole_ms(pool.options.lease)),
             holding: Holding::new(me, moving),
             replica: Replica::new(handlers.kinds()),
             drawn: Drawn::default(),
@@ -226,8 +231,8 @@ impl State {
         let members: Vec<_> =
             self.replica.store.members.iter().map(|(id, member)| (id, member.clone())).collect();
         let limits = self.replica.store.limits().clone();
-        if self.replica.store.put_board(&drawn.1).is_none() {
-            tracing::error!("the board of the pool is not one that this version of ponos can read");
+        if let Err(why) = self.replica.store.put_board(&drawn.1) {
+            tracing::warn!(pool = self.pool, error = %why.error("the pool"), "the pool cannot be read");
         }
         let Replica { store, queue, .. } = &mut self.replica;
         if *store.limits() != limits {
@@ -280,7 +285,7 @@ impl Node {
         let link = shared.engine.pool(shared.id.clone(), Arc::downgrade(&sink)).await?;
         let store = shared.board().await?;
         let me = store.new_node(&options.group, &handlers.kinds(), options.weight, time::random_u64());
-        let state = State::new(me, &handlers, &options, shared.options.lease);
+        let state = State::new(me, &handlers, &options, shared);
         let node = Arc::new(Self {
             name: shared.id.name.clone(),
             pool: shared.clone(),
@@ -416,6 +421,10 @@ impl Node {
         let node = self.clone();
         self.tasks.spawn(async move {
             if let Err(error) = what.await {
+                if Unreadable::of(&error).is_some() {
+                    tracing::warn!(pool = node.name, %error, "the pool cannot be read");
+                    time::sleep(node.pool.options.lease).await;
+                }
                 tracing::debug!(pool = node.name, %error, "the board is not in reach");
                 time::sleep(time::jitter(AGAIN)).await;
             }
@@ -645,6 +654,9 @@ impl Node {
 
     /// What became of news: jobs that nobody wants any more are told, and new ones begin.
     pub(super) fn heard(self: &Arc<Self>, state: &mut State, slot: SlotId, heard: Heard) {
+        for (slot, cell) in state.replica.unreported.drain(..) {
+            unreadable::warn(&self.name, slot, &cell);
+        }
         match heard {
             Heard::Jobs(jobs) => {
                 for job in jobs {

@@ -171,10 +171,7 @@ impl Node {
         cells: &[(String, Vec<u8>)],
     ) -> Option<()> {
         let cells = cells.iter().map(|(name, value)| (name.as_str(), value.as_slice()));
-        let Some(found) = state.replica.load(fence.slot, heard, cells) else {
-            tracing::error!(slot = fence.slot, "the pool holds what this version of ponos cannot read");
-            return Some(());
-        };
+        let Some(found) = state.replica.load(fence.slot, heard, cells) else { return Some(()) };
         if found == Heard::Missing || !state.replica.is_quiet(fence.slot) {
             return None;
         }

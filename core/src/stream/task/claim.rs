@@ -282,21 +282,19 @@ impl Task {
             // If it is far behind, what comes next is better passed over in one step.
             self.find_first(last).await?;
         }
-        let (mut missing, mut found) = (None::<Run>, found.into_iter().peekable());
+        let (mut missing, mut found) = (Vec::new(), found.into_iter().peekable());
         for seq in first..=last {
             match found.next_if(|(number, _)| *number == seq).map(|(_, event)| event) {
                 Some(event) if !event.record.is_removed() => claim.events.push(((0, seq), 1, event)),
                 Some(_) => claim.gone.push((0, seq)),
                 None => {
                     claim.gone.push((0, seq));
-                    missing = Some((missing.map_or(seq, |(first, _)| first), seq));
+                    missing.push(seq);
                 }
             }
         }
-        if let Some(missing) = missing {
-            // What is gone was trimmed, and that is done from the front.
-            claim.gap(self.seen.generation, missing);
-        }
+        // These events were trimmed, or are unreadable.
+        runs(missing).into_iter().for_each(|run| claim.gap(self.seen.generation, run));
         Ok(())
     }
 

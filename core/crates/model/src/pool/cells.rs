@@ -439,7 +439,8 @@ impl Cells {
     }
 }
 
-fn set(board: &mut Board, cells: &[Cell]) {
+/// Writes cells to a board.
+pub fn set(board: &mut Board, cells: &[Cell]) {
     for (name, value) in cells {
         match value {
             Some(value) => drop(board.insert(name.clone(), value.clone())),

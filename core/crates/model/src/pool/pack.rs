@@ -37,10 +37,10 @@ pub(super) fn pack_after(front: &[u8], value: &impl Pack) -> Vec<u8> {
     out
 }
 
-/// The value of these bytes, which have nothing else.
+/// The value of these bytes, after which only optional [extension fields](crate::format) may follow.
 pub(super) fn unpack<T: Pack>(mut bytes: &[u8]) -> Option<T> {
     let value = T::unpack(&mut bytes)?;
-    bytes.is_empty().then_some(value)
+    crate::format::skip_fields(bytes).is_ok().then_some(value)
 }
 
 /// A struct: its fields in this order.
@@ -305,6 +305,10 @@ impl<K: Pack + Ord, V: Pack> Pack for BTreeMap<K, V> {
         unpack_all(from)
     }
 }
+
+#[cfg(test)]
+#[path = "format_tests.rs"]
+mod format_tests;
 
 #[cfg(test)]
 #[path = "pack_tests.rs"]

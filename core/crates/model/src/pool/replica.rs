@@ -16,7 +16,7 @@ use super::fence::Fence;
 use super::job::{Kinds, Phase, Record, Token, Work};
 use super::limit::{self, Limit};
 use super::queue::{Place, Queue, places};
-use super::store::{Store, record};
+use super::store::{Store, job_cell, record};
 use super::{JobId, Refused, SlotId};
 use crate::hash::FixedMap;
 
@@ -46,6 +46,8 @@ struct Held {
     starts: bool,
     /// Whether a job may be said to run and not be here. Looking for it costs a step for each that runs.
     may_have_lost: bool,
+    /// Cells that cannot be read. The copy does without them, so no step changes them.
+    unreadable: BTreeSet<String>,
 }
 
 impl Held {
@@ -54,6 +56,10 @@ impl Held {
         self.may_have_lost |= record.state.phase() == Phase::Running;
         self.starts
     }
+}
+
+fn borrowed((name, value): &Cell) -> (&str, Option<&[u8]>) {
+    (name, value.as_deref())
 }
 
 /// What has become of news.
@@ -92,6 +98,8 @@ pub struct Replica {
     here: BTreeSet<Place>,
     /// Slots with schedules.
     ticking: BTreeSet<SlotId>,
+    /// Unreadable cells that are not reported yet.
+    pub unreported: Vec<(SlotId, String)>,
 }
 
 impl Replica {
@@ -104,6 +112,7 @@ impl Replica {
             held: FixedMap::default(),
             here: BTreeSet::new(),
             ticking: BTreeSet::new(),
+            unreported: Vec::new(),
         }
     }
 
@@ -122,16 +131,15 @@ impl Replica {
         self.store.hold(slot);
     }
 
-    /// Its cells were read, after it was seen to be at the change `heard`. Gives nothing if they make no sense.
+    /// Its cells were read, after it was seen to be at the change `heard`. Gives nothing if the slot is not ours.
     pub fn load<'a>(
         &mut self,
         slot: SlotId,
         heard: u64,
         cells: impl IntoIterator<Item = (&'a str, &'a [u8])>,
     ) -> Option<Heard> {
-        for (name, value) in cells {
-            self.store.put(slot, name, Some(value))?;
-        }
+        self.held.get_mut(&slot)?.unreadable.clear();
+        self.put(slot, cells.into_iter().map(|(name, value)| (name, Some(value))));
         let held = self.held.get_mut(&slot)?;
         (held.heard, held.loaded, held.read) = (heard, heard, held.reading);
         let backlog = &self.store.part(slot)?.backlog;
@@ -206,9 +214,7 @@ impl Replica {
         }
         held.heard = news.number;
         let cells: Vec<&Cell> = news.cells.iter().filter(|cell| !self.is_past(&news, cell)).collect();
-        if !self.put(news.slot, cells) {
-            return Heard::Missing;
-        }
+        self.put(news.slot, cells.into_iter().map(borrowed));
         let jobs = news.cells.iter().filter_map(|(name, _)| name.strip_prefix(['j', 'i'])).map(JobId::new);
         let jobs: Vec<JobId> = jobs.collect();
         self.offer(news.slot, &jobs);
@@ -231,8 +237,22 @@ impl Replica {
         begins && !self.store.job(news.slot, id).is_some_and(is_untouched)
     }
 
-    fn put<'a>(&mut self, slot: SlotId, cells: impl IntoIterator<Item = &'a Cell>) -> bool {
-        cells.into_iter().all(|(name, value)| self.store.put(slot, name, value.as_deref()).is_some())
+    fn put<'a>(&mut self, slot: SlotId, cells: impl IntoIterator<Item = (&'a str, Option<&'a [u8]>)>) {
+        let Some(Held { unreadable, .. }) = self.held.get_mut(&slot) else { return };
+        for (name, value) in cells {
+            if self.store.put(slot, name, value).is_some() {
+                unreadable.remove(name);
+                continue;
+            }
+            self.store.put(slot, name, None);
+            if unreadable.insert(name.to_owned()) {
+                self.unreported.push((slot, name.to_owned()));
+            }
+        }
+        // A resident that ran without its inbox would overwrite its messages and its state.
+        for id in unreadable.iter().filter_map(|name| name.strip_prefix('i')) {
+            self.store.put(slot, &job_cell(id), None);
+        }
     }
 
     /// Takes a step as the slot's owner. What comes back is to be written, and then [`done`](Self::done) or
@@ -270,9 +290,7 @@ impl Replica {
 
     /// A step does not count: these cells that it had changed are so.
     pub fn undone(&mut self, slot: SlotId, cells: &[Cell]) -> Heard {
-        if !self.put(slot, cells) {
-            return Heard::Missing;
-        }
+        self.put(slot, cells.iter().map(borrowed));
         let names: Vec<String> = cells.iter().map(|(name, _)| name.clone()).collect();
         self.done(slot, &names)
     }

@@ -34,13 +34,18 @@ impl Visit {
         Self { slot, store, seen: BTreeMap::new() }
     }
 
-    /// These cells have been read. Nothing if they make no sense.
-    pub fn put(&mut self, cells: Vec<Cell>) -> Option<()> {
+    /// These cells have been read.
+    ///
+    /// # Errors
+    /// The first cell that is unreadable.
+    pub fn put(&mut self, cells: Vec<Cell>) -> Result<(), Cell> {
         for (name, value) in cells {
-            self.store.put(0, &name, value.as_deref())?;
+            if self.store.put(0, &name, value.as_deref()).is_none() {
+                return Err((name, value));
+            }
             self.seen.insert(name, value);
         }
-        Some(())
+        Ok(())
     }
 
     /// Cells that have to be read as well, because of those that were.
@@ -61,12 +66,12 @@ impl Visit {
         new: Option<(&JobId, u64)>,
         step: impl FnOnce(&mut Store) -> Result<(T, Vec<Change>), Refused>,
     ) -> Result<(T, Option<Write>), Refused> {
+        // Compared as this release writes them: a stored cell may have extension fields.
+        let others = self.seen.keys().filter(|name| name.starts_with(['i', 's']));
+        let before: Vec<Cell> = others.map(|name| (name.clone(), self.store.cell(0, name))).collect();
         let (value, changes) = step(&mut self.store)?;
-        let others = self
-            .seen
-            .iter()
-            .filter(|(name, value)| name.starts_with(['i', 's']) && self.store.cell(0, name) != **value);
-        let others = others.map(|(name, _)| name.clone()).collect();
+        let others = before.into_iter().filter(|(name, value)| self.store.cell(0, name) != *value);
+        let others = others.map(|(name, _)| name).collect();
         let mut cells = self.store.changed(0, &changes, others);
         let is_new = |change: &&Change| change.from.is_none() && new.is_some_and(|(id, _)| change.id == *id);
         let made = changes.iter().find(is_new).and_then(|change| {

@@ -104,7 +104,8 @@ impl Settings {
         ]
     }
 
-    /// Reads what [`Settings::write`] wrote; `None` for anything else.
+    /// Reads what [`Settings::write`] wrote; `None` for anything else. More lines may follow, which a later release has
+    /// added: they are skipped, unless one begins with `!` and so is required.
     #[must_use]
     pub fn read(text: &str) -> Option<Self> {
         let mut lines = text.lines();
@@ -116,14 +117,15 @@ impl Settings {
             "total" => Order::Total,
             other => Order::ByKey(other.strip_prefix("key ")?.parse().ok()?),
         };
-        Some(Self {
+        let settings = Self {
             topics: Topics::new(topics).ok()?,
             order,
             ack_wait: value("ack_wait")?.parse().ok()?,
             backoff: words(value("backoff")?).iter().map(|word| word.parse().ok()).collect::<Option<_>>()?,
             max_deliver: value("max_deliver")?.parse().ok()?,
             dead_letter: value("dead_letter")?.to_owned(),
-        })
+        };
+        lines.all(|line| !line.starts_with('!')).then_some(settings)
     }
 
     /// What `wanted` has otherwise, in words; `None` if nothing.

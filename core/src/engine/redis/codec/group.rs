@@ -2,7 +2,7 @@
 //!
 //! A lane is `cursor u64, owner u64, number u32` and for each event that waits `number u64, count u32, due u64`. A
 //! member is `lanes u16`, and for each `lane u16, runs u32`, and for each run `first u64, last u64, count u32, since
-//! u64`. All numbers are big-endian.
+//! u64`. Extension fields may follow both. All numbers are big-endian.
 
 use std::collections::BTreeMap;
 
@@ -10,6 +10,7 @@ use bytes::{BufMut, Bytes};
 
 use super::message::{corrupt, u32_at, u64_at};
 use crate::error::Result;
+use crate::model::format;
 use crate::model::stream::group::{ConsumerId, Group, Lane, LaneId, Member, Part, Waiting};
 use crate::model::stream::ranges::{Held, Ranges};
 
@@ -69,6 +70,7 @@ impl VersionedGroup {
                 Part::Lane(lane) => drop(lanes.insert(lane, reader.lane()?)),
                 Part::Member(consumer) => drop(members.insert(consumer, reader.member()?)),
             }
+            format::skip_fields(reader.0).map_err(|why| why.error("a part of the group"))?;
         }
         for (consumer, beat) in leases {
             if let Some(member) = id(consumer).and_then(|id| members.get_mut(&id)) {

@@ -1,16 +1,18 @@
 //! Bytes on the wire and in the server's keys, as the scripts in `lua/` write and read them.
 //!
 //! All numbers are big-endian. A message is `generation u64, time u64, first revision u64, count u32`, then each
-//! change: `length u32, id 16 bytes, matched u8, effects u16` and the effects. An entry is `revision u64,
+//! change: `length u32, id 16 bytes, matched u8, effects u16` and the effects, and extension fields up to that length. An entry is `revision u64,
 //! deadline u64, shape u8`, value. Decoders take any bytes and give an error for what is not of this form.
 
 use bytes::Bytes;
 
+use super::message::corrupt;
 use crate::engine::redis::args::Args;
 use crate::engine::redis::constants::LONG;
 use crate::engine::redis::resp;
 use crate::engine::{Request, Tip};
-use crate::error::{Error, Result};
+use crate::error::Result;
+use crate::model::format;
 use crate::model::map::change::{Batch, Change, Changes, Effect, Effects};
 use crate::model::map::items;
 use crate::model::map::op::{Condition, Op};
@@ -236,10 +238,6 @@ impl<'a> Reader<'a> {
     }
 }
 
-fn corrupt(what: &str) -> Error {
-    Error::internal(format!("the server holds or sends what ponos did not write: {what}"))
-}
-
 /// A key as the server gives it.
 pub(in crate::engine::redis) fn key(bytes: &[u8]) -> Result<Key> {
     std::str::from_utf8(bytes).map(Key::from).map_err(|_| corrupt("a key is not utf-8"))
@@ -280,13 +278,15 @@ pub(in crate::engine::redis) fn decode_message(bytes: &Bytes, keep: Keep) -> Res
 }
 
 fn decode_change(reader: &mut Reader<'_>, revision: u64) -> Result<Change> {
-    let _length = reader.u32()?;
+    let end = (reader.u32()? as usize).saturating_add(reader.at);
     let (id, matched, count) = (reader.id()?, reader.u8()? != 0, reader.u16()?);
     // Each effect has a byte at least: room is made for no more than there can be.
     let mut effects = Effects::with_capacity(usize::from(count).min(reader.bytes.len() - reader.at));
     for _ in 0..count {
         effects.push(decode_effect(reader)?);
     }
+    let fields = reader.take(end.saturating_sub(reader.at))?;
+    format::skip_fields(fields).map_err(|why| why.error("a change"))?;
     Ok(Change { revision, id, matched, effects })
 }
 
@@ -310,6 +310,12 @@ fn decode_effect(reader: &mut Reader<'_>) -> Result<Effect> {
         _ => return Err(corrupt("a change has an unknown effect")),
     })
 }
+
+/// More segments than the largest value of a server can have: a damaged count must not take all memory.
+const MOST_SEGMENTS: u32 = 1 << 21;
+
+/// How many bytes the numbers of a map's head take.
+const HEAD_NUMBERS: usize = 40;
 
 /// An entry as the hash has it.
 pub(in crate::engine::redis) enum Stored {
@@ -337,17 +343,19 @@ pub(in crate::engine::redis) fn decode_entry(bytes: &Bytes) -> Result<Stored> {
     if shape < LONG {
         return Ok(Stored::Whole(entry(bytes.slice(reader.at..))));
     }
-    Ok(Stored::Long(entry(Bytes::new()), reader.u32()?))
+    let segments = reader.u32()?;
+    if segments > MOST_SEGMENTS {
+        return Err(corrupt("a list has too many segments"));
+    }
+    Ok(Stored::Long(entry(Bytes::new()), segments))
 }
 
 /// Reads the hash's field for the map itself.
 pub(in crate::engine::redis) fn decode_tip(bytes: &Bytes) -> Result<Tip> {
+    let codec = format::read_codec(bytes, HEAD_NUMBERS).map_err(|why| why.error("the map"))?.to_owned();
     let mut reader = Reader { bytes, at: 0, keep: Keep::Values };
     let position = Position { generation: reader.u64()?, revision: reader.u64()? };
-    let id = reader.id()?;
-    let (_mean, _segments) = (reader.u32()?, reader.u32()?);
-    let codec = String::from_utf8(bytes[reader.at..].to_vec()).map_err(|_| corrupt("a codec's name"))?;
-    Ok(Tip { position, id, codec })
+    Ok(Tip { position, id: reader.id()?, codec })
 }
 
 #[cfg(test)]

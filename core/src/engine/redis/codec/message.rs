@@ -12,11 +12,15 @@ use bytes::Bytes;
 
 use crate::engine::stream::{StreamSink, Tail};
 use crate::error::{Error, Result};
+use crate::model::format;
 use crate::model::stream::lineage::Lineage;
 use crate::model::stream::record::{Batch, EventId, Record};
 
 /// The bytes of a batch before its events.
 const HEAD: usize = 37;
+
+/// How many bytes the numbers of a stream's own field take.
+const INFO_NUMBERS: usize = 88;
 
 /// Hands a message to the subscribers of the stream.
 pub(in crate::engine::redis) fn tell(sinks: &[Arc<dyn StreamSink>], message: &Bytes) -> Result<()> {
@@ -81,21 +85,28 @@ pub(in crate::engine::redis) fn lineage(bytes: &Bytes, last: u64) -> Lineage {
 
 /// Reads a batch from its head and its events.
 pub(in crate::engine::redis) fn batch(head: &Bytes, events: &Bytes) -> Result<Batch> {
+    batch_with(head, events, |_| Err(corrupt("an event of no known form")))
+}
+
+/// As [`batch`]. `unreadable` gets the number of each event that cannot be read, and says what stands in its place.
+pub(in crate::engine::redis) fn batch_with(
+    head: &Bytes,
+    events: &Bytes,
+    mut unreadable: impl FnMut(u64) -> Result<Record>,
+) -> Result<Batch> {
     let (id, at, count) = read_head(head).ok_or_else(|| corrupt("the head of a batch"))?;
-    let fits = id.generation > 0 && id.seq > 0 && id.seq.checked_add(u64::from(count)).is_some();
+    let end = id.seq.checked_add(u64::from(count)).filter(|_| id.generation > 0 && id.seq > 0 && count > 0);
+    let end = end.ok_or_else(|| corrupt("the numbers of a batch"))?;
     let mut records = Vec::with_capacity((count as usize).min(events.len() / 4));
     let mut from = 0;
-    for _ in 0..count {
+    for seq in id.seq..end {
         let length = u32_at(events, from).ok_or_else(|| corrupt("an entry ends too soon"))? as usize;
         let end = (from + 4).checked_add(length).filter(|end| *end <= events.len());
         let end = end.ok_or_else(|| corrupt("an entry ends too soon"))?;
-        let record = Record::unpack(events.slice(from + 4..end));
-        records.push(record.ok_or_else(|| corrupt("an event of no known form"))?);
+        records.push(Record::unpack(events.slice(from + 4..end)).map_or_else(|| unreadable(seq), Ok)?);
         from = end;
     }
-    if !fits || records.is_empty() || from != events.len() {
-        return Err(corrupt("an entry has no events, or bytes behind them"));
-    }
+    format::skip_fields(&events[from..]).map_err(|why| why.error("a batch of events"))?;
     Ok(Batch { generation: id.generation, first: id.seq, at, records })
 }
 
@@ -119,8 +130,7 @@ pub(in crate::engine::redis) fn tail(meta: &Bytes, empty: bool, due: Option<u64>
     let number = |at: usize| u64_at(meta, at).ok_or_else(|| corrupt("its info ends too soon"));
     let last = EventId { generation: number(0)?, seq: number(8)? };
     let (total, cut, base) = (number(16)?, number(24)?, number(32)?);
-    let codec = meta.get(88..).and_then(|codec| std::str::from_utf8(codec).ok());
-    let codec = codec.ok_or_else(|| corrupt("a codec's name"))?.to_owned();
+    let codec = format::read_codec(meta, INFO_NUMBERS).map_err(|why| why.error("the stream"))?.to_owned();
     let (first, before) = if empty { (last.seq.saturating_add(1), total) } else { (cut.max(1), base) };
     Ok(Tail { last, first, bytes: total.saturating_sub(before), due, codec })
 }

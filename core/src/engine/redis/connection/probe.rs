@@ -203,6 +203,8 @@ mod tests {
             let asked = match script {
                 "WRITE" | "FREE" | "SET" | "RENEW" | "DESTROY" => of_map.clone(),
                 "WRITE_CELLS" | "SETTLE_CELLS" | "REDRAW" | "PERMIT" => commands_of_pool(&pool),
+                // An ACL user that works with a pool need not be allowed to destroy it.
+                "DESTROY_POOL" => continue,
                 "STEP" => [of_map.clone(), of_stream.clone(), commands_of_pool(&pool)].concat(),
                 _ => of_stream.clone(),
             };

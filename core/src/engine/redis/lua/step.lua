@@ -38,7 +38,9 @@ function kinds.pool(KEYS, ARGV)
   local function write()
 --WRITE
   end
-  local verdict = write()[1]
+  local verdicts = write()
+  if verdicts.err then return verdicts end
+  local verdict = verdicts[1]
   if type(verdict) == 'table' or verdict < 0 then return verdict end
   return nil, function() return verdict end
 end

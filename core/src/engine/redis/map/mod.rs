@@ -29,6 +29,7 @@ const REPLAY: u64 = 2;
 /// A map that one client has open.
 pub(in crate::engine::redis) struct RedisMap {
     link: Arc<Link>,
+    name: Arc<str>,
     batcher: Arc<Batcher<Writes>>,
     #[expect(dead_code, reason = "held: it hears as long as the map lives")]
     subscription: Subscription,
@@ -39,10 +40,18 @@ pub(in crate::engine::redis) struct RedisMap {
 impl RedisMap {
     pub(in crate::engine::redis) fn new(
         link: Arc<Link>,
+        name: &str,
         batcher: Arc<Batcher<Writes>>,
         subscription: Subscription,
     ) -> Self {
-        Self { link, batcher, subscription, scan_step: Paging::scan(), log_step: Paging::log() }
+        Self {
+            link,
+            name: name.into(),
+            batcher,
+            subscription,
+            scan_step: Paging::scan(),
+            log_step: Paging::log(),
+        }
     }
 
     fn keys(&self) -> &MapKeys {
@@ -103,18 +112,24 @@ impl RedisMap {
         for field in fields.chunks_exact(2) {
             if let [Value::Text(key), Value::Text(stored)] = field
                 && codec::map::is_key(key)
-                && let Stored::Long(_, count) = codec::map::decode_entry(stored)?
+                && let Ok(Stored::Long(_, count)) = codec::map::decode_entry(stored)
             {
                 // A list and its segments belong to one moment: that of this read.
                 let entry = self.whole(key, count).await?;
-                lists.extend(entry.map(|entry| Ok((codec::map::key(key)?, entry))));
+                let list = entry.map(|entry| Ok((codec::map::key(key)?, entry))).transpose();
+                lists.extend(readable(&self.name, key, list));
             }
         }
         // Values stay slices of what was read: all of a load's together keep about as much as the map has when it is
         // loaded, however few of them are still there later. Those of a small page are better off alone.
         let alone = resp::is_small(bytes);
-        let entries = pairs(fields).filter_map(move |(key, stored)| entry(&key, &stored, alone).transpose());
-        Ok(Page { entries: Box::new(entries.chain(lists)), cursor: cursor.ok_or_else(unexpected_reply)? })
+        let name = self.name.clone();
+        let entries =
+            pairs(fields).filter_map(move |(key, stored)| readable(&name, &key, entry(&key, &stored, alone)));
+        Ok(Page {
+            entries: Box::new(entries.chain(lists).map(Ok)),
+            cursor: cursor.ok_or_else(unexpected_reply)?,
+        })
     }
 
     async fn log_page(&self, from: Position, keep: Keep) -> Result<Log> {
@@ -123,10 +138,11 @@ impl RedisMap {
         let asked = self.log_step.ask();
         let most = asked.most;
         command.arg(self.keys().log()).arg(first).arg(from.generation).arg("COUNT").arg(most);
-        let read = move |answer| read_log(answer, keep);
-        let (batches, bytes) = self.link.call_and(command, read).await?;
-        asked.learn(batches.len(), bytes);
-        let last = batches.get(most - 1).map(Batch::last);
+        let name = self.name.clone();
+        let read = move |answer| read_log(&name, answer, keep);
+        let (batches, entries, bytes) = self.link.call_and(command, read).await?;
+        asked.learn(entries, bytes);
+        let last = batches.last().filter(|_| entries >= most).map(Batch::last);
         Ok(Log { next: last.map(|last| Position { revision: last.revision + 1, ..last }), batches })
     }
 
@@ -161,17 +177,30 @@ fn entry(key: &Bytes, stored: &Bytes, alone: bool) -> Result<Option<(Key, Entry)
     Ok(Some((codec::map::key(key)?, entry)))
 }
 
-/// The changes of some entries of the log, and how many bytes these were.
-fn read_log(answer: Value, keep: Keep) -> Result<(Vec<Batch>, usize)> {
+/// Leaves out an entry that cannot be read, with a warning: the other keys of the map stay usable.
+fn readable(map: &str, key: &[u8], entry: Result<Option<(Key, Entry)>>) -> Option<(Key, Entry)> {
+    entry.unwrap_or_else(|error| {
+        let key = String::from_utf8_lossy(key);
+        tracing::warn!(map, ?key, %error, "an unreadable entry is left out: set or delete its key");
+        None
+    })
+}
+
+/// The changes of some entries of the log, how many entries these were, and how many bytes. An unreadable entry leaves a
+/// hole, at which a replica loads the map again.
+fn read_log(map: &str, answer: Value, keep: Keep) -> Result<(Vec<Batch>, usize, usize)> {
     let Value::Array(entries) = answer else { return Err(unexpected_reply()) };
-    let mut bytes = 0;
-    let message = |entry| {
+    let (count, mut bytes) = (entries.len(), 0);
+    let mut batches = Vec::with_capacity(count);
+    for entry in entries {
         let message = log_message(entry)?;
         bytes += message.len();
-        codec::map::decode_message(&message, keep)
-    };
-    let batches = entries.into_iter().map(message).collect::<Result<_>>()?;
-    Ok((batches, bytes))
+        match codec::map::decode_message(&message, keep) {
+            Ok(batch) => batches.push(batch),
+            Err(error) => tracing::warn!(map, %error, "an unreadable change in the log is left out"),
+        }
+    }
+    Ok((batches, count, bytes))
 }
 
 /// The message in an entry of the log: `[id, ["d", message]]`.

@@ -37,7 +37,7 @@ use super::connection::link::{Link, Role, Subscription};
 use super::connection::pubsub::Subscriber;
 use super::names::PoolKeys;
 use super::resp::Value;
-use super::script::{PERMIT, REDRAW, RENEW_LEASE};
+use super::script::{DESTROY_POOL, PERMIT, REDRAW, RENEW_LEASE};
 use crate::engine::Reply;
 use crate::engine::pool::{Page, PoolEngine, PoolSink, Topic};
 use crate::error::{ErrorKind, Result};
@@ -272,6 +272,14 @@ impl PoolEngine for RedisPool {
             let values = self.slot(slot, "HMGET", &names).await?;
             let value = |value| if let Value::Text(value) = value { Some(value.to_vec()) } else { None };
             Ok(values.into_iter().map(value).collect())
+        })
+    }
+
+    fn destroy(&self) -> Reply<'_, bool> {
+        Box::pin(async {
+            let PoolKeys { slots, counts, board, beats, meters, permits, .. } = &self.keys;
+            let keys = [slots, counts, board, beats, meters, permits].map(Clone::clone);
+            Ok(self.link.run(&DESTROY_POOL, &keys, &Args::default()).await? == Value::Int(1))
         })
     }
 

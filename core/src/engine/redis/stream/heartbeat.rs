@@ -2,7 +2,7 @@
 //! been lost, and that each consumer lives.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -10,15 +10,18 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use crate::engine::redis::answers::unexpected_reply;
+use super::migration;
+use crate::engine::redis::answers::{Refusal, unexpected_reply};
 use crate::engine::redis::args::Args;
 use crate::engine::redis::codec;
 use crate::engine::redis::codec::answer::{number, scores};
 use crate::engine::redis::connection::link::Link;
+use crate::engine::redis::names::StreamKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::HEARTBEAT;
-use crate::engine::stream::StreamSink;
-use crate::error::Result;
+use crate::engine::stream::{StreamSink, Tail};
+use crate::error::{Error, Result};
+use crate::model::format::Unreadable;
 use crate::model::lease::{self, Watch};
 use crate::model::stream::group::ConsumerId;
 use crate::model::stream::record::EventId;
@@ -33,22 +36,25 @@ const LEASE: Duration = Duration::from_millis(lease::LEASE);
 /// All that is looked at.
 #[derive(Default)]
 pub(in crate::engine::redis) struct Heartbeat {
-    streams: Mutex<BTreeMap<u64, Stream>>,
+    streams: Mutex<BTreeMap<u64, Arc<Stream>>>,
     consumers: Mutex<BTreeMap<u64, Consumer>>,
     added: AtomicU64,
     /// Wakes the task when there is something to look at.
     kick: Notify,
 }
 
-#[derive(Clone)]
 struct Stream {
-    /// Info, log, delayed events.
-    keys: [Vec<u8>; 3],
+    keys: StreamKeys,
     sink: Weak<dyn StreamSink>,
+    /// Why the last heartbeat could not read it.
+    unreadable: Mutex<Option<Error>>,
+    is_migrating: AtomicBool,
 }
 
 #[derive(Clone)]
 struct Consumer {
+    /// The number of its stream.
+    stream: u64,
     leases: Vec<u8>,
     name: String,
     group: String,
@@ -119,9 +125,10 @@ impl Heartbeat {
     }
 
     /// Looks at a stream; the number is for [`Heartbeat::forget`].
-    pub(super) fn stream(&self, keys: [Vec<u8>; 3], sink: Weak<dyn StreamSink>) -> u64 {
+    pub(super) fn stream(&self, keys: StreamKeys, sink: Weak<dyn StreamSink>) -> u64 {
         let number = self.added.fetch_add(1, Ordering::Relaxed);
-        self.streams.lock().insert(number, Stream { keys, sink });
+        let stream = Stream { keys, sink, unreadable: Mutex::default(), is_migrating: AtomicBool::default() };
+        self.streams.lock().insert(number, Arc::new(stream));
         self.kick.notify_one();
         number
     }
@@ -129,6 +136,7 @@ impl Heartbeat {
     /// Keeps a consumer alive.
     pub(super) fn consumer(
         &self,
+        stream: u64,
         leases: Vec<u8>,
         name: String,
         group: String,
@@ -136,9 +144,16 @@ impl Heartbeat {
         sink: Weak<dyn StreamSink>,
     ) -> u64 {
         let number = self.added.fetch_add(1, Ordering::Relaxed);
-        self.consumers.lock().insert(number, Consumer { leases, name, group, lease, sink });
+        self.consumers.lock().insert(number, Consumer { stream, leases, name, group, lease, sink });
         self.kick.notify_one();
         number
+    }
+
+    /// Fails if the stream of a consumer was unreadable at the last heartbeat.
+    pub(super) fn check_stream_of(&self, consumer: u64) -> Result<()> {
+        let stream = self.consumers.lock().get(&consumer).map(|consumer| consumer.stream);
+        let stream = stream.and_then(|stream| self.streams.lock().get(&stream).cloned());
+        stream.and_then(|stream| stream.unreadable.lock().as_ref().map(Error::again)).map_or(Ok(()), Err)
     }
 
     pub(super) fn forget(&self, number: u64) {
@@ -163,7 +178,8 @@ impl Heartbeat {
 
     /// Looks at everything now.
     pub(super) async fn once(&self, link: &Arc<Link>) -> Result<()> {
-        let streams: Vec<Stream> = self.streams.lock().values().cloned().collect();
+        let (numbers, streams): (Vec<u64>, Vec<Arc<Stream>>) =
+            self.streams.lock().clone().into_iter().unzip();
         let consumers: Vec<Consumer> = self.consumers.lock().values().cloned().collect();
         if streams.is_empty() && consumers.is_empty() {
             return Ok(());
@@ -171,10 +187,14 @@ impl Heartbeat {
         link.connected().await?; // the head names the server's run
         let mut args = head(link, streams.len());
         let heard: Vec<EventId> = streams.iter().map(|stream| push_heard(&stream.sink, &mut args)).collect();
-        consumers.iter().for_each(|consumer| args.push(&consumer.name));
+        for consumer in &consumers {
+            args.push(&consumer.name);
+            // Lua counts from 1. Place 0 stands for a stream that was closed meanwhile.
+            args.push_number(numbers.binary_search(&consumer.stream).map_or(0, |place| place + 1));
+        }
         let keys: Vec<Vec<u8>> = streams
             .iter()
-            .flat_map(|stream| stream.keys.iter().cloned())
+            .flat_map(|stream| stream.keys.publish[..3].iter().cloned())
             .chain(consumers.iter().map(|consumer| consumer.leases.clone()))
             .chain([link.clock_key()])
             .collect();
@@ -189,9 +209,7 @@ impl Heartbeat {
             .and_then(|rest| rest.split_at_checked(streams.len()))
             .ok_or_else(unexpected_reply)?;
         for ((stream, heard), found) in streams.iter().zip(heard).zip(of_streams) {
-            if let Some(sink) = stream.sink.upgrade() {
-                tell(&*sink, found, heard)?;
-            }
+            stream.update(link, tail(link, found), heard);
         }
         for (consumer, counts) in consumers.iter().zip(of_consumers) {
             let Value::Array(counts) = counts else { return Err(unexpected_reply()) };
@@ -231,9 +249,47 @@ pub(super) fn push_heard(sink: &Weak<dyn StreamSink>, args: &mut Args) -> EventI
     heard
 }
 
+impl Stream {
+    /// Takes in what a heartbeat has found. A stream that cannot be read stops only its own readers and consumers.
+    fn update(self: &Arc<Self>, link: &Arc<Link>, found: Result<Option<Tail>>, heard: EventId) {
+        let Some(sink) = self.sink.upgrade() else { return };
+        match found {
+            Ok(tail) => {
+                *self.unreadable.lock() = None;
+                tell(&*sink, tail, heard);
+            }
+            Err(error) if Unreadable::of(&error) == Some(Unreadable::Outdated) => self.migrate(link),
+            Err(error) => {
+                if self.unreadable.lock().replace(error.again()).is_none() {
+                    tracing::warn!(stream = self.keys.name(), %error, "the stream cannot be read");
+                    sink.restored(); // its readers ask again, and get the error
+                }
+            }
+        }
+    }
+
+    /// Migrates a stream that a client of format 1 has created after this client opened it.
+    fn migrate(self: &Arc<Self>, link: &Arc<Link>) {
+        if self.is_migrating.swap(true, Ordering::Relaxed) {
+            return;
+        }
+        let (stream, own_link) = (self.clone(), link.clone());
+        link.tasks.spawn(async move {
+            let migrated = async {
+                while !migration::step(&own_link, &stream.keys).await? {}
+                Ok::<_, Error>(())
+            };
+            if let Err(error) = migrated.await {
+                tracing::warn!(stream = stream.keys.name(), %error, "the stream cannot be migrated from format 1 yet");
+            }
+            stream.is_migrating.store(false, Ordering::Relaxed);
+        });
+    }
+}
+
 /// Gives the sink what was found of its stream; `heard` was the last event that it knew when the server was asked.
-fn tell(sink: &dyn StreamSink, found: &Value, heard: EventId) -> Result<()> {
-    match tail(found)? {
+fn tell(sink: &dyn StreamSink, tail: Option<Tail>, heard: EventId) {
+    match tail {
         Some(tail) => {
             sink.grown(tail.last);
             tail.due.into_iter().for_each(|due| sink.delayed(due));
@@ -242,12 +298,12 @@ fn tell(sink: &dyn StreamSink, found: &Value, heard: EventId) -> Result<()> {
         None if sink.last() != heard => {}
         None => sink.grown(EventId::default()),
     }
-    Ok(())
 }
 
 /// What the script found of a stream.
-pub(super) fn tail(found: &Value) -> Result<Option<crate::engine::stream::Tail>> {
+pub(super) fn tail(link: &Link, found: &Value) -> Result<Option<Tail>> {
     match found {
+        Value::Text(refusal) => Err(Refusal::new(refusal).error(&link.name)),
         Value::Array(found) => match &found[..] {
             [] => Ok(None),
             [Value::Text(meta), entries, due] => {

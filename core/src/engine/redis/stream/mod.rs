@@ -10,9 +10,10 @@
 
 pub(super) mod group;
 pub(super) mod heartbeat;
+mod migration;
+mod page;
 pub(super) mod publishes;
 
-use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
 
@@ -28,21 +29,23 @@ use super::paging::Paging;
 use super::resp::Value;
 use super::script::{DESTROY_STREAM, HEARTBEAT, JOIN, LEAVE, RELEASE, REMOVE, SINCE, Script};
 use crate::engine::Reply;
-use crate::engine::redis::answers::unexpected_reply;
+use crate::engine::redis::answers::{is_wrong_type, unexpected_reply};
 use crate::engine::redis::codec;
 use crate::engine::redis::codec::answer::{number, pairs, scores};
 use crate::engine::redis::codec::group::VersionedGroup;
 use crate::engine::stream::{Joined, StreamEngine, StreamId, StreamSink, Tail};
-use crate::error::{Error, Result};
+use crate::error::{Error, ErrorKind, Result};
+use crate::model::format::Unreadable;
 use crate::model::stream::group::{ConsumerId, Group};
 use crate::model::stream::lineage::Lineage;
 use crate::model::stream::log::{Publish, Retention, Verdict};
-use crate::model::stream::record::{Batch, EventId, Record};
+use crate::model::stream::record::{Batch, EventId};
 use crate::model::stream::settings::{Settings, Start};
 use crate::time;
 pub(super) use group::RedisGroup;
-use group::read_group;
+use group::{group_names, read_group};
 use heartbeat::{Heartbeat, Lease};
+use page::Page;
 use publishes::Publishes;
 
 /// A stream that one client has open.
@@ -76,8 +79,7 @@ impl RedisStream {
     ) -> Self {
         let publishes = Publishes::new(link.clone(), sink.clone(), &keys, &id.codec);
         let batcher = Batcher::new(link.clone(), publishes);
-        let [info, log, delayed, ..] = keys.publish.clone();
-        let watched = heartbeat.stream([info, log, delayed], sink.clone());
+        let watched = heartbeat.stream(keys.clone(), sink.clone());
         let (life, density, paging) = (AtomicU64::new(0), AtomicUsize::new(1), Paging::log());
         let subscription = OnceCell::new();
         Self { link, heartbeat, keys, batcher, sink, groups, life, density, paging, subscription, watched }
@@ -104,7 +106,7 @@ impl RedisStream {
             };
             self.life.store(life, Ordering::Relaxed);
         }
-        heartbeat::tail(found)
+        heartbeat::tail(&self.link, found)
     }
 
     async fn history(&self) -> Result<Lineage> {
@@ -135,15 +137,12 @@ impl RedisStream {
         let (Value::Array(log), Value::Array(removed)) = (log?, removed?) else {
             return Err(unexpected_reply());
         };
-        let removed: BTreeSet<u64> = removed.iter().filter_map(number).collect();
-        let mut batches = log.into_iter().map(batch).collect::<Result<Vec<Batch>>>()?;
-        for batch in batches.iter_mut().filter(|_| !removed.is_empty()) {
-            for (seq, record) in (batch.first..).zip(&mut batch.records) {
-                if removed.contains(&seq) {
-                    *record = Record::removed();
-                }
-            }
-        }
+        let removed = removed.iter().filter_map(number).collect();
+        let generation = self.sink.upgrade().map_or(0, |sink| sink.last().generation);
+        let (stream, batches) = (self.keys.name(), Vec::with_capacity(log.len()));
+        let mut page = Page { stream, from, generation, removed, batches };
+        log.into_iter().try_for_each(|entry| page.add(entry))?;
+        let batches = page.batches;
         let records = batches.iter().flat_map(|batch| &batch.records);
         asked.learn(batches.len(), records.clone().map(|record| record.packed().len()).sum());
         if let Some(density) = records.count().checked_div(batches.len()) {
@@ -152,25 +151,16 @@ impl RedisStream {
         Ok(batches)
     }
 
-    async fn names(&self) -> Result<Vec<String>> {
-        let mut command = redis::cmd("HKEYS");
-        command.arg(self.keys.info());
-        let Value::Array(names) = self.link.read(command).await? else { return Err(unexpected_reply()) };
-        let name = |name: &Value| match name {
-            // The others are the stream's own.
-            Value::Text(name) if name.first().is_some_and(|first| *first >= b' ') => {
-                String::from_utf8(name.to_vec()).ok()
-            }
-            _ => None,
-        };
-        Ok(names.iter().filter_map(name).collect())
-    }
-
     async fn all_groups(&self) -> Result<Vec<(String, Arc<Group>)>> {
         let mut groups = Vec::new();
-        for name in self.names().await? {
-            if let Some((state, _)) = read_group(&self.link, &self.keys.group(&name), false, None).await? {
-                groups.push((name, Arc::new(state.group)));
+        for name in group_names(&self.link, &self.keys).await? {
+            match read_group(&self.link, &self.keys.group(&name), false, None).await {
+                Ok(found) => groups.extend(found.map(|(state, _)| (name, Arc::new(state.group)))),
+                Err(error) if error.passes() || error.kind() == ErrorKind::Closed => return Err(error),
+                Err(error) => {
+                    let (stream, group) = (self.keys.name(), name);
+                    tracing::warn!(stream, group, %error, "an unreadable group is left out: delete the group");
+                }
             }
         }
         Ok(groups)
@@ -178,10 +168,12 @@ impl RedisStream {
 
     async fn end_life(&self) -> Result<bool> {
         let mut keys = self.keys.publish.to_vec();
-        keys.push(self.keys.removed.clone());
-        for name in self.names().await? {
+        keys.extend([self.keys.removed.clone(), self.keys.migrated_log()]);
+        let (tail, groups) = tokio::join!(self.find_tail(), group_names(&self.link, &self.keys));
+        let is_outdated = tail.is_err_and(|error| Unreadable::of(&error) == Some(Unreadable::Outdated));
+        for name in groups.or_else(|error| if is_wrong_type(&error) { Ok(Vec::new()) } else { Err(error) })? {
             let [_, group, leases] = self.keys.group(&name).names;
-            keys.extend([group, leases]);
+            keys.extend(if is_outdated { self.keys.group_in_format_1(&name) } else { [group, leases] });
         }
         let mut args = Args::default();
         args.push(&self.keys.channel);
@@ -191,6 +183,7 @@ impl RedisStream {
     }
 
     async fn end_group(&self, name: &str) -> Result<bool> {
+        self.find_tail().await?; // refuses a stream of a newer format
         let [info, group, leases] = self.keys.group(name).names;
         // In this order: a consumer that changes the group afterwards finds it gone, and does not write its progress again.
         let (mut parts, mut floor, mut tell) =
@@ -227,13 +220,14 @@ impl RedisStream {
         number(&self.run(&SINCE, &self.keys.publish[..2], &args).await?).ok_or_else(unexpected_reply)
     }
 
-    async fn enter(&self, name: String, settings: Settings, start: Start) -> Result<Joined> {
+    /// Joins a group. `stored` is the text of its settings, which the server compares.
+    async fn enter(&self, name: String, settings: Settings, stored: &[u8], start: Start) -> Result<Joined> {
         let (word, place) = self.place(start).await?;
         let consumer: ConsumerId = time::random_u64().max(1);
         let keys = self.keys.group(&name);
         let mut args = self.batcher.kind.head(&Retention::default());
         args.push(&name);
-        args.push(settings.write());
+        args.push(stored);
         args.push(codec::group::name(consumer));
         args.push(word);
         args.push_number(place);
@@ -254,7 +248,14 @@ impl RedisStream {
                 Value::Array(leases),
                 Value::Int(told),
             ] => (u64::try_from(*life).map_err(|_| unexpected_reply())?, fields, leases, *told > 0),
-            [Value::Int(0), Value::Text(theirs)] => return others(&name, theirs),
+            [Value::Int(0), Value::Text(text)] => {
+                let theirs = read_settings(&name, text)?;
+                if theirs != settings {
+                    return Ok(Joined::Other(theirs));
+                }
+                // The text differs only in optional settings of a later release.
+                return Box::pin(self.enter(name, settings, text, start)).await;
+            }
             _ => return Err(unexpected_reply()),
         };
         joining.done();
@@ -266,6 +267,7 @@ impl RedisStream {
         let state = VersionedGroup::read(&pairs(fields)?, &scores, owned)?;
         let [_, _, leases] = keys.names.clone();
         let number = self.heartbeat.consumer(
+            self.watched,
             leases,
             codec::group::name(consumer),
             name.clone(),
@@ -315,23 +317,12 @@ impl Drop for Joining {
 }
 
 /// The settings that a group has.
-fn others(group: &str, theirs: &Bytes) -> Result<Joined> {
-    let theirs = std::str::from_utf8(theirs).ok().and_then(Settings::read);
-    theirs.map(Joined::Other).ok_or_else(|| {
+fn read_settings(group: &str, text: &Bytes) -> Result<Settings> {
+    std::str::from_utf8(text).ok().and_then(Settings::read).ok_or_else(|| {
         Error::invalid(format!(
             "the group {group:?} was created with settings that this version does not know"
         ))
     })
-}
-
-/// The batch in an entry of the log: `[id, [head, events]]`.
-fn batch(entry: Value) -> Result<Batch> {
-    let Value::Array(mut entry) = entry else { return Err(unexpected_reply()) };
-    let Some(Value::Array(mut fields)) = entry.pop() else { return Err(unexpected_reply()) };
-    let (Some(Value::Text(events)), Some(Value::Text(head))) = (fields.pop(), fields.pop()) else {
-        return Err(unexpected_reply());
-    };
-    codec::message::batch(&head, &events)
 }
 
 impl StreamEngine for RedisStream {
@@ -351,6 +342,10 @@ impl StreamEngine for RedisStream {
 
     fn tail(&self) -> Reply<'_, Option<Tail>> {
         Box::pin(self.find_tail())
+    }
+
+    fn migrate(&self) -> Reply<'_, bool> {
+        Box::pin(migration::step(&self.link, &self.keys))
     }
 
     fn read(&self, from: u64, most: usize) -> Reply<'_, Vec<Batch>> {
@@ -400,7 +395,10 @@ impl StreamEngine for RedisStream {
     }
 
     fn join(&self, group: String, settings: Settings, start: Start) -> Reply<'_, Joined> {
-        Box::pin(self.enter(group, settings, start))
+        Box::pin(async move {
+            let stored = settings.write();
+            self.enter(group, settings, stored.as_bytes(), start).await
+        })
     }
 }
 

@@ -3,7 +3,7 @@
 //! The cell of a slot is called by its number and begins with its [name](super::super::cells::owner), so that an engine can
 //! tell who may write for its jobs. That of a node is `m` and its id, that of a limit `l`
 //! and its name. `g` has the groups, how many slots each has, the lease and the codec; [`ASSIGNED`], which of them serves
-//! which tenant.
+//! which tenant. `f` is the number of the format, from format 3 on. Cells of other names are skipped.
 
 use super::super::cells::{self, ASSIGNED, Board, Cell, member_cell};
 use super::super::groups::Groups;
@@ -12,6 +12,7 @@ use super::super::pack::{pack, unpack};
 use super::super::slot::Slot;
 use super::super::{Refused, SlotId};
 use super::Store;
+use crate::format::Unreadable;
 
 impl Store {
     /// Makes it a pool with so many slots for each group of workers, this lease and this codec, if it is none yet.
@@ -59,8 +60,18 @@ impl Store {
         board
     }
 
-    /// Reads the board from its cells. Nothing if they make no sense.
-    pub fn put_board(&mut self, board: &Board) -> Option<()> {
+    /// Reads the board from its cells.
+    ///
+    /// # Errors
+    /// If this release must not use the pool.
+    pub fn put_board(&mut self, board: &Board) -> Result<(), Unreadable> {
+        match board.get("f") {
+            Some(version) => Err(Unreadable::marked(version)),
+            None => self.put_cells(board).ok_or(Unreadable::Damaged),
+        }
+    }
+
+    fn put_cells(&mut self, board: &Board) -> Option<()> {
         let mut fresh = Self::new(1);
         if let Some(groups) = board.get("g") {
             let ((slots, lease), (codec, names)): ((SlotId, u64), (String, Vec<String>)) = unpack(groups)?;
@@ -78,9 +89,9 @@ impl Store {
                 fresh.groups.on_demand.extend(is_on_demand(name).then(|| name.into()));
             } else if name == ASSIGNED {
                 fresh.groups.put_cell(value)?;
-            } else if name != "g" {
+            } else if let Ok(id) = name.parse() {
                 let slot: Slot = unpack(value.get(cells::OWNER..)?)?;
-                fresh.table.put(name.parse().ok()?, slot);
+                fresh.table.put(id, slot);
             }
         }
         (self.lease, self.codec, self.groups) = (fresh.lease, fresh.codec, fresh.groups);

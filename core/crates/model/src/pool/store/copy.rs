@@ -82,8 +82,8 @@ impl Store {
                 Some(schedule) => drop(part.schedules.insert(id.to_owned(), schedule)),
                 None => drop(part.schedules.remove(id)),
             },
-            super::super::pause::PREFIX => {}
-            _ => return None,
+            // A pause, or a kind of cell that a later release has added.
+            _ => {}
         }
         Some(())
     }

@@ -14,11 +14,14 @@ local known, heard = tonumber(ARGV[6]), tonumber(ARGV[7])
 local meta = redis.pcall('HGET', hash, '')
 if type(meta) == 'table' then return meta end -- something else has this name; nothing was done
 local generation, revision, last, mean, segments = 0, 0, string.rep('\0', 16), 0, 0
-if meta then
-  generation, revision, last, mean, segments = struct.unpack('>I8I8c16I4I4', meta)
-  local codec = string.sub(meta, 41)
-  if codec ~= ARGV[2] then return redis.error_reply('PONOSCODEC ' .. codec) end
+-- The end of the head is written back as it is: it may have another name of the codec, or extension fields.
+local head_end = meta and string.sub(meta, 41) or ARGV[2]
+if head_end ~= ARGV[2] then
+--HEAD
+  local refusal = check_head(meta, 40, ARGV[2])
+  if refusal then return redis.error_reply(refusal) end
 end
+if meta then generation, revision, last, mean, segments = struct.unpack('>I8I8c16I4I4', meta) end
 local first = revision + 1
 
 -- How a list looks that has segments.
@@ -28,5 +31,6 @@ local function segment(key, number) return '\255' .. struct.pack('>I4', number) 
 
 -- How many segments the entry has that is stored so.
 local function segments_of(stored)
-  return stored and string.byte(stored, 17) >= LONG and struct.unpack('>I4', stored, 18) or 0
+  if not stored or #stored < 21 or string.byte(stored, 17) < LONG then return 0 end
+  return math.min(segments, (struct.unpack('>I4', stored, 18))) -- a damaged count must not keep the server busy
 end

@@ -6,16 +6,17 @@
 
 local hash, log = KEYS[1], KEYS[2]
 local now = tonumber(ARGV[8])
-local meta = redis.call('HGET', hash, '')
-if not meta then return { '', 0, 0, 0 } end
+local meta = redis.pcall('HGET', hash, '')
+if type(meta) ~= 'string' or #meta < 16 then
+  -- Without a readable head there is no position to announce.
+  if redis.call('UNLINK', hash) == 1 then redis.call('UNLINK', log) end
+  return { '', 0, 0, 0 }
+end
 local generation, revision = struct.unpack('>I8I8', meta)
 if ARGV[10] and tonumber(ARGV[10]) ~= generation then return { '', generation, revision, 0 } end
 local empty = redis.call('HLEN', hash) == 1
 redis.call('UNLINK', hash)
-if redis.call('EXISTS', log) == 1 then
-  redis.call('XTRIM', log, 'MAXLEN', 0)
-  redis.call('PEXPIRE', log, 3600000)
-end
+--EMPTY_LOG
 if empty then return { '', generation, revision, 0 } end
 local record = struct.pack('>I4c16BI2', 20, ARGV[9], 1, 1) .. 'C'
 local message = struct.pack('>I8I8I8I4', generation, now, revision + 1, 1) .. record

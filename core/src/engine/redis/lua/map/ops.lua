@@ -53,7 +53,7 @@ end
 function ops.X(at)
   local key = ARGV[at]
   local stored = field(key)
-  local deadline = stored and struct.unpack('>I8', stored, 9) or 0
+  local deadline = stored and #stored >= 17 and struct.unpack('>I8', stored, 9) or 0
   if deadline == 0 or deadline > now then return 0, at + 1 end
   drop(key, 'E')
   return 1, at + 1

@@ -5,6 +5,6 @@
 if meta and (known > generation or (known == generation and heard > revision)) then
   generation = math.max(now, generation + 1, known + 1)
   local packed = struct.pack('>I8I8c16I4I4', generation, revision, last, mean, segments)
-  redis.call('HSET', hash, '', packed .. ARGV[2])
+  redis.call('HSET', hash, '', packed .. head_end)
 end
 return generation

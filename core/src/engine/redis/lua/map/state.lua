@@ -18,6 +18,7 @@ end
 local function live(key)
   local stored = field(key)
   if not stored then return nil end
+  if #stored < 17 then return 0, 0, LONG - 1, '' end -- damaged: it has no known shape, and can be set or deleted
   local at, deadline, shape = struct.unpack('>I8I8B', stored)
   if deadline ~= 0 and deadline <= now then return nil end
   if shape < LONG then return at, deadline, shape, string.sub(stored, 18) end

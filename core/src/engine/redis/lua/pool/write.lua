@@ -22,6 +22,8 @@ local THERE, DIFFERS, FENCED, MOVED, BEHIND = -1, -2, -3, -4, -4
 --LARGE
 local NOBODY = '\0\0\0\0\0\0\0\0'
 
+local newer = call('HGET', board, 'f')
+if newer then return redis.error_reply('PONOSFORMAT ' .. (string.match(newer, '^%d+$') or '')) end
 local known = call('HMGET', board, unpack(ARGV, 5, 5 + slots + nodes + limits))
 local assigned = known[slots + nodes + limits + 1]
 assigned = assigned and read('>I8', assigned) or 0

@@ -17,7 +17,7 @@ if roomy and last > 0 and not renewed and total - mark_bytes < max_bytes / 256 t
     last, total = last + count, total + bytes
     local packed =
       struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)
-    redis.call('HSET', info, '', packed .. ARGV[2])
+    redis.call('HSET', info, '', packed .. head_end)
 --TELL
     return { generation, first }
   end

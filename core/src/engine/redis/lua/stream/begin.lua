@@ -26,13 +26,18 @@ local generation, last, total, cut, base, window, mark_bytes, mark_time, life, r
   0, 0, 0, 1, 0, 0, 0, 0, 0, here, 0
 -- Whether a generation begins with this call.
 local renewed = false
+-- The end of the head is written back as it is: it may have another name of the codec, or extension fields.
+local head_end = meta and string.sub(meta, 89) or ARGV[2]
 if meta then
+  if head_end ~= ARGV[2] or string.byte(meta, 65) ~= 0 then
+--STREAM_HEAD
+    local refusal = check_stream(meta, ARGV[2])
+    if refusal then return redis.error_reply(refusal) end
+  end
   generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
     struct.unpack(META, meta)
   -- Clients agree on the time but for some milliseconds. A client that was more than a minute ahead has found out by now.
   if latest - now < 60000 then now = math.max(now, latest) end
-  local codec = string.sub(meta, 89)
-  if codec ~= ARGV[2] then return redis.error_reply('PONOSCODEC ' .. codec) end
   -- Another run of the server may have older data, and so has this one if somebody has seen more than there is.
   local other = here > 0 and here ~= run
   if other or known > generation or (known == generation and heard > last) then

@@ -3,17 +3,15 @@
 --
 -- KEYS: info, log, then all others. ARGV: channel. Returns whether there was one.
 
+local log = KEYS[2]
 local was = redis.call('EXISTS', KEYS[1])
-local meta = redis.call('HGET', KEYS[1], '')
-if meta then
+local meta = redis.pcall('HGET', KEYS[1], '')
+if type(meta) == 'string' and #meta >= 16 and string.sub(meta, 1, 2) == '\0\0' then
   -- The log keeps its newest id, also when it is empty: no later life has a generation that this one had.
   local generation, last = struct.unpack('>I8I8', meta)
-  redis.pcall('XADD', KEYS[2], string.format('%d-%d', generation, last + 1), 'e', '')
+  redis.pcall('XADD', log, string.format('%d-%d', generation, last + 1), 'e', '')
 end
 redis.call('UNLINK', KEYS[1], unpack(KEYS, 3))
-if redis.call('EXISTS', KEYS[2]) == 1 then
-  redis.call('XTRIM', KEYS[2], 'MAXLEN', 0)
-  redis.call('PEXPIRE', KEYS[2], 3600000)
-end
+--EMPTY_LOG
 if was == 1 then redis.pcall('PUBLISH', ARGV[1], 'd') end
 return was

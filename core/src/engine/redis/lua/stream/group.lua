@@ -7,6 +7,12 @@
 -- the events to be taken are of a history that was lost; else 0, the fields of the group and its consumers.
 
 local info, group, leases = KEYS[1], KEYS[2], KEYS[3]
+local meta = redis.call('HGET', info, '')
+if meta and (#meta <= 88 or string.find(meta, '\255', 89, true)) then
+--STREAM_HEAD
+  local refusal = check_stream(meta)
+  if refusal then return redis.error_reply(refusal) end
+end
 if redis.call('HGET', group, 'g') ~= ARGV[3] then return { -1 } end
 local goes, takes, parts = ARGV[6], ARGV[8], tonumber(ARGV[9])
 if ARGV[7] ~= '' then
@@ -14,7 +20,6 @@ if ARGV[7] ~= '' then
   if count and tonumber(count) ~= tonumber(ARGV[7]) then return { 2 } end
 end
 if takes ~= '' then
-  local meta = redis.call('HGET', info, '')
   if not meta then return { -1 } end
   local generation, last = struct.unpack('>I8I8', meta)
   local of, number = struct.unpack('>I8I8', takes)

@@ -1,11 +1,11 @@
 -- Where streams are, and that consumers live.
 --
 -- ARGV: the server's run, the number of streams, the engine's time, then for each the generation and number of the last
--- event that the caller knows; then a consumer for each group. KEYS: for each stream its info, its log and its
+-- event that the caller knows; then for each group a consumer and the place of its stream. KEYS: for each stream its info, its log and its
 -- delayed events; for each group its consumers; the clients' note about the server's clock. Returns the wall clock
 -- and that note, then for each stream its own field of info, the number of entries of its log and when the next
 -- event is due; for each group those of its consumers that have been silent for longest, with their counts; nothing if the
--- caller's own is none of them any more.
+-- caller's own is none of them any more. For a stream that cannot be read it returns the refusal, and touches nothing of it.
 
 local clock = redis.call('TIME')
 local now = tonumber(ARGV[3])
@@ -28,21 +28,38 @@ local function renewed(info, meta, known, heard)
   return meta
 end
 
+--STREAM_HEAD
+
+-- Why the stream or group at hand cannot be read. One such object must not stop the script for all others.
+local refusal
+
+local function try_call(...)
+  local found = redis.pcall(...)
+  if type(found) ~= 'table' or not found.err then return found end
+  if string.sub(found.err, 1, 9) ~= 'WRONGTYPE' then return redis.call(...) end -- raises the same error
+  refusal = found.err
+end
+
 for index = 1, streams do
   local info, log, delayed = KEYS[3 * index - 2], KEYS[3 * index - 1], KEYS[3 * index]
-  local meta = redis.call('HGET', info, '')
+  refusal = nil
+  local meta, found = try_call('HGET', info, ''), {}
   if meta then
-    meta = renewed(info, meta, tonumber(ARGV[2 * index + 2]), tonumber(ARGV[2 * index + 3]))
-    local due = redis.call('ZRANGE', delayed, 0, 0, 'WITHSCORES')[2]
-    answer[#answer + 1] = { meta, redis.call('XLEN', log), due or '' }
-  else
-    answer[#answer + 1] = {}
+    local length, due = try_call('XLEN', log), try_call('ZRANGE', delayed, 0, 0, 'WITHSCORES')
+    refusal = check_stream(meta) or refusal
+    if not refusal then
+      meta = renewed(info, meta, tonumber(ARGV[2 * index + 2]), tonumber(ARGV[2 * index + 3]))
+      found = { meta, length, due[2] or '' }
+    end
   end
+  answer[index + 2] = refusal or found
 end
 for index = 1, #KEYS - 3 * streams - 1 do
-  local leases, consumer = KEYS[3 * streams + index], ARGV[3 + 2 * streams + index]
+  local leases, at = KEYS[3 * streams + index], 2 + 2 * streams + 2 * index
+  local consumer, place = ARGV[at], tonumber(ARGV[at + 1])
+  local is_readable = place == 0 or type(answer[2 + place]) == 'table'
   local told = {}
-  if redis.call('ZSCORE', leases, consumer) then
+  if is_readable and try_call('ZSCORE', leases, consumer) then
     beat(leases, consumer)
     told = redis.call('ZRANGE', leases, 0, TOLD - 1, 'WITHSCORES')
   end

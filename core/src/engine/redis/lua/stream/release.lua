@@ -15,7 +15,7 @@ if #due > 0 then
   end
   local packed, bytes = {}, 0
   for index, member in ipairs(due) do
-    local length = struct.unpack('>I2', member)
+    local length = #member >= 2 and struct.unpack('>I2', member) or 0 -- readers pass over a damaged event
     local id, event = string.sub(member, 3, 2 + length), string.sub(member, 3 + length)
     for _, window_of in ipairs({ KEYS[4], KEYS[5] }) do
       if id ~= '' and redis.call('HEXISTS', window_of, id) == 1 then

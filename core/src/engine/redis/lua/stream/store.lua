@@ -10,7 +10,7 @@ local function write_meta()
     local generations = (redis.call('HGET', info, '\1') or '') .. begins
     redis.call('HSET', info, '\1', string.sub(generations, -1024))
   end
-  redis.call('HSET', info, '', packed .. ARGV[2])
+  redis.call('HSET', info, '', packed .. head_end)
 end
 
 local function id_of(number) return string.format('%d-%d', life, number) end

@@ -1,0 +1,73 @@
+//! Deletion of a map, stream or pool by its name. It reads nothing, so it also works on an object that cannot be opened.
+
+use super::{Ponos, Scope};
+use crate::engine::MapId;
+use crate::engine::pool::PoolId;
+use crate::engine::stream::StreamId;
+use crate::error::Result;
+use crate::model::name;
+use crate::{map, pool, stream, time};
+
+impl Ponos {
+    /// Deletes a map without opening it, whatever its codec or format; returns whether it existed.
+    ///
+    /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips.
+    pub async fn destroy_map(&self, name: &str) -> Result<bool> {
+        self.scope(name).destroy_map(name).await
+    }
+
+    /// Deletes a stream with its groups without opening it, whatever its codec or format; returns whether it existed.
+    ///
+    /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips.
+    pub async fn destroy_stream(&self, name: &str) -> Result<bool> {
+        self.scope(name).destroy_stream(name).await
+    }
+
+    /// Deletes a pool with its tasks, schedules and limits without opening it, whatever its options or format; returns
+    /// whether it existed. It closes the pool in this client. Stop its other workers first: a worker creates the pool again.
+    ///
+    /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    pub async fn destroy_pool(&self, name: &str) -> Result<bool> {
+        self.scope(name).destroy_pool(name).await
+    }
+}
+
+impl Scope {
+    /// As [`Ponos::destroy_map`], in this scope.
+    pub async fn destroy_map(&self, name: &str) -> Result<bool> {
+        let id = MapId { scope: self.name.clone(), name: name.to_owned(), codec: String::new() };
+        self.destroy("client.destroy_map", name, map::Shared::destroy(&*self.client.inner.engine, id)).await
+    }
+
+    /// As [`Ponos::destroy_stream`], in this scope.
+    pub async fn destroy_stream(&self, name: &str) -> Result<bool> {
+        let id = StreamId { scope: self.name.clone(), name: name.to_owned(), codec: String::new() };
+        self.destroy("client.destroy_stream", name, stream::Shared::destroy(&*self.client.inner.engine, id))
+            .await
+    }
+
+    /// As [`Ponos::destroy_pool`], in this scope.
+    pub async fn destroy_pool(&self, name: &str) -> Result<bool> {
+        let open = self.client.inner.pools.lock().remove(&(self.name.clone(), name.to_owned()));
+        if let Some(pool) = open.as_ref().and_then(|open| open.get()) {
+            pool.close().await;
+        }
+        let id = PoolId { scope: self.name.clone(), name: name.to_owned() };
+        self.destroy("client.destroy_pool", name, pool::Shared::destroy(&*self.client.inner.engine, id)).await
+    }
+
+    async fn destroy(
+        &self,
+        operation: &'static str,
+        name: &str,
+        destroy: impl Future<Output = Result<bool>>,
+    ) -> Result<bool> {
+        let destroyed = async {
+            let _pass = self.client.enter()?;
+            name::check(name)?;
+            name::check(&self.name)?;
+            time::within(time::now() + self.client.inner.settings.timeout, "destroying", destroy).await
+        };
+        destroyed.await.map_err(|error| error.at(operation, name))
+    }
+}

@@ -1,0 +1,23 @@
+//! Migration of a stream from format 1. `lua/stream/migrate.lua` says how it works, and why it is safe to stop and to repeat.
+
+use std::sync::Arc;
+
+use super::group::group_names;
+use crate::engine::redis::args::Args;
+use crate::engine::redis::connection::link::Link;
+use crate::engine::redis::names::StreamKeys;
+use crate::engine::redis::resp::Value;
+use crate::engine::redis::script::MIGRATE;
+use crate::error::Result;
+
+/// Does one step; returns whether the migration is complete.
+pub(super) async fn step(link: &Arc<Link>, stream: &StreamKeys) -> Result<bool> {
+    let mut keys = vec![stream.info().clone(), stream.log().clone(), stream.migrated_log()];
+    let mut args = Args::default();
+    for name in group_names(link, stream).await? {
+        let [_, group, leases] = stream.group(&name).names;
+        keys.extend(stream.group_in_format_1(&name).into_iter().chain([group, leases]));
+        args.push(&name);
+    }
+    Ok(link.run(&MIGRATE, &keys, &args).await? == Value::Int(1))
+}

@@ -1,0 +1,118 @@
+"""Saved data of a Redis server, as text. As a program, it saves what a release writes:
+
+    python3 tests/formats/fixture.py PYTHON FILE
+
+PYTHON is an interpreter that has the release installed. It runs `write.py`.
+"""
+
+import json
+import os
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+HERE = Path(__file__).parent
+
+# Each key with its type and the elements that restore it. A character stands for one byte.
+Keys = dict[str, tuple[str, list[list[str]]]]
+
+WRITE = {"hash": "HSET", "zset": "ZADD", "list": "RPUSH", "stream": "XADD"}
+
+
+class Server:
+    """A connection that sends bytes as they are."""
+
+    def __init__(self, port: int) -> None:
+        self.url = f"redis://127.0.0.1:{port}"
+        with socket.create_connection(("127.0.0.1", port)) as connection:
+            self.connection = connection.makefile("rwb")
+
+    def call(self, *words: str) -> Any:
+        parts = "".join(f"${len(word)}\r\n{word}\r\n" for word in words)
+        self.connection.write(f"*{len(words)}\r\n{parts}".encode("latin-1"))
+        self.connection.flush()
+        return self.answer()
+
+    def answer(self) -> Any:
+        line = self.connection.readline().decode("latin-1").rstrip()
+        kind, text = line[0], line[1:]
+        if kind == "-":
+            raise RuntimeError(text)
+        if kind == "*":
+            return [self.answer() for _ in range(int(text))]
+        if kind == "$":
+            return None if text == "-1" else self.connection.read(int(text) + 2)[:-2].decode("latin-1")
+        return text
+
+    def elements(self, key: str, kind: str) -> list[list[str]]:
+        if kind == "stream":
+            return [[entry, *fields] for entry, fields in self.call("XRANGE", key, "-", "+")]
+        if kind == "list":
+            return [[item] for item in self.call("LRANGE", key, "0", "-1")]
+        if kind == "zset":
+            flat = self.call("ZRANGE", key, "0", "-1", "WITHSCORES")
+            return [[score, member] for member, score in zip(flat[::2], flat[1::2], strict=True)]
+        flat = self.call("HGETALL", key)
+        return sorted([field, value] for field, value in zip(flat[::2], flat[1::2], strict=True))
+
+    def dump(self) -> Keys:
+        kinds = {key: self.call("TYPE", key) for key in sorted(self.call("KEYS", "*"))}
+        return {key: (kind, self.elements(key, kind)) for key, kind in kinds.items()}
+
+    def restore(self, keys: Keys) -> None:
+        for key, (kind, elements) in keys.items():
+            for element in elements:
+                self.call(WRITE[kind], key, *element)
+
+
+@contextmanager
+def running() -> Iterator[Server]:
+    """An empty server on loopback, which is killed at the end."""
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    program = os.environ.get("PONOS_REDIS_SERVER", "redis-server")
+    command = [program, "--bind", "127.0.0.1", "--port", str(port), "--save", ""]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+        try:
+            yield connect(port, time.monotonic() + 30)
+        finally:
+            process.kill()
+
+
+def connect(port: int, deadline: float) -> Server:
+    while True:
+        try:
+            return Server(port)
+        except ConnectionRefusedError:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.01)
+
+
+def written_by(python: str) -> Keys:
+    """What `write.py` leaves on a server."""
+    with running() as server:
+        subprocess.run([python, HERE / "write.py", server.url], check=True, timeout=120)
+        return server.dump()
+
+
+def load(version: int) -> Keys:
+    """The saved data of a format."""
+    saved = json.loads((HERE / f"format-{version}.json").read_text())
+    return {key: (kind, elements) for key, (kind, elements) in saved.items()}
+
+
+def save(keys: Keys, path: Path) -> None:
+    lines = (f"{json.dumps(key)}: {json.dumps(value)}" for key, value in keys.items())
+    path.write_text("{\n" + ",\n".join(lines) + "\n}\n")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    save(written_by(sys.argv[1]), Path(sys.argv[2]))

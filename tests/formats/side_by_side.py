@@ -1,0 +1,101 @@
+"""Clients of earlier releases run beside this one. `make test-full` builds them into PONOS_RELEASED."""
+
+import asyncio
+import json
+import os
+import subprocess
+import sys
+
+import fixture
+import ponos
+import pytest
+
+
+def python_of(commit):
+    return f"{os.environ['PONOS_RELEASED']}/{commit}/bin/python"
+
+
+@pytest.fixture
+def server():
+    with fixture.running() as running:
+        yield running
+
+
+def test_2aa90445_shares_maps_streams_and_pools(server):
+    commands = [
+        [python_of("2aa90445"), fixture.HERE / "peer.py", server.url, "old", "new"],
+        [sys.executable, fixture.HERE / "peer.py", server.url, "new", "old"],
+    ]
+    peers = [subprocess.Popen(command, stdout=subprocess.PIPE) for command in commands]
+    try:
+        old, new = (json.loads(peer.communicate(timeout=120)[0]) for peer in peers)
+    finally:
+        for peer in peers:
+            peer.kill()
+    assert old["shared"] == new["shared"]
+    everything = sorted(f"{name} {number}" for name in ("old", "new") for number in range(200))
+    assert [sorted(new["shared"][part]) for part in ("list", "names", "read")] == [everything] * 3
+    assert new["shared"]["writes"] == 400
+    assert old["consumed"] > 0 and new["consumed"] > 0
+    assert (old["greeting"], new["greeting"]) == ("new greets old", "old greets new")
+
+
+def test_2aa90445_reads_and_writes_a_stream_that_this_release_has_migrated(server):
+    async def migrate():
+        async with ponos.open(server.url) as client:
+            await client.stream("lines", codec=ponos.text)
+
+    server.restore(fixture.load(1))
+    asyncio.run(migrate())
+    program = """if True:
+        import sys, ponos.sync
+        lines = ponos.sync.open(sys.argv[1]).stream("lines", codec=ponos.text)
+        lines.publish("t", "third")
+        reader = lines.reader(from_="first")
+        assert [next(reader).value for _ in range(3)] == ["één", "", "third"]
+    """
+    subprocess.run([python_of("2aa90445"), "-c", program, server.url], check=True, timeout=60)
+
+
+def test_e5ebcbd_loses_nothing_and_gets_an_error_when_its_stream_is_migrated(server):
+    program = """if True:
+        import asyncio, itertools, sys, ponos
+
+        async def main():
+            client = await ponos.open(sys.argv[1])
+            names, stream = await client.map("names", codec=ponos.text), await client.stream("s", codec=ponos.json)
+            try:
+                for number in itertools.count():
+                    await stream.publish("t", number)
+                    if number == 5000:
+                        print("running", flush=True)
+            except ponos.InvalidError:
+                await names.set("published", str(number))
+            while "new" not in names:
+                await asyncio.sleep(0.05)
+            await names.set("old", "goes on")
+
+        asyncio.run(main())
+    """
+
+    async def upgrade():
+        async with ponos.open(server.url) as client:
+            stream, names = (
+                await client.stream("s", codec=ponos.json),
+                await client.map("names", codec=ponos.text),
+            )
+            while "published" not in names:
+                await asyncio.sleep(0.05)
+            count = int(names["published"])
+            assert (await stream.publish("t", count)).seq == count + 1
+            async with stream.reader(from_="first") as reader:
+                assert [(await anext(reader)).value for _ in range(count + 1)] == list(range(count + 1))
+            await names.set("new", "is here")
+
+    with subprocess.Popen([python_of("e5ebcbd"), "-c", program, server.url], stdout=subprocess.PIPE) as old:
+        try:
+            assert old.stdout.readline() == b"running\n"
+            asyncio.run(asyncio.wait_for(upgrade(), 60))
+            assert old.wait(60) == 0
+        finally:
+            old.kill()

@@ -1,0 +1,125 @@
+"""This release writes the bytes of format 2, so the clients of 2aa90445 can go on beside it.
+
+If a test here fails, the stored format has changed: see docs/internals/formats.md.
+"""
+
+import re
+import struct
+import sys
+
+import fixture
+import pytest
+
+ANY = "*"
+
+
+def numbers(layout, text):
+    """The numbers at the front of a value, and the rest. Times and random ids differ between runs."""
+    data = text.encode("latin-1")
+    front = [ANY if number >= 2**32 else number for number in struct.unpack_from(f">{layout}", data)]
+    return [*front, text[struct.calcsize(f">{layout}") :]]
+
+
+def plain(text):
+    """Text without its times and random ids."""
+    return re.sub(r"[0-9a-f]{16}|\d{13}", ANY, text)
+
+
+def event(text):
+    *writer_and_call, rest = numbers("QQ", text)
+    return [*writer_and_call, plain(rest)]
+
+
+def events(text):
+    while text:
+        length, text = numbers("I", text)
+        yield length, event(text[:length])
+        text = text[length:]
+
+
+def change(text):
+    """A batch of one change, with one effect."""
+    *head, key_length, rest = numbers("QQQIIQQBHBI", text)
+    key, effect = rest[:key_length], rest[key_length:]
+    return [*head, key, numbers("IQ", effect) if chr(head[-1]) == "P" else effect]
+
+
+def map_element(part, name, *values):
+    if part == "log":
+        return [plain(name), values[0], change(values[1])]
+    if name == "":
+        return numbers("QQQQII", values[0])
+    return [name, values[0] if name[0] == "\xff" else numbers("QQ", values[0])]
+
+
+def stream_element(part, name, *values):
+    if part == "log":
+        return [plain(name), numbers("BQQQQI", values[0]), list(events(values[1]))]
+    if part == "z":
+        return [plain(name), values[0][:2], event(values[0][2:])]
+    if part == "b":
+        return numbers("QQQ", name)
+    if part == "i" and name == "":
+        return numbers("Q" * 11, values[0])
+    if part == "i" and name == "\x01":
+        return numbers("QQ", values[0])
+    return [name, *values]
+
+
+def group_element(_part, name, value):
+    if name[0] == "l":
+        *_, waiting, _ = numbers("QQQI", value)
+        return [name, numbers("QQQI" + "QIQ" * waiting, value)]
+    if name[0] == "m":
+        return [plain(name), numbers("QHHIQQIQ", value)]
+    return [name, plain(value)]
+
+
+def layout(keys, kind):
+    """The keys of one kind with their types and their contents, without what differs between runs."""
+    element = {
+        "m": map_element,
+        "s": stream_element,
+        "g": group_element,
+        "p": lambda _, *pair: plain(pair[1]),
+    }[kind]
+    return {
+        key: (type_, sorted(repr(element(key.rsplit(":")[-1], *each)) for each in elements))
+        for key, (type_, elements) in keys.items()
+        if key.split(":")[2] == kind and "{notes}" not in key
+    }
+
+
+def pool_layout(keys):
+    """What the scripts write of a pool. The bytes of its records are in pool-records-2.txt."""
+    found = set()
+    for key, (type_, elements) in keys.items():
+        if key.split(":")[2] != "w":
+            continue
+        part = re.sub(r"\d+$", "", key)
+        for name, value in elements:
+            if part.endswith(":q"):
+                found.add((part, type_, name.split("/")[0], *numbers("QQQQ", value)))
+            elif part.endswith(":n"):
+                found.add((part, type_, "v" if name == "v" else len(value)))
+            elif part.endswith(":j") and name[0] == "j":
+                found.add((part, type_, "j", numbers("Q", value)[0] in range(1, 100)))
+            else:
+                found.add((part, type_, re.sub(r"\d", "0", name[0])))
+    return found
+
+
+@pytest.fixture(scope="module")
+def written():
+    return fixture.written_by(sys.executable)
+
+
+@pytest.mark.parametrize("kind", ["m", "s", "g", "p"], ids=["maps", "streams", "groups", "consumers"])
+def test_the_bytes_are_those_of_format_2(written, kind):
+    saved = layout(fixture.load(2), kind)
+    assert saved
+    assert layout(written, kind) == saved
+
+
+def test_a_pool_has_the_keys_and_counters_of_format_2(written):
+    assert pool_layout(written) == pool_layout(fixture.load(2))

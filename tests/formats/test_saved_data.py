@@ -1,0 +1,135 @@
+"""What each release has stored opens whole, and the work in it goes on."""
+
+import asyncio
+import time
+
+import fixture
+import ponos
+import pytest
+
+
+def on_saved_data(*versions):
+    """Runs a story with a client of a server that has the saved data of each of these formats."""
+
+    def decorate(story):
+        @pytest.mark.parametrize("version", versions)
+        def test(version):
+            async def main(url):
+                async with ponos.open(url) as client:
+                    await asyncio.wait_for(story(client), 60)
+
+            with fixture.running() as server:
+                server.restore(fixture.load(version))
+                asyncio.run(main(server.url))
+
+        return test
+
+    return decorate
+
+
+async def take(feed, count):
+    return [await anext(feed) for _ in range(count)]
+
+
+@on_saved_data(1, 2)
+async def test_maps(client):
+    assert dict(await client.map("bytes")) == {"all": bytes(range(256))}
+    text = await client.map("text", codec=ponos.text)
+    await text.set("more", "text")
+    assert dict(text) == {"grüße": "köln", "more": "text"}
+    shapes = await client.scope("shop").map("shapes", codec=ponos.json)
+    assert (sorted(shapes), shapes.revision) == (
+        ["count", "document", "expires", "float", "list", "long", "set"],
+        12,
+    )
+    assert (shapes["document"], shapes["count"], shapes["float"]) == ({"a": [1, None]}, 41, 0.5)
+    assert (shapes.items_of("list"), sorted(shapes.items_of("set"))) == ([1, 2, 1], ["x", "y"])
+    assert shapes.entry("expires").expires > time.time() and shapes.entry("count").expires is None
+    await shapes.set("document", None, if_revision=1)
+    await shapes.list_append("long", ["item 120"])
+    assert shapes.items_of("long") == [f"item {number}" for number in range(121)]
+
+
+@on_saved_data(1, 2)
+async def test_events_and_positions(client):
+    lines = await client.stream("lines", codec=ponos.text)
+    assert (await lines.publish("t", "third")).seq == 3
+    async with lines.reader(from_="first") as reader:
+        assert [event.value for event in await take(reader, 3)] == ["één", "", "third"]
+    orders = await client.scope("shop").stream("orders", codec=ponos.json)
+    async with orders.reader(from_="first") as reader:
+        *events, delayed = await take(reader, 7)
+    wanted = [(n, f"t.{n % 2}", f"k{n}", {"n": b"%d" % n}) for n in range(1, 7)]
+    assert [(event.value, event.topic, event.key, event.headers) for event in events] == wanted
+    assert delayed.value == "delayed"
+    notes = await client.map("notes", codec=ponos.json)
+    assert events[3].id == notes["position"]
+    async with orders.reader(from_={"behind": notes["position"]}) as reader:
+        assert [event.value for event in await take(reader, 2)] == [5, 6]
+
+
+@on_saved_data(1, 2)
+async def test_groups_and_dead_letters(client):
+    shop = client.scope("shop")
+    orders = await shop.stream("orders", codec=ponos.json)
+    async with orders.sink("idle", order="key", topics=["t.1"]) as sink:
+        assert sorted(event.value for event in await take(sink, 3)) == [1, 3, 5]
+    async with orders.sink("busy", max_deliver=9, dead_letter="dead", ack_wait=600.0) as sink:
+        events = await take(sink, 5)
+        assert {event.value: event.count for event in events} == {3: 2, 4: 2, 5: 2, 6: 2, "delayed": 1}
+        for event in events:
+            await event.ack()
+    assert [(group.pending, group.lag) for group in (await orders.info()).groups if group.name == "busy"] == [
+        (0, 0)
+    ]
+    async with (await shop.stream("dead", codec=ponos.json)).reader(from_="first") as reader:
+        dead = await anext(reader)
+    assert (dead.value, dead.headers["ponos-reason"]) == (2, b"out of stock")
+
+
+async def saved_pool(client):
+    pool = await client.scope("shop").pool("jobs", codec=ponos.json, slots=4)
+    ids = (await client.map("notes", codec=ponos.json))["tasks"]
+    return pool, {name: pool.task(task) for name, task in ids.items()}
+
+
+@on_saved_data(2)
+async def test_the_state_of_a_pool(client):
+    pool, tasks = await saved_pool(client)
+    for name in ("done", "dead", "parked", "running", "delayed"):
+        assert (await tasks[name].info()).state == name
+    assert (await tasks["done"].result(), await tasks["dead"].payload()) == (42, 21)
+    assert "no luck" in (await tasks["dead"].info()).error
+    with pytest.raises(ponos.LimitedError):
+        await pool.enqueue("later", 0, tenant="small")
+    with pytest.raises(ponos.ConflictError):
+        await pool.enqueue("double", 0, unique="once")
+    assert [(schedule.name, schedule.kind, schedule.paused) for schedule in await pool.schedules()] == [
+        ("leap", "double", True)
+    ]
+
+
+@on_saved_data(2)
+async def test_the_work_of_a_pool(client):
+    pool, tasks = await saved_pool(client)
+
+    async def echo(job):
+        return job.payload
+
+    async def resume(job):
+        return job.recall("half")
+
+    async def resident(job):
+        messages = job.kept or []
+        while await job.receive():
+            if job.asks:
+                job.answer(messages)
+            else:
+                messages.append(job.message)
+
+    handlers = {"later": echo, "fail": echo, "hang": resume, "cart": resident, "sleeper": resident}
+    async with pool.work(handlers), pool.work({"later": echo}, group="large"):
+        await tasks["parked"].resume()
+        assert [await tasks[name].result() for name in ("first", "big", "parked", "running")] == [21] * 4
+        assert await tasks["batch"].result() == "end of the batch"
+        assert [await pool.ask(key, None, within=30.0) for key in ("ann", "bob")] == [["pen"], ["wake up"]]

@@ -1,0 +1,120 @@
+"""Writes every kind of data that Ponos stores to the server at the URL that it is given.
+
+It runs on every release, and ends as if it were killed: a consumer and a worker still hold work.
+"""
+
+import asyncio
+import logging
+import os
+import sys
+import time
+from typing import Any
+
+import ponos
+
+DAY = 86_400.0
+CENTURY = 36_500 * DAY
+
+
+async def write_maps(client: Any) -> None:
+    await (await client.map("bytes")).set("all", bytes(range(256)))
+    await (await client.map("text", codec=ponos.text)).set("grüße", "köln")
+    shapes = await client.scope("shop").map("shapes", codec=ponos.json)
+    await shapes.set("document", {"a": [1, None]})
+    await shapes.incr("count", 41)
+    await shapes.incr_float("float", 0.5)
+    await shapes.list_append("list", [1, 2, 1, 3])
+    await shapes.list_remove("list", [3])
+    for start in range(0, 120, 40):  # long enough to be stored in segments
+        await shapes.list_append("long", [f"item {number}" for number in range(start, start + 40)])
+    await shapes.set_add("set", ["x", "y"])
+    await shapes.set("expires", True, ttl=CENTURY)
+    await shapes.set("deleted", True)
+    await shapes.delete("deleted")
+
+
+async def write_streams(client: Any, notes: Any) -> object:
+    lines = await client.stream("lines", codec=ponos.text)
+    await lines.publish_batch([ponos.Message("t", "één"), ponos.Message("t", "")])
+    orders = await client.scope("shop").stream("orders", codec=ponos.json)
+    for number in range(1, 8):
+        options = {"key": f"k{number}", "headers": {"n": b"%d" % number}, "dedup_id": f"d{number}"}
+        published = await orders.publish(f"t.{number % 2}", number, **options)
+    await orders.remove(published.id)
+    async with orders.reader(from_="first") as reader:
+        for _ in range(4):
+            await anext(reader)
+        await notes.set("position", reader.position)
+    await (await orders.sink("idle", from_="first", order="key", topics=["t.1"])).close()
+    sink = await orders.sink("busy", from_="first", max_deliver=9, dead_letter="dead", ack_wait=600.0)
+    done, dead, later, *held = [await anext(sink) for _ in range(6)]
+    await done.ack()
+    await dead.term("out of stock")
+    await later.nack(20.0)
+    await orders.publish("t.0", "delayed", delay=20.0)
+    return sink, held
+
+
+async def write_pool(client: Any, notes: Any) -> object:
+    pool = await client.scope("shop").pool("jobs", codec=ponos.json, slots=4)
+    started = asyncio.Event()
+
+    async def double(job: Any) -> int:
+        return int(job.payload) * 2
+
+    async def fail(job: Any) -> None:
+        raise ValueError("no luck")
+
+    async def hang(job: Any) -> None:
+        await job.remember("half", 21)
+        started.set()
+        await asyncio.sleep(DAY)
+
+    async def cart(job: Any) -> None:
+        while await job.receive():
+            job.keep([job.message])
+            if job.asks:
+                job.answer(None)
+
+    await pool.limit_tenant("small", waiting=1)
+    await pool.assign_tenant("big", "large")
+    handlers = {"double": double, "fail": fail, "hang": hang, "cart": cart}
+    worker = await pool.work(handlers, keep_done_for=CENTURY, keep_dead_for=CENTURY)
+    options: dict[str, tuple[str, dict[str, Any]]] = {
+        "done": ("double", {}),
+        "dead": ("fail", {"retries": 0}),
+        "parked": ("fail", {"retries": 0, "park": True, "key": "parked"}),
+        "running": ("hang", {}),
+        "delayed": ("double", {"delay": CENTURY, "unique": "once"}),
+        "first": ("later", {"key": "line", "tenant": "small"}),
+        "big": ("later", {"tenant": "big"}),
+    }
+    tasks = {
+        name: await pool.enqueue(kind, 21, task_id=name, **more) for name, (kind, more) in options.items()
+    }
+    batch = await pool.enqueue_batch("later", [1, 2], "later", "end of the batch")
+    await notes.set("tasks", {"batch": batch.last} | {name: task.id for name, task in tasks.items()})
+    await pool.schedule("leap", "double", 1, cron="30 3 29 2 *", zone="Europe/Berlin", paused=True)
+    await pool.dispatch("cart", "ann", None)
+    await pool.ask("ann", "pen", within=30.0)
+    await pool.dispatch("sleeper", "bob", None)
+    await pool.notify("bob", "wake up")
+    await started.wait()
+    for name in ("done", "dead", "parked"):
+        while (await tasks[name].info()).state != name:
+            await asyncio.sleep(0.01)
+    return worker
+
+
+async def main(url: str) -> None:
+    logging.disable(logging.ERROR)  # a handler fails on purpose
+    client = await ponos.open(url)
+    notes = await client.map("notes", codec=ponos.json)
+    await write_maps(client)
+    held = [await write_pool(client, notes)] if hasattr(client, "pool") else []
+    held.append(await write_streams(client, notes))
+    await notes.set("written", time.time())
+    os._exit(0)
+
+
+asyncio.run(main(sys.argv[1]))
