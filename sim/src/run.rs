@@ -13,6 +13,7 @@ use tokio::task::JoinSet;
 use tokio::time::sleep_until;
 
 use crate::case::{Case, QUIET};
+use crate::fault::Fault;
 use crate::history::{History, Read, Run, Shared};
 use crate::invariants;
 use crate::net::Net;
@@ -61,6 +62,27 @@ pub fn run(case: &Case) -> Report {
 #[must_use]
 pub fn record(case: &Case) -> Vec<Asked> {
     watched(case.seed, |pulse| play(case, pulse.clone(), true).1)
+}
+
+/// Runs a test's own story in simulated time: `story` opens its clients on the lines that it gets.
+///
+/// # Panics
+/// If something spins, so that time stands still.
+pub fn stage<T: Send>(
+    seed: u64,
+    clients: usize,
+    faults: &[(u64, Fault)],
+    story: impl AsyncFnOnce(Net) -> T + Send,
+) -> T {
+    const A_DAY: u64 = 86_400_000;
+    watched(seed, |pulse| {
+        runtime(seed).block_on(async {
+            let _entered = ponos::simulation::enter(seed);
+            let net = Net::new(clients, Chance::new(seed));
+            let mut world = World::new(net.clone(), faults, A_DAY, pulse.clone());
+            beside(&mut world, story(net)).await.expect("time passes")
+        })
+    })
 }
 
 fn play(case: &Case, pulse: Arc<Pulse>, recorded: bool) -> (Report, Vec<Asked>) {

@@ -1,0 +1,158 @@
+//! Bounds on time, in simulated time: they are tight, and no busy machine can break them.
+#![allow(
+    clippy::disallowed_methods,
+    clippy::unwrap_used,
+    reason = "the clock is simulated, and tests may panic"
+)]
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use ponos::pool::{Handlers, Job, Pool, PoolOptions, Resident, TaskOptions, Worker};
+use ponos::{Error, Item, Ponos};
+use ponos_sim::fault::Fault;
+use ponos_sim::net::Net;
+use ponos_sim::run::stage;
+use tokio::time::{Instant, sleep, timeout};
+
+const KEYS: usize = 30;
+
+const fn ms(ms: u64) -> Duration {
+    Duration::from_millis(ms)
+}
+
+async fn client(net: &Net, number: usize) -> Ponos {
+    ponos::simulation::open("redis://simulated", Arc::new(net.dialer(number))).await.unwrap()
+}
+
+async fn pool(net: &Net, number: usize, lease: u64) -> (Ponos, Pool) {
+    let client = client(net, number).await;
+    let pool = client.pool_with("p", PoolOptions::default().slots(64).lease(ms(lease))).await.unwrap();
+    (client, pool)
+}
+
+/// When each key has started on a worker.
+type Starts = Arc<Mutex<BTreeMap<String, Instant>>>;
+
+/// A worker whose tasks never end, and whose residents run until they have to move.
+async fn work(pool: &Pool) -> (Worker, Starts) {
+    let starts = Starts::default();
+    let note =
+        |starts: &Starts, job: &Job| starts.lock().insert(job.key().unwrap().to_owned(), Instant::now());
+    let (of_tasks, of_residents) = (starts.clone(), starts.clone());
+    let task = move |job: Job| {
+        note(&of_tasks, &job);
+        std::future::pending::<Result<(), Error>>()
+    };
+    let resident = move |mut resident: Resident| {
+        note(&of_residents, resident.job());
+        async move {
+            while let Some(turn) = resident.turn().await {
+                resident.done(turn).await?;
+            }
+            Ok::<_, Error>(())
+        }
+    };
+    (pool.work(Handlers::new().on("task", task).resident("resident", resident)).await.unwrap(), starts)
+}
+
+/// How long after `since` each key of the first worker has started on the second one, shortest first.
+fn gaps(first: &Starts, second: &Starts, since: Instant) -> Vec<Duration> {
+    let second = second.lock();
+    let mut gaps: Vec<_> =
+        first.lock().keys().map(|key| *second.get(key).expect("it has moved") - since).collect();
+    gaps.sort_unstable();
+    assert!(gaps.len() > KEYS / 5, "only {} keys were on the first worker", gaps.len());
+    gaps
+}
+
+#[test]
+fn the_tasks_of_a_killed_worker_start_elsewhere_when_its_lease_has_ended() {
+    for (lease, soonest, latest) in [(1_000, 700, 1_300), (5_000, 4_000, 5_300)] {
+        // The kills are spread between two renewals.
+        for seed in 0..5 {
+            let gaps = stage(seed, 2, &[], async |net| {
+                let ((_one, victim), (_other, pool)) =
+                    (pool(&net, 0, lease).await, pool(&net, 1, lease).await);
+                let ((_killed, first), (_survivor, second)) = (work(&victim).await, work(&pool).await);
+                sleep(ms(2_000)).await;
+                for key in 0..KEYS {
+                    pool.enqueue_with("task", "", TaskOptions::default().key(key.to_string())).await.unwrap();
+                }
+                sleep(ms(1_000 + seed * lease / 25)).await;
+                net.kill(0);
+                let killed = Instant::now();
+                sleep(ms(2 * lease)).await;
+                gaps(&first, &second, killed)
+            });
+            let (first, last) = (gaps[0], gaps[gaps.len() - 1]);
+            assert!(first >= ms(soonest) && last <= ms(latest), "lease {lease} ms, seed {seed}: {gaps:?}");
+        }
+    }
+}
+
+#[test]
+fn the_residents_of_a_closed_worker_start_elsewhere_at_once() {
+    for seed in 0..5 {
+        let gaps = stage(seed, 2, &[], async |net| {
+            let ((_one, leaving), (_other, pool)) = (pool(&net, 0, 5_000).await, pool(&net, 1, 5_000).await);
+            let ((worker, first), (_survivor, second)) = (work(&leaving).await, work(&pool).await);
+            sleep(ms(2_000)).await;
+            for key in 0..KEYS {
+                pool.dispatch("resident", &key.to_string(), "").await.unwrap();
+            }
+            sleep(ms(1_000)).await;
+            let closed = Instant::now();
+            worker.close().await;
+            sleep(ms(1_000)).await;
+            gaps(&first, &second, closed)
+        });
+        assert!(gaps[gaps.len() / 2] <= ms(50), "seed {seed}: {gaps:?}");
+    }
+}
+
+#[test]
+fn tasks_go_on_soon_after_the_server_has_restarted() {
+    const RESTART: u64 = 3_000;
+    for seed in 0..5 {
+        stage(seed, 1, &[(RESTART, Fault::Restart(0))], async |net| {
+            let restart = Instant::now() + ms(RESTART);
+            let (_client, pool) = pool(&net, 0, 5_000).await;
+            let until_the_restart = move |_: Job| async move {
+                tokio::time::sleep_until(restart).await;
+                Ok::<_, Error>(())
+            };
+            let _worker = pool.work(Handlers::new().on("task", until_the_restart)).await.unwrap();
+            let add = async || pool.enqueue_with("task", "", TaskOptions::default().key("k")).await.unwrap();
+            let (runs, waits) = (add().await, add().await);
+            timeout(ms(60_000), waits.result()).await.unwrap().unwrap();
+            assert!(restart.elapsed() <= ms(500), "seed {seed}: {:?}", restart.elapsed());
+            assert_eq!(runs.info().await.unwrap().starts, 1, "it ran on meanwhile");
+        });
+    }
+}
+
+#[test]
+fn the_event_of_a_killed_consumer_is_delivered_again_when_its_lease_has_ended() {
+    for seed in 0..5 {
+        stage(seed, 2, &[], async |net| {
+            let (victim, survivor) = (client(&net, 0).await, client(&net, 1).await);
+            let stream = victim.stream("s").await.unwrap();
+            let sink = stream.sink("g").await.unwrap();
+            stream.publish("t", "x").await.unwrap();
+            let _held = sink.next().await;
+            let other = survivor.stream("s").await.unwrap().sink("g").await.unwrap();
+            sleep(ms(2_000 + 200 * seed)).await;
+            net.kill(0);
+            let killed = Instant::now();
+            assert!(matches!(timeout(ms(60_000), other.next()).await, Ok(Some(Ok(Item::Event(_))))));
+            assert!(
+                (ms(4_000)..=ms(7_000)).contains(&killed.elapsed()),
+                "seed {seed}: {:?}",
+                killed.elapsed()
+            );
+        });
+    }
+}
