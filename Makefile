@@ -1,6 +1,6 @@
 # Thin on purpose: each target is a script of tools/, or one cargo command. `make help` lists them.
 .DEFAULT_GOAL := help
-.PHONY: help setup demo demo-ring test verify generate fix bench soak mutants package release
+.PHONY: help setup demo demo-ring check test test-full verify generate fix bench soak mutants package release
 
 # LANG is also the locale's name in every environment: it means a language only on make's own command line,
 # and then it is kept from the programs, whose locale it is not.
@@ -24,10 +24,17 @@ demo: ## run the departures demo, consumers killed on the way: [LANG=rust|python
 demo-ring: ## count the same flights on a ring of peers, without a server; peers are killed on the way: [LANG=all]
 	@$(if $(filter all,$(LANG)),tools/demo.sh --ring,cargo run --release -p ponos-example-departures --bin ponos-example-ring)
 
-test: ## build, package, install and test everything, on memory and on Redis
+check: ## after each edit: formats, lints, generated files and unit tests
+	@tools/check.sh
+
+test: ## what CI runs: verify, then build, package, install and test everything: [ONLY=pattern of stages]
 	@tools/test.sh
 
-verify: ## check format, lints, docs, types, tree rules and licences; changes nothing
+test-full: ## before a release: test, then optimised packages, installs, other releases and servers, all seeds
+	@$(if $(ONLY),,tools/test.sh)
+	@tools/test-full.sh
+
+verify: ## check format, lints, docs, types, released APIs, tree rules and licences; changes nothing
 	@tools/verify.sh
 
 generate: ## write anew what follows from bindings-core/src/api

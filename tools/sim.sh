@@ -8,9 +8,8 @@ cd "$(dirname "$0")/.."
 
 export CARGO_TARGET_DIR=$PWD/target/sim
 export RUSTFLAGS="--cfg tokio_unstable -C target-cpu=native"
-# It runs where it is built. Optimised as a whole it takes a third less time.
-export CARGO_PROFILE_RELEASE_LTO=fat
-export CARGO_PROFILE_RELEASE_CODEGEN_UNITS=1
+# It runs where it is built. Thin LTO builds on all cores, which counts for more in a run of some hundred seeds.
+export CARGO_PROFILE_RELEASE_LTO=thin
 export CARGO_PROFILE_RELEASE_DEBUG=0
 
 if [ $# -eq 0 ]; then

@@ -4,13 +4,16 @@
 #   stage "name" command args…   runs it; a failure is counted, told by $stage_status, and does not end the run
 #   beside "name" program args…  starts it beside the stages that follow, in the time that they leave
 #   await                        waits for what was started so, and counts it
-#   skip "name" "why"            says that a stage cannot run here
-#   tally                        the last command: prints the counts and fails if a stage failed
+#   skip "name" "why"            says that a stage cannot run, because one before it has failed
+#   tally                        the last command: prints the times and the counts, and fails if a stage failed
+#
+# If ONLY is set, only the stages run whose names match this regular expression.
 
 stages_passed=0
 stages_failed=()
 stages_skipped=0
 stage_status=0
+stage_times=()
 
 beside_names=()
 beside_pids=()
@@ -18,14 +21,19 @@ beside_logs=$(mktemp -d)
 # A shell that is interrupted leaves what it has started in the background.
 trap 'kill "${beside_pids[@]}" 2>/dev/null || true; rm -rf "$beside_logs"' EXIT
 
+is_wanted() { [[ $1 =~ ${ONLY:-.} ]]; }
+
 stage() {
     local name=$1 from=$SECONDS
     shift
+    stage_status=0
+    is_wanted "$name" || return 0
     printf '\n=== %s\n' "$name"
     # Not inside an `if` or `||`: that would switch errexit off for a command that is a shell function.
     set +e
     (
         set -e
+        unset ONLY # a script that this stage runs has stages of its own
         "$@"
     )
     stage_status=$?
@@ -35,6 +43,7 @@ stage() {
 
 # count NAME SECONDS: a stage has ended with $stage_status.
 count() {
+    stage_times+=("$(printf '%5d s  %s' "$2" "$1")")
     if [ "$stage_status" -eq 0 ]; then
         stages_passed=$((stages_passed + 1))
         printf '=== %s: ok in %d s\n' "$1" "$2"
@@ -46,6 +55,7 @@ count() {
 
 beside() {
     local log=$beside_logs/${#beside_pids[@]}
+    is_wanted "$1" || return 0
     beside_names+=("$1")
     shift
     date +%s >"$log.start"
@@ -73,7 +83,9 @@ skip() {
 }
 
 tally() {
-    printf '\n%d s in all' "$SECONDS"
+    printf '\n'
+    printf '%s\n' "${stage_times[@]}"
+    printf '%5d s  in all' "$SECONDS"
     if [ "$stages_skipped" -gt 0 ]; then
         printf ', %d skipped' "$stages_skipped"
     fi
@@ -82,5 +94,5 @@ tally() {
         printf 'failed: %s\n' "${stages_failed[@]}"
     fi
     printf '%d passed, %d failed\n' "$stages_passed" "${#stages_failed[@]}"
-    [ "${#stages_failed[@]}" -eq 0 ]
+    [ "${#stages_failed[@]}" -eq 0 ] && [ "$stages_passed" -gt 0 ]
 }

@@ -13,19 +13,15 @@ use ponos_test_support::{Authority, RedisServer, free_port, until};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// A server whose certificate is for `localhost` alone, and the port where it speaks TLS; `None`, with the reason
-/// printed, if the redis-server there is was built without TLS.
-fn secured(authority: &Authority, clients_show_certificates: &str) -> Option<(RedisServer, u16)> {
+/// A server whose certificate is for `localhost` alone, and the port where it speaks TLS.
+fn secured(authority: &Authority, clients_show_certificates: &str) -> (RedisServer, u16) {
     authority.sign("server", &["localhost"]);
     speaking_tls(authority, clients_show_certificates)
 }
 
 /// The same with the certificate that lies there.
-fn speaking_tls(authority: &Authority, clients_show_certificates: &str) -> Option<(RedisServer, u16)> {
-    if !RedisServer::speaks_tls() {
-        eprintln!("skipped: the redis-server of this machine is built without TLS");
-        return None;
-    }
+fn speaking_tls(authority: &Authority, clients_show_certificates: &str) -> (RedisServer, u16) {
+    assert!(RedisServer::speaks_tls(), "this redis-server is built without TLS: use the one of `make setup`");
     let port = free_port();
     let server = RedisServer::with(&[
         "--tls-port",
@@ -39,7 +35,7 @@ fn speaking_tls(authority: &Authority, clients_show_certificates: &str) -> Optio
         "--tls-auth-clients",
         clients_show_certificates,
     ]);
-    Some((server, port))
+    (server, port)
 }
 
 async fn refused(url: &str) -> Error {
@@ -51,7 +47,7 @@ async fn refused(url: &str) -> Error {
 #[tokio::test]
 async fn a_map_works_over_tls_and_survives_killed_connections() -> Result<()> {
     let authority = Authority::new("works");
-    let Some((server, port)) = secured(&authority, "no") else { return Ok(()) };
+    let (server, port) = secured(&authority, "no");
     let url = format!("rediss://localhost:{port}?ca={}", authority.path("ca.pem"));
     let (one, two) = (Ponos::open(&url).await?, Ponos::open(&url).await?);
     let (left, right) = (one.map("m").await?, two.map("m").await?);
@@ -89,7 +85,7 @@ const MANIFEST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/Cargo.toml");
 #[tokio::test]
 async fn a_server_that_cannot_prove_its_name_is_refused() {
     let (authority, other) = (Authority::new("known"), Authority::new("other"));
-    let Some((_server, port)) = secured(&authority, "no") else { return };
+    let (_server, port) = secured(&authority, "no");
     let (ours, theirs) = (authority.path("ca.pem"), other.path("ca.pem"));
     let cases = [
         ("a wrong authority", format!("rediss://localhost:{port}?ca={theirs}"), "UnknownIssuer"),
@@ -111,7 +107,7 @@ async fn a_server_that_cannot_prove_its_name_is_refused() {
 #[tokio::test]
 async fn a_server_that_asks_for_a_certificate_gets_it() -> Result<()> {
     let (authority, other) = (Authority::new("asks"), Authority::new("foreign"));
-    let Some((_server, port)) = secured(&authority, "yes") else { return Ok(()) };
+    let (_server, port) = secured(&authority, "yes");
     authority.sign("client", &[]);
     other.sign("client", &[]);
     let url = format!("rediss://localhost:{port}?ca={}", authority.path("ca.pem"));
@@ -137,7 +133,7 @@ async fn a_server_is_known_by_its_own_certificate() -> Result<()> {
     for name in ["server", "stranger"] {
         authority.leave_unsigned(name, &["elsewhere"]);
     }
-    let Some((_server, port)) = speaking_tls(&authority, "no") else { return Ok(()) };
+    let (_server, port) = speaking_tls(&authority, "no");
     let url = |name: &str| format!("rediss://127.0.0.1:{port}?ca={}", authority.path(name));
     let client = Ponos::open(&url("server.pem")).await?;
     assert_eq!(client.map("m").await?.set("k", "v").await?.revision, 1);
@@ -151,7 +147,7 @@ async fn a_server_is_known_by_its_own_certificate() -> Result<()> {
 #[tokio::test]
 async fn a_url_that_mixes_up_tls_and_plain_is_told_so() {
     let authority = Authority::new("mixed");
-    let Some((server, port)) = secured(&authority, "no") else { return };
+    let (server, port) = secured(&authority, "no");
     let plain = refused(&format!("redis://localhost:{port}")).await;
     assert_eq!(plain.kind(), ErrorKind::Unavailable, "{plain:?}");
     assert!(plain.to_string().contains("rediss://"), "{plain:?}");
@@ -166,7 +162,7 @@ async fn a_url_that_mixes_up_tls_and_plain_is_told_so() {
 #[tokio::test]
 async fn new_certificates_need_no_new_client() -> Result<()> {
     let authority = Authority::new("rotated");
-    let Some((mut server, port)) = secured(&authority, "yes") else { return Ok(()) };
+    let (mut server, port) = secured(&authority, "yes");
     authority.sign("client", &[]);
     let files = ["ca.pem", "client.pem", "client.key"].map(|file| authority.path(file));
     let [ca, cert, key] = &files;

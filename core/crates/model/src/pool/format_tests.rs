@@ -107,7 +107,7 @@ fn store_cells() -> Vec<(String, Vec<u8>)> {
     let limit = Limit { running: Some(53), rate, waiting: Some(54), paused: true, weight: 55 };
     store.hold(0);
     let unique = Some(Unique { name: "name".into(), hold: While::Time(56), taken: Taken::Refuse });
-    store.enqueue(1, 0, "id", Spec { unique, ..Spec::default() }).expect("it is new");
+    store.add(1, 0, "id", Spec { unique, ..Spec::default() }).expect("it is new");
     let name = store.cell(0, "ntask/name").expect("the task has the name");
     store.board().into_iter().chain([("limit".into(), limit.to_cell()), ("name".into(), name)]).collect()
 }

@@ -1,0 +1,81 @@
+# shellcheck shell=bash
+# The checks that run nothing of the product, for check.sh, verify.sh and test.sh. To be sourced after stages.sh.
+# They change nothing outside target/. A tool that is missing fails its stage: `make setup` installs all of them.
+
+export RUFF_NO_CACHE=true
+export MYPY_CACHE_DIR=$PWD/target/mypy
+export PYTHONDONTWRITEBYTECODE=1
+
+python_sources=(tools bindings-python examples/python tests/parity tests/drivers tests/formats)
+# These scripts are older than the check of shell scripts.
+unchecked_scripts='^tools/(bench|compare|demo|fix|generate|install|languages|runtimes|setup|sim|sizes)\.sh$'
+
+node_tool() (cd bindings-node && npx --no-install "$@")
+
+go_format() {
+    local bad
+    bad=$(gofmt -l bindings-go tests/drivers/go examples/go tools)
+    if [ -n "$bad" ]; then
+        printf 'not as gofmt writes it:\n%s\n' "$bad"
+        return 1
+    fi
+}
+
+go_vet() {
+    # The driver of the scenarios is a module of its own: in a workspace it finds the one of this tree.
+    export GOWORK=$PWD/target/verify/go.work
+    mkdir -p target/verify
+    rm -f "$GOWORK"
+    go work init ./bindings-go ./tests/drivers/go
+    go vet ./bindings-go/... ./tests/drivers/go/...
+}
+
+shell_scripts() {
+    find tools -name '*.sh' | grep -Ev "$unchecked_scripts" | xargs .venv/bin/shellcheck --external-sources .ci/run
+}
+
+typed_tools() {
+    local folder
+    for folder in $(find tools -mindepth 2 -name '*.py' -printf '%h\n' | sort -u); do
+        .venv/bin/mypy --strict "$folder"
+    done
+}
+
+licences() {
+    if command -v cargo-deny >/dev/null; then
+        cargo deny check licenses bans sources
+    else
+        python3 tools/licenses.py
+    fi
+}
+
+# What takes seconds once the tree has been built.
+quick_lints() {
+    stage "rust: format" cargo fmt --all --check
+    stage "rust: clippy" cargo clippy --workspace --all-targets -- -D warnings
+    stage "generated files" tools/generate.sh --check
+    stage "python: lint" .venv/bin/ruff check "${python_sources[@]}"
+    stage "python: format" .venv/bin/ruff format --check "${python_sources[@]}"
+    stage "node: lint and format" node_tool biome check . ../tests/parity ../tests/drivers ../examples/node
+    stage "go: format" go_format
+    stage "shell: lint" shell_scripts
+    stage "rules of the tree" cargo test --quiet -p ponos-tidy
+}
+
+# The stubs are compared with the built module, so the wheel of this tree has to be installed.
+python_types() {
+    cd target/installed/python || return
+    bin/python -m mypy.stubtest ponos
+    bin/python -m mypy --strict -p ponos
+}
+
+other_lints() {
+    stage "rust: docs" env RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
+    stage "python: types" python_types
+    stage "python: types of tools" typed_tools
+    stage "node: types" node_tool tsc --strict --noEmit
+    stage "go: vet" go_vet
+    stage "released APIs" tools/api.sh
+    stage "mutants apply" python3 tools/mutants.py --check
+    stage "licences" licences
+}

@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# What the third tier adds to test.sh: optimised packages, earlier releases beside this one, installs as users do them,
+# other servers, all seeds, and bounds in real time. These bounds need a machine that does nothing else.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+source tools/stages.sh
+source tools/suites.sh
+
+export PONOS_PROFILE=dist
+export PONOS_RELEASED=$PWD/target/released
+
+# released COMMIT: installs the wheel of an earlier release, built from the history of this repository.
+released() {
+    local home=$PONOS_RELEASED/$1 source=$PONOS_RELEASED/source
+    if "$home/bin/python" -c 'import ponos' 2>/dev/null; then return; fi
+    rm -rf "$source"
+    mkdir -p "$source"
+    git archive "$1" | tar --extract --touch --directory "$source"
+    python3 -m venv --clear "$home"
+    CARGO_TARGET_DIR=$PONOS_RELEASED/target .venv/bin/maturin build --profile dev --strip \
+        --manifest-path "$source/bindings-python/Cargo.toml" --interpreter "$home/bin/python" --out "$home/wheel"
+    "$home/bin/pip" install --quiet --no-index "$home"/wheel/*.whl
+}
+
+# on_server PACKAGE: the tests of the engine, on the newest build of a server that conda-forge has.
+on_server() {
+    local home=$PWD/target/servers/$1
+    if [ ! -x "$home/bin/$1" ]; then
+        command -v micromamba >/dev/null || { echo "micromamba is needed, to install $1 from conda-forge" >&2 && false; }
+        micromamba create --yes --quiet --prefix "$home" --channel conda-forge "$1"
+    fi
+    export PONOS_REDIS_SERVER=$home/bin/$1
+    "$PONOS_REDIS_SERVER" --version
+    cargo test "${crates[@]}" --test engine -- conformance:: scripts::
+    cargo test "${crates[@]}" --test formats
+    test_python tests/formats
+}
+
+real_time() {
+    export PONOS_QUIET=1 PONOS_KILLS=10
+    cargo test --profile dist -p ponos --test soon --test pool -- --nocapture clear:: failover:: handover:: work_goes_on_soon
+}
+
+stage "setup" tools/setup.sh
+stage "optimised packages" install_packages
+if [ "$stage_status" -eq 0 ]; then test_packages; else skip "tests of the packages" "they are not installed"; fi
+for commit in e5ebcbd 2aa90445; do stage "release $commit" released "$commit"; done
+stage "releases side by side" test_python tests/formats/side_by_side.py
+for server in redis-server valkey-server; do stage "on $server" on_server "$server"; done
+stage "installs" tools/installs.sh
+stage "simulation" tools/sim.sh
+stage "simulation on memory" tools/sim.sh --memory
+stage "simulation of rings" tools/sim.sh ring
+stage "bounds in real time" real_time
+tally
