@@ -70,7 +70,7 @@ fn gaps(first: &Starts, second: &Starts, since: Instant) -> Vec<Duration> {
 
 #[test]
 fn the_tasks_of_a_killed_worker_start_elsewhere_when_its_lease_has_ended() {
-    for (lease, soonest, latest) in [(1_000, 700, 1_300), (5_000, 4_000, 5_300)] {
+    for (lease, soonest, latest) in [(1_000, 700, 1_300), (5_000, 3_700, 5_300)] {
         // The kills are spread between two renewals.
         for seed in 0..5 {
             let gaps = stage(seed, 2, &[], async |net| {

@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use ponos::stream::{
@@ -20,7 +21,9 @@ const PATIENCE: Duration = Duration::from_secs(20);
 
 /// Runs a test on every engine, each time with a client of its own.
 async fn everywhere<F: Future<Output = Result<()>>>(test: impl Fn(String) -> F) -> Result<()> {
-    test("memory://streams".to_owned()).await?;
+    // Tests run side by side, and some use the same names for their streams.
+    static TESTS: AtomicUsize = AtomicUsize::new(0);
+    test(format!("memory://streams-{}", TESTS.fetch_add(1, Ordering::Relaxed))).await?;
     let server = RedisServer::start();
     test(server.url()).await
 }

@@ -16,7 +16,7 @@ use crate::engine::redis::codec;
 use crate::engine::redis::codec::answer::{pairs, scores};
 use crate::engine::redis::codec::group::VersionedGroup;
 use crate::engine::redis::connection::link::Link;
-use crate::engine::redis::names::{GroupKeys, StreamKeys};
+use crate::engine::redis::names::GroupKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::GROUP;
 use crate::engine::stream::{GroupEngine, StreamSink};
@@ -235,21 +235,6 @@ impl Drop for RedisGroup {
     fn drop(&mut self) {
         self.heartbeat.forget(self.number);
     }
-}
-
-/// The names of the groups of a stream.
-pub(super) async fn group_names(link: &Arc<Link>, keys: &StreamKeys) -> Result<Vec<String>> {
-    let mut command = redis::cmd("HKEYS");
-    command.arg(keys.info());
-    let Value::Array(names) = link.read(command).await? else { return Err(unexpected_reply()) };
-    let name = |name: &Value| match name {
-        // The others are the stream's own.
-        Value::Text(name) if name.first().is_some_and(|first| *first >= b' ') => {
-            String::from_utf8(name.to_vec()).ok()
-        }
-        _ => None,
-    };
-    Ok(names.iter().filter_map(name).collect())
 }
 
 /// Reads a group and its settings; `None` if there is none, or not of this life of its stream.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::group::group_names;
+use super::info::group_names;
 use crate::engine::redis::args::Args;
 use crate::engine::redis::connection::link::Link;
 use crate::engine::redis::names::StreamKeys;

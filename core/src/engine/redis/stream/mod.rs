@@ -10,6 +10,7 @@
 
 pub(super) mod group;
 pub(super) mod heartbeat;
+mod info;
 mod migration;
 mod page;
 pub(super) mod publishes;
@@ -43,8 +44,9 @@ use crate::model::stream::record::{Batch, EventId};
 use crate::model::stream::settings::{Settings, Start};
 use crate::time;
 pub(super) use group::RedisGroup;
-use group::{group_names, read_group};
+use group::read_group;
 use heartbeat::{Heartbeat, Lease};
+use info::group_names;
 use page::Page;
 use publishes::Publishes;
 
