@@ -51,6 +51,33 @@ func (c *Client) Advance(ctx context.Context, by time.Duration) error {
 	return tell(ctx, c.client, "client.advance", by)
 }
 
+// DestroyMap deletes a map without opening it, whatever its codec or format; returns whether it existed.
+//
+// Errors: [ErrInvalid] for a bad name; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: three round trips.
+func (c *Client) DestroyMap(ctx context.Context, name string, options ...DestroyOption) (bool, error) {
+	return do(ctx, c.client, "client.destroy_map", (*answer).flag, name, named(options))
+}
+
+// DestroyStream deletes a stream with its groups without opening it, whatever its codec or format; returns whether it
+// existed.
+//
+// Errors: [ErrInvalid] for a bad name; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: three round trips.
+func (c *Client) DestroyStream(ctx context.Context, name string, options ...DestroyOption) (bool, error) {
+	return do(ctx, c.client, "client.destroy_stream", (*answer).flag, name, named(options))
+}
+
+// DestroyPool deletes a pool with its tasks, schedules and limits without opening it, whatever its options or format;
+// returns whether it existed. It closes the pool in this client. Stop its other workers first: a worker creates the
+// pool again.
+//
+// Errors: [ErrInvalid] for a bad name; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: two round trips.
+func (c *Client) DestroyPool(ctx context.Context, name string, options ...DestroyOption) (bool, error) {
+	return do(ctx, c.client, "client.destroy_pool", (*answer).flag, name, named(options))
+}
+
 // Close closes the connections, and all maps and streams of this client; waits for calls that are under way. A second
 // call does nothing.
 // The error is always nil.

@@ -134,6 +134,14 @@ type PoolOption interface {
 
 func (option) isPoolOption() {}
 
+// DestroyOption says options for deleting a map, a stream or a pool by its name.
+type DestroyOption interface {
+	anyOption
+	isDestroyOption()
+}
+
+func (option) isDestroyOption() {}
+
 // SetOption says when and for how long a key is set. Only one condition can be given.
 type SetOption interface {
 	anyOption
@@ -442,6 +450,9 @@ func Slots(n int) PoolOption { return option{"slots", n} }
 
 // Lease: how long a worker keeps its tasks without a heartbeat. Default: 5 s.
 func Lease(d time.Duration) PoolOption { return option{"lease", d} }
+
+// InScope: the scope that it was opened in. Default: it was opened by the client itself.
+func InScope(name string) DestroyOption { return option{"in_scope", name} }
 
 // IfPresent: only if the key is present.
 func IfPresent() Match { return option{"if_present", true} }

@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "8cf5a56f0c037891"
+var schema = "781fa2ebf5e07045"
 
 // CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after Late.
 type CatchUp string

@@ -48,6 +48,7 @@ for commit in e5ebcbd 2aa90445; do stage "release $commit" released "$commit"; d
 stage "releases side by side" test_python tests/formats/side_by_side.py
 for server in redis-server valkey-server; do stage "on $server" on_server "$server"; done
 stage "installs" tools/installs.sh
+stage "frameworks and runtimes" tools/runtimes.sh
 stage "simulation" tools/sim.sh
 stage "simulation on memory" tools/sim.sh --memory
 stage "simulation of rings" tools/sim.sh ring

@@ -41,6 +41,21 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "client.stream", writes: false, local: false, begin: client_stream }
         }
         "client.pool" => &Operation { name: "client.pool", writes: false, local: false, begin: client_pool },
+        "client.destroy_map" => {
+            &Operation { name: "client.destroy_map", writes: false, local: false, begin: client_destroy_map }
+        }
+        "client.destroy_stream" => &Operation {
+            name: "client.destroy_stream",
+            writes: false,
+            local: false,
+            begin: client_destroy_stream,
+        },
+        "client.destroy_pool" => &Operation {
+            name: "client.destroy_pool",
+            writes: false,
+            local: false,
+            begin: client_destroy_pool,
+        },
         "client.close" => {
             &Operation { name: "client.close", writes: false, local: false, begin: client_close }
         }
@@ -483,6 +498,27 @@ fn client_pool(on: &Object, args: &mut Args) -> Result<Begun> {
     let codec = args.take("the codec")?;
     let options = args.options()?;
     Ok(waits(on.pool(name, codec, options)))
+}
+
+fn client_destroy_map(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Client = target(on)?;
+    let name = args.take("the name")?;
+    let options = args.options()?;
+    Ok(waits(on.destroy_map(name, options)))
+}
+
+fn client_destroy_stream(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Client = target(on)?;
+    let name = args.take("the name")?;
+    let options = args.options()?;
+    Ok(waits(on.destroy_stream(name, options)))
+}
+
+fn client_destroy_pool(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Client = target(on)?;
+    let name = args.take("the name")?;
+    let options = args.options()?;
+    Ok(waits(on.destroy_pool(name, options)))
 }
 
 fn client_close(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -1624,6 +1660,14 @@ impl Options for api::DeleteOptions {
             if_value: args.option("if_value")?,
             if_absent: args.option("if_absent")?,
         })
+    }
+}
+
+impl Options for api::DestroyOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("in_scope", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { in_scope: args.option("in_scope")? })
     }
 }
 

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "8cf5a56f0c037891";
+pub(crate) const SCHEMA: &str = "781fa2ebf5e07045";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -52,6 +52,7 @@ pub(crate) const NAMES: &[&str] = &[
     "if_revision",
     "if_value",
     "if_version",
+    "in_scope",
     "keep_dead",
     "keep_done",
     "key",

@@ -1,6 +1,7 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
 import { NATIVE } from "./held.js";
+import type * as Options from "./options.js";
 import { type CallOptions, call, read } from "./queue.js";
 import type * as records from "./records.js";
 import { Scope } from "./scopes.js";
@@ -60,6 +61,39 @@ export abstract class ClientCalls extends Scope {
    */
   async advance(byMs: number, options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "client.advance", [byMs], options);
+  }
+
+  /**
+   * Deletes a map without opening it, whatever its codec or format; returns whether it existed.
+   *
+   * *Errors*: `invalid` for a bad name; `closed`, `timeout`, `unavailable`.
+   * *Cost*: three round trips.
+   */
+  async destroyMap(name: string, options?: Options.DestroyOptions): Promise<boolean> {
+    return await call(this[NATIVE], "client.destroy_map", [name], options);
+  }
+
+  /**
+   * Deletes a stream with its groups without opening it, whatever its codec or format; returns whether it
+   * existed.
+   *
+   * *Errors*: `invalid` for a bad name; `closed`, `timeout`, `unavailable`.
+   * *Cost*: three round trips.
+   */
+  async destroyStream(name: string, options?: Options.DestroyOptions): Promise<boolean> {
+    return await call(this[NATIVE], "client.destroy_stream", [name], options);
+  }
+
+  /**
+   * Deletes a pool with its tasks, schedules and limits without opening it, whatever its options or format;
+   * returns whether it existed. It closes the pool in this client. Stop its other workers first: a worker
+   * creates the pool again.
+   *
+   * *Errors*: `invalid` for a bad name; `closed`, `timeout`, `unavailable`.
+   * *Cost*: two round trips.
+   */
+  async destroyPool(name: string, options?: Options.DestroyOptions): Promise<boolean> {
+    return await call(this[NATIVE], "client.destroy_pool", [name], options);
   }
 
   /**

@@ -105,6 +105,12 @@ export interface PoolOptions<T = Uint8Array> extends CallOptions {
   leaseMs?: number | undefined;
 }
 
+/** Options for deleting a map, a stream or a pool by its name. */
+export interface DestroyOptions extends CallOptions {
+  /** The scope that it was opened in. Default: it was opened by the client itself. */
+  inScope?: string | undefined;
+}
+
 /** When and for how long a key is set. Only one condition can be given. */
 export interface SetOptions<T> extends CallOptions {
   /** Only if the key is present. */

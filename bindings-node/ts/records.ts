@@ -7,7 +7,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "8cf5a56f0c037891";
+export const SCHEMA = "781fa2ebf5e07045";
 
 /**
  * Why a handler should stop, mildest first.

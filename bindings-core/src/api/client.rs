@@ -70,6 +70,13 @@ impl OpenOptions {
     }
 }
 
+/// Options for deleting a map, a stream or a pool by its name.
+#[derive(Default)]
+pub struct DestroyOptions {
+    /// The scope that it was opened in. Default: it was opened by the client itself.
+    pub in_scope: Option<String>,
+}
+
 /// The version of the core.
 #[doc(hidden)]
 pub fn version() -> Result<&'static str> {
@@ -182,6 +189,30 @@ impl Client {
             None => self.0.pool_with(&name, options).await,
         }
         .map(Pool)
+    }
+
+    /// Deletes a map without opening it, whatever its codec or format; returns whether it existed.
+    ///
+    /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips.
+    pub async fn destroy_map(self, name: String, options: DestroyOptions) -> Result<bool> {
+        self.0.scope(options.in_scope.as_ref().unwrap_or(&name)).destroy_map(&name).await
+    }
+
+    /// Deletes a stream with its groups without opening it, whatever its codec or format; returns whether it
+    /// existed.
+    ///
+    /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips.
+    pub async fn destroy_stream(self, name: String, options: DestroyOptions) -> Result<bool> {
+        self.0.scope(options.in_scope.as_ref().unwrap_or(&name)).destroy_stream(&name).await
+    }
+
+    /// Deletes a pool with its tasks, schedules and limits without opening it, whatever its options or format;
+    /// returns whether it existed. It closes the pool in this client. Stop its other workers first: a worker
+    /// creates the pool again.
+    ///
+    /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    pub async fn destroy_pool(self, name: String, options: DestroyOptions) -> Result<bool> {
+        self.0.scope(options.in_scope.as_ref().unwrap_or(&name)).destroy_pool(&name).await
     }
 
     /// Closes the connections, and all maps and streams of this client; waits for calls that are under way. A

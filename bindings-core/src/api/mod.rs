@@ -51,7 +51,7 @@ mod stream;
 mod txn;
 mod worker;
 
-pub use client::{Client, Log, OpenOptions, open, pause, schema, version};
+pub use client::{Client, DestroyOptions, Log, OpenOptions, open, pause, schema, version};
 pub use event::{Event, EventKind, StreamEvent};
 pub use map::{
     CompareOptions, DeleteOptions, IncrFloatOptions, IncrOptions, Map, MapOptions, Reads, SetOptions, State,

@@ -280,6 +280,38 @@ class ClientCalls:
         """
         await do(self._ask, "client.advance", by)
 
+    async def destroy_map(self, name: str, *, in_scope: str | None = None) -> bool:
+        """Deletes a map without opening it, whatever its codec or format; returns whether it existed.
+
+        - `in_scope`: The scope that it was opened in. Default: it was opened by the client itself.
+
+        Errors: `InvalidError` for a bad name; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: three round trips.
+        """
+        return await do(self._ask, "client.destroy_map", name, [in_scope])
+
+    async def destroy_stream(self, name: str, *, in_scope: str | None = None) -> bool:
+        """Deletes a stream with its groups without opening it, whatever its codec or format; returns whether it existed.
+
+        - `in_scope`: The scope that it was opened in. Default: it was opened by the client itself.
+
+        Errors: `InvalidError` for a bad name; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: three round trips.
+        """
+        return await do(self._ask, "client.destroy_stream", name, [in_scope])
+
+    async def destroy_pool(self, name: str, *, in_scope: str | None = None) -> bool:
+        """Deletes a pool with its tasks, schedules and limits without opening it, whatever its options or format;
+        returns whether it existed. It closes the pool in this client. Stop its other workers first: a worker creates
+        the pool again.
+
+        - `in_scope`: The scope that it was opened in. Default: it was opened by the client itself.
+
+        Errors: `InvalidError` for a bad name; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: two round trips.
+        """
+        return await do(self._ask, "client.destroy_pool", name, [in_scope])
+
     async def close(self) -> None:
         """Closes the connections, and all maps and streams of this client; waits for calls that are under way. A second
         call does nothing.

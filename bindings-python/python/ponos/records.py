@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "8cf5a56f0c037891"
+SCHEMA = "781fa2ebf5e07045"
 
 
 @dataclass(frozen=True)

@@ -43,6 +43,7 @@ var options = map[string]any{
 	"if_revision u64":         ponos.IfRevision,
 	"if_value Value":          ponos.IfValue,
 	"if_version String":       ponos.IfVersion,
+	"in_scope String":         ponos.InScope,
 	"keep_dead usize":         ponos.KeepDead,
 	"keep_dead_for Duration":  ponos.KeepDeadFor,
 	"keep_done usize":         ponos.KeepDone,
