@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The checks that run nothing of the product, for check.sh, verify.sh and test.sh. To be sourced after stages.sh.
+# The checks that run nothing of the product, for check.sh and verify.sh. To be sourced after stages.sh.
 # They change nothing outside target/. A tool that is missing fails its stage: `make setup` installs all of them.
 
 export RUFF_NO_CACHE=true
@@ -28,6 +28,7 @@ go_vet() {
     rm -f "$GOWORK"
     go work init ./bindings-go ./tests/drivers/go
     go vet ./bindings-go/... ./tests/drivers/go/...
+    GOWORK=off go -C tools/api/go vet ./...
 }
 
 shell_scripts() {

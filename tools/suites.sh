@@ -48,14 +48,15 @@ test_go() {
     go_tests -run 'LeaveNoMemory'
 }
 
+# What drives all languages. Built with the tests of Rust, they use the same libraries, and those are there already.
+build_programs() { stage "programs" cargo build "${crates[@]}" --tests --bins; }
+
 test_packages() {
     local each
     stage "python: tests" test_python bindings-python/tests
     stage "stored formats" test_python tests/formats
     stage "node: tests" test_node
     stage "go: tests" test_go
-    # What drives all languages. Built with the tests of Rust, they use the same libraries, and those are there already.
-    stage "programs" cargo build "${crates[@]}" --tests --bins
     for each in scenarios cross parity readme; do stage "$each" "target/debug/$each"; done
     stage "demo in all languages" env PONOS_BUILT=1 tools/demo.sh --lang all
     stage "demo of a ring" env PONOS_BUILT=1 tools/demo.sh --ring

@@ -42,6 +42,7 @@ real_time() {
 }
 
 stage "setup" tools/setup.sh
+build_programs
 stage "optimised packages" install_packages
 if [ "$stage_status" -eq 0 ]; then test_packages; else skip "tests of the packages" "they are not installed"; fi
 for commit in e5ebcbd 2aa90445; do stage "release $commit" released "$commit"; done

@@ -4,7 +4,6 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source tools/stages.sh
-source tools/lints.sh
 source tools/suites.sh
 
 # With checks for overflow and the like; most of it is built for the tests of Rust already.
@@ -18,8 +17,10 @@ beside "simulation of rings" tools/sim.sh ring --seeds 200
 stage "rust: build" cargo test "${crates[@]}" --no-run
 stage "rust: tests" env PONOS_POOL_SEEDS=200 RUST_TEST_THREADS=4 cargo test "${crates[@]}" --no-fail-fast
 stage "packages" install_packages
-if [ "$stage_status" -eq 0 ]; then test_packages; else skip "tests of the packages" "they are not installed"; fi
-quick_lints
-other_lints
+installed=$stage_status
+build_programs
+# The tests of the packages wait much of their time.
+beside "verify" env -u ONLY tools/verify.sh
+if [ "$installed" -eq 0 ]; then test_packages; else skip "tests of the packages" "they are not installed"; fi
 await
 tally

@@ -12,6 +12,7 @@ install_wheel() {
 }
 
 quick_lints
-stage "python: package" install_wheel
+# test.sh has installed it, and is using it.
+[ -n "${PONOS_INSTALLED:-}" ] || stage "python: package" install_wheel
 other_lints
 tally

@@ -38,6 +38,7 @@ fn names(language: Language, root: &Path) -> Result<BTreeSet<String>, String> {
         Language::Rust => {
             let files = [
                 "client",
+                "client/destroy",
                 "map/read",
                 "map/snapshot",
                 "map/typed",

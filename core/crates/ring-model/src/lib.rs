@@ -1,8 +1,8 @@
 //! A ring of peers as plain values: a store with several copies of each key and no server, in the processes of its users.
 //!
 //! A key belongs to a [partition](placement), and a partition to the first members of an order that all compute alike. Any peer takes
-//! any [request](request), asks the owners, and answers when enough of them have. Owners also run [commands](command). Members come and go in numbered
-//! [views](view), on which they [vote](vote). Owners get what they lack by [pulling](sync) it from others. [`peer::Peer`] puts all
+//! any [request], asks the owners, and answers when enough of them have. Owners also run [commands](command). Members come and go in numbered
+//! [views](view), on which they [vote]. Owners get what they lack by [pulling](sync) it from others. [`peer::Peer`] puts all
 //! this together: it takes in messages, calls and ticks, and says what to send and to answer.
 //!
 //! Guarantees, at [`quorum::Level::Quorum`]: calls for one key are linearizable, through any loss and delay of messages,

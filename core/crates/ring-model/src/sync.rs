@@ -1,7 +1,7 @@
 //! Which partitions a peer has, and how it gets what it lacks: from others that have them, a few at a time.
 //!
 //! Guarantees: an owner is *synced* in a layout only when it has all that a majority could have acknowledged before the view that
-//! began that layout. It has pulled the partition from [enough](super::view::enough) synced owners of the oldest layout, all in the
+//! began that layout. It has pulled the partition from [enough] synced owners of the oldest layout, all in the
 //! present view. So none of them took writes of earlier views meanwhile.
 
 use std::collections::{BTreeMap, BTreeSet};

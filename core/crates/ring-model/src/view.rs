@@ -8,7 +8,7 @@
 //! Relies on these rules. A peer answers only requests of its own view. A request, read or write, needs its answers in *every*
 //! layout of the view. An owner is [synced](super::sync) in a layout when it has what a majority could have acknowledged in
 //! earlier views. Only synced owners answer reads and give others what they have. The older layout ends when each
-//! partition has [enough](enough) synced owners in the newer one.
+//! partition has [enough] synced owners in the newer one.
 //!
 //! It is the way of RAMBO (Lynch and Shvartsman, 2002), with trackers like those of Garage's layouts.
 

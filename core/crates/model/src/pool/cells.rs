@@ -5,7 +5,7 @@
 //! only if the cells that it has read are unchanged.
 //! Changes that are not the owner's are numbered for each slot, and told to it. The board changes from one version to the
 //! next, or not at all.
-//! Relies on: the cell of a slot on the board begins with its [owner](owner), and that of a node is called as
+//! Relies on: the cell of a slot on the board begins with its [owner], and that of a node is called as
 //! [`member_cell`] says. What else is in cells is no affair of an engine.
 
 use std::collections::BTreeMap;
