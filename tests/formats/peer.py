@@ -40,7 +40,7 @@ async def main(url: str, name: str, other: str) -> dict[str, Any]:
         async def consume(sink: Any) -> None:
             nonlocal consumed
             async for event in sink:
-                await event.ack_with(totals.txn().incr("consumed"))
+                await event.ack_with(ponos.Step().map(totals.txn().incr("consumed")))
                 consumed += 1
 
         async def greet(job: Any) -> str:
@@ -50,8 +50,9 @@ async def main(url: str, name: str, other: str) -> dict[str, Any]:
             stream.sink("g", order="key") as sink,
             stream.reader(from_="first") as reader,
             pool.work({name: greet}),
+            asyncio.TaskGroup() as tasks,
         ):
-            consumer = asyncio.create_task(consume(sink))
+            consumer = tasks.create_task(consume(sink))
             await totals.incr("ready")
             await until(lambda: totals["ready"] == 2)
             await write(name, totals, names, stream)

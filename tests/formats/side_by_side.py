@@ -57,7 +57,7 @@ def test_2aa90445_reads_and_writes_a_stream_that_this_release_has_migrated(serve
     subprocess.run([python_of("2aa90445"), "-c", program, server.url], check=True, timeout=60)
 
 
-def test_e5ebcbd_loses_nothing_and_gets_an_error_when_its_stream_is_migrated(server):
+def test_a_publisher_of_e5ebcbd_loses_nothing_and_gets_an_error_when_its_stream_is_migrated(server):
     program = """if True:
         import asyncio, itertools, sys, ponos
 
@@ -97,5 +97,39 @@ def test_e5ebcbd_loses_nothing_and_gets_an_error_when_its_stream_is_migrated(ser
             assert old.stdout.readline() == b"running\n"
             asyncio.run(asyncio.wait_for(upgrade(), 60))
             assert old.wait(60) == 0
+        finally:
+            old.kill()
+
+
+def test_a_stream_is_migrated_only_when_the_consumers_of_e5ebcbd_have_stopped(server):
+    program = """if True:
+        import asyncio, sys, ponos
+
+        async def main():
+            client = await ponos.open(sys.argv[1])
+            stream = await client.stream("s", codec=ponos.json)
+            sink = await stream.sink("g")
+            await stream.publish("t", "held")
+            print((await anext(sink)).value, flush=True)
+            await asyncio.sleep(3600)
+
+        asyncio.run(main())
+    """
+
+    async def upgrade(old):
+        async with ponos.open(server.url) as client:
+            with pytest.raises(ponos.ConflictError, match="stop them"):
+                await client.stream("s", codec=ponos.json)
+            old.kill()
+            while server.call("PUBSUB", "CHANNELS"):
+                await asyncio.sleep(0.05)
+            async with (await client.stream("s", codec=ponos.json)).sink("g") as sink:
+                event = await anext(sink)
+                assert (event.value, event.count) == ("held", 2)
+
+    with subprocess.Popen([python_of("e5ebcbd"), "-c", program, server.url], stdout=subprocess.PIPE) as old:
+        try:
+            assert old.stdout.readline() == b"held\n"
+            asyncio.run(asyncio.wait_for(upgrade(old), 60))
         finally:
             old.kill()

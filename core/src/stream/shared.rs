@@ -13,7 +13,7 @@ use crate::engine::Engine;
 use crate::engine::step::Home;
 use crate::engine::stream::{StreamEngine, StreamId, StreamSink, Tail};
 use crate::error::{Error, Result};
-use crate::model::format::{self, Unreadable};
+use crate::model::format;
 use crate::model::op_id::OpId;
 use crate::model::stream::lineage::Lineage;
 use crate::model::stream::record::EventId;
@@ -62,9 +62,7 @@ impl Shared {
         let opening = engine.stream(id.clone(), Arc::downgrade(&sink));
         let link = time::within(deadline, "opening", opening).await?;
         let tail = match time::within(deadline, "opening", link.tail()).await {
-            Err(error) if Unreadable::of(&error) == Some(Unreadable::Outdated) => {
-                migrate(&*link, &id, timeout).await
-            }
+            Err(error) if format::is_outdated(&error) => migrate(&*link, &id, timeout).await,
             tail => tail,
         }?;
         let (gate, desks, seq) = (Gate::default(), Mutex::default(), AtomicU64::new(0));

@@ -1,5 +1,9 @@
 //! A stream of format 1 is migrated when it is opened, whatever happens to the client meanwhile.
 
+use std::io::{Read, Write};
+use std::net::TcpStream;
+
+use ponos::stream::SinkOptions;
 use ponos::{ErrorKind, Item, Ponos, Result, StreamOptions};
 use ponos_test_support::{Proxy, RedisServer, soon, until};
 
@@ -153,14 +157,63 @@ async fn a_stream_that_an_old_client_creates_later_is_migrated_too() -> Result<(
 }
 
 #[tokio::test]
+async fn a_stream_of_dead_letters_is_migrated_without_being_opened() -> Result<()> {
+    let server = server();
+    publish(&server, 1_000, EVENTS, "bytes", "");
+    let client = Ponos::open(&server.url()).await?;
+    let orders = client.scope("s").stream("orders").await?;
+    let sink = orders.sink_with("g", SinkOptions::default().dead_letter("s")).await?;
+    orders.publish("t", "dead").await?;
+    let Some(Ok(Item::Event(event))) = soon("a delivery", sink.next()).await else { panic!() };
+    event.term("no stock").await?;
+    let wanted = [numbers(1, EVENTS), vec!["dead".into()]].concat();
+    assert_eq!(read(&client.stream("s").await?, wanted.len()).await?, wanted);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_stream_is_not_migrated_while_an_old_reader_or_consumer_uses_it() -> Result<()> {
+    let server = server();
+    publish(&server, 1_000, 1, "bytes", "");
+    let mut old = TcpStream::connect(("127.0.0.1", server.port())).unwrap();
+    old.write_all(b"SUBSCRIBE ponos:{s}:s:s:c\r\n").unwrap();
+    old.read_exact(&mut [0]).unwrap();
+    let (client, before) = (Ponos::open(&server.url()).await?, digest(&server, "*"));
+    let error = client.stream("s").await.unwrap_err();
+    assert!(error.kind() == ErrorKind::Conflict && error.message().contains("stop them"), "{error}");
+    assert_eq!(digest(&server, "*"), before);
+    drop(old);
+    until("it opens", async || Ok(client.stream("s").await.is_ok())).await
+}
+
+#[tokio::test]
+async fn a_damaged_head_that_looks_like_format_1_is_not_migrated() -> Result<()> {
+    let server = server();
+    let writer = Ponos::open(&server.url()).await?;
+    writer.stream("s").await?.publish("t", "1").await?;
+    writer.close().await;
+    lua(
+        &server,
+        "local head = redis.call('HGET', 'ponos:{s}:s:s:i', '')
+        redis.call('HSET', 'ponos:{s}:s:s:i', '', head:sub(1, 64) .. 'x' .. head:sub(66))",
+    );
+    let before = digest(&server, "*");
+    let error = Ponos::open(&server.url()).await?.stream("s").await.unwrap_err();
+    assert!(error.message().contains("damaged"), "{error}");
+    assert_eq!(digest(&server, "*"), before);
+    Ok(())
+}
+
+#[tokio::test]
 async fn the_name_of_a_codec_is_kept_whatever_its_length() -> Result<()> {
     let long = "protobuf:shop.v1.OrderCreated.with.a.name.of.the.greatest.length";
     for (stored, opened) in [("str", "text"), ("str", "str"), (&long[..24], &long[..24]), (long, long)] {
         let server = server();
         publish(&server, 1_000, 1, stored, "");
         let client = Ponos::open(&server.url()).await?;
+        let before = digest(&server, "*");
         let other = client.stream_with("s", StreamOptions::default().codec("json")).await.unwrap_err();
-        assert_eq!(other.kind(), ErrorKind::Invalid, "{other}");
+        assert_eq!((other.kind(), digest(&server, "*")), (ErrorKind::Invalid, before), "{other}");
         let stream = client.stream_with("s", StreamOptions::default().codec(opened)).await?;
         stream.publish("t", "2").await?;
         assert_eq!(read(&stream, 2).await?, ["1", "2"]);

@@ -128,6 +128,8 @@ async fn groups_of_a_stream() -> Result<()> {
     stream.publish("t", "1").await?;
     assert_eq!(consume(&good, 1).await?.0, ["1"]);
     assert_eq!(stream.info().await?.unwrap().groups.len(), 1);
+    let error = stream.sink("torn").await.unwrap_err();
+    assert!(error.message().contains("\"torn\"") && error.message().contains("delete the group"), "{error}");
     for group in ["torn", "mistyped"] {
         assert!(has_warned(&log, &["stream=\"s\"", &format!("group=\"{group}\"")]), "{:?}", log.lines());
         assert!(stream.delete_group(group).await?);

@@ -25,6 +25,8 @@ const END_OF_NAME: u8 = 0xff;
 pub enum Unreadable {
     /// It has format 1, and has to be migrated first.
     Outdated,
+    /// It has format 1, and cannot be migrated yet: readers or consumers of that format use it.
+    InUse,
     /// A later release has written it, in this format.
     Newer(u32),
     /// It has a required field with this tag.
@@ -40,6 +42,7 @@ impl Unreadable {
         let message = format!("{what} {self}");
         match self {
             Self::Outdated => Error::unavailable(message),
+            Self::InUse => Error::conflict(message),
             Self::Newer(_) | Self::Required(_) => Error::invalid(message),
             Self::Damaged => Error::internal(message),
         }
@@ -65,8 +68,13 @@ impl fmt::Display for Unreadable {
         let release = env!("CARGO_PKG_VERSION");
         match self {
             Self::Outdated => {
-                write!(out, "has format 1 and is being migrated to format {CURRENT}: try again")
+                write!(out, "has format 1 and is not migrated to format {CURRENT} yet: try again")
             }
+            Self::InUse => write!(
+                out,
+                "has format 1, and processes of ponos 0.1.0 (e5ebcbd) read or consume it: stop them, \
+                 and it is migrated to format {CURRENT}"
+            ),
             Self::Newer(version) => write!(
                 out,
                 "has format {version}, and ponos {release} reads up to format {CURRENT}: upgrade ponos"
@@ -77,13 +85,20 @@ impl fmt::Display for Unreadable {
             ),
             Self::Damaged => write!(
                 out,
-                "is damaged, or in another format than format {CURRENT} of ponos {release}: restore or delete it"
+                "is damaged, or in another format than format {CURRENT} of ponos {release}: restore it, or delete it \
+                 (a whole object with destroy_map, destroy_stream or destroy_pool)"
             ),
         }
     }
 }
 
 impl std::error::Error for Unreadable {}
+
+/// Whether a call has failed because its object has to be migrated first.
+#[must_use]
+pub fn is_outdated(error: &Error) -> bool {
+    Unreadable::of(error) == Some(Unreadable::Outdated)
+}
 
 /// Skips the extension fields at the end of a record.
 ///
@@ -95,10 +110,11 @@ pub fn skip_fields(mut fields: &[u8]) -> Result<(), Unreadable> {
         let (length, rest) = rest.split_first_chunk().ok_or(Unreadable::Damaged)?;
         let (value, rest) =
             rest.split_at_checked(u32::from_be_bytes(*length) as usize).ok_or(Unreadable::Damaged)?;
-        match tag {
-            VERSION => return Err(Unreadable::marked(value)),
-            REQUIRED.. => required = required.or(Some(tag)),
-            _ => {}
+        if tag == VERSION {
+            return Err(Unreadable::marked(value));
+        }
+        if tag >= REQUIRED {
+            required.get_or_insert(tag);
         }
         fields = rest;
     }

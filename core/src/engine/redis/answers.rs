@@ -128,6 +128,7 @@ impl Refusal {
         let (code, detail) = if code == "ERR" { (detail, "") } else { (code, detail) };
         match code {
             "PONOSOUTDATED" => Some(Unreadable::Outdated),
+            "PONOSINUSE" => Some(Unreadable::InUse),
             "PONOSFORMAT" => Some(Unreadable::marked(detail.as_bytes())),
             "PONOSFIELD" => Some(detail.parse().map_or(Unreadable::Damaged, Unreadable::Required)),
             "PONOSDAMAGED" => Some(Unreadable::Damaged),

@@ -132,7 +132,7 @@ impl Redis {
         let keys = self.place.stream(&id);
         probe::stream(&self.link, &keys).await?;
         let (link, heartbeat, groups) = (self.link.clone(), self.heartbeat.clone(), self.groups.clone());
-        Ok(Arc::new(RedisStream::new(link, heartbeat, keys, &id, sink, groups)))
+        Ok(Arc::new(RedisStream::new(link, heartbeat, keys, sink, groups)))
     }
 }
 

@@ -30,6 +30,8 @@ pub(super) struct StreamKeys {
     /// Info, log, delayed events, ids of this window, ids of the one before, marks.
     pub(super) publish: [Vec<u8>; 6],
     pub(super) removed: Vec<u8>,
+    /// The codec that this client uses it with.
+    pub(super) codec: String,
     pub(super) channel: Vec<u8>,
     /// With what all names of the scope begin.
     scope: String,
@@ -93,7 +95,7 @@ impl Place {
         let key = |part: &str| format!("{scope}:s:{}:{part}", id.name).into_bytes();
         let publish = ["i", "log", "z", "d0", "d1", "b"].map(key);
         let (removed, channel) = (key("x"), key(&self.channel()));
-        StreamKeys { publish, removed, channel, name: id.name.clone(), scope }
+        StreamKeys { publish, removed, channel, codec: id.codec.clone(), name: id.name.clone(), scope }
     }
 
     fn channel(&self) -> String {
@@ -128,6 +130,10 @@ impl StreamKeys {
     /// Where a migration builds the new log.
     pub(super) fn migrated_log(&self) -> Vec<u8> {
         format!("{}:s:{}:log2", self.scope, self.name).into_bytes()
+    }
+
+    pub(super) fn channel_in_format_1(&self) -> String {
+        format!("{}:s:{}:c", self.scope, self.name)
     }
 
     /// The parts and the consumers of a group. Only while the stream has format 1: these may be keys of another stream.

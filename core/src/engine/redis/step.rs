@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::stream::group::{RedisGroup, Said};
-use super::stream::publishes;
+use super::stream::{migration, publishes};
 use crate::engine::pool::PoolId;
 use crate::engine::redis::Redis;
 use crate::engine::redis::answers::unexpected_reply;
@@ -15,6 +15,7 @@ use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::STEP;
 use crate::engine::step::{Outcome, Step};
 use crate::error::Result;
+use crate::model::format::{self, Unreadable};
 use crate::model::stream::group::{Answer, Request};
 use crate::model::stream::log::{Refusal, Verdict};
 use crate::model::stream::record::EventId;
@@ -41,6 +42,25 @@ impl Parts {
 impl Redis {
     /// Does a step, or nothing of it.
     pub(super) async fn do_step(&self, step: &Step) -> Result<Outcome> {
+        match self.try_step(step).await {
+            // A stream of dead letters is written without being opened, so it may not be migrated yet.
+            Err(error) if format::is_outdated(&error) => {
+                for (id, ..) in &step.publishes {
+                    match migration::complete(&self.link, &self.place.stream(id)).await {
+                        // The sink keeps the event, and tries again.
+                        Err(refused) if Unreadable::of(&refused) == Some(Unreadable::InUse) => {
+                            return Err(error);
+                        }
+                        migrated => migrated?,
+                    }
+                }
+                self.try_step(step).await
+            }
+            outcome => outcome,
+        }
+    }
+
+    async fn try_step(&self, step: &Step) -> Result<Outcome> {
         let Some(settle) = &step.settle else {
             let mut parts = Parts::default();
             self.add_objects(step, &mut parts);
@@ -100,7 +120,7 @@ impl Redis {
     fn add_objects(&self, step: &Step, parts: &mut Parts) {
         for (id, request, keep) in &step.publishes {
             let keys = self.place.stream(id);
-            let names = publishes::names(&keys, &id.codec);
+            let names = publishes::names(&keys);
             let mut args = publishes::head(names, keep, &self.link, EventId::default());
             args.push_number(1);
             publishes::pack_request(request, &mut args);

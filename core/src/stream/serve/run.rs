@@ -131,7 +131,9 @@ impl Run {
 pub(super) fn event(group: &str, item: Item<Delivery>) -> Option<Delivery> {
     match item {
         Item::Event(event) => return Some(event),
-        Item::Gap(gap) => tracing::warn!(group, ?gap, "events were trimmed before they were served"),
+        Item::Gap(gap) => {
+            tracing::warn!(group, ?gap, "events were not served: they are trimmed, lost or unreadable");
+        }
         Item::Deleted => tracing::warn!(group, "the stream was deleted; what comes next is served"),
     }
     None

@@ -21,7 +21,7 @@ use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::HEARTBEAT;
 use crate::engine::stream::{StreamSink, Tail};
 use crate::error::{Error, Result};
-use crate::model::format::Unreadable;
+use crate::model::format;
 use crate::model::lease::{self, Watch};
 use crate::model::stream::group::ConsumerId;
 use crate::model::stream::record::EventId;
@@ -258,7 +258,7 @@ impl Stream {
                 *self.unreadable.lock() = None;
                 tell(&*sink, tail, heard);
             }
-            Err(error) if Unreadable::of(&error) == Some(Unreadable::Outdated) => self.migrate(link),
+            Err(error) if format::is_outdated(&error) => self.migrate(link),
             Err(error) => {
                 if self.unreadable.lock().replace(error.again()).is_none() {
                     tracing::warn!(stream = self.keys.name(), %error, "the stream cannot be read");
@@ -275,12 +275,9 @@ impl Stream {
         }
         let (stream, own_link) = (self.clone(), link.clone());
         link.tasks.spawn(async move {
-            let migrated = async {
-                while !migration::step(&own_link, &stream.keys).await? {}
-                Ok::<_, Error>(())
-            };
-            if let Err(error) = migrated.await {
+            if let Err(error) = migration::complete(&own_link, &stream.keys).await {
                 tracing::warn!(stream = stream.keys.name(), %error, "the stream cannot be migrated from format 1 yet");
+                time::sleep(LEASE).await; // not a warning for each heartbeat
             }
             stream.is_migrating.store(false, Ordering::Relaxed);
         });

@@ -9,11 +9,20 @@ use crate::engine::redis::names::StreamKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::MIGRATE;
 use crate::error::Result;
+use crate::model::format;
+
+/// Does all steps.
+pub(in crate::engine::redis) async fn complete(link: &Arc<Link>, stream: &StreamKeys) -> Result<()> {
+    while !step(link, stream).await? {}
+    Ok(())
+}
 
 /// Does one step; returns whether the migration is complete.
 pub(super) async fn step(link: &Arc<Link>, stream: &StreamKeys) -> Result<bool> {
     let mut keys = vec![stream.info().clone(), stream.log().clone(), stream.migrated_log()];
     let mut args = Args::default();
+    args.push(stream.channel_in_format_1());
+    args.push(format::canonical_codec(&stream.codec));
     for name in group_names(link, stream).await? {
         let [_, group, leases] = stream.group(&name).names;
         keys.extend(stream.group_in_format_1(&name).into_iter().chain([group, leases]));

@@ -11,7 +11,7 @@
 pub(super) mod group;
 pub(super) mod heartbeat;
 mod info;
-mod migration;
+pub(super) mod migration;
 mod page;
 pub(super) mod publishes;
 
@@ -34,9 +34,9 @@ use crate::engine::redis::answers::{is_wrong_type, unexpected_reply};
 use crate::engine::redis::codec;
 use crate::engine::redis::codec::answer::{number, pairs, scores};
 use crate::engine::redis::codec::group::VersionedGroup;
-use crate::engine::stream::{Joined, StreamEngine, StreamId, StreamSink, Tail};
+use crate::engine::stream::{Joined, StreamEngine, StreamSink, Tail};
 use crate::error::{Error, ErrorKind, Result};
-use crate::model::format::Unreadable;
+use crate::model::format;
 use crate::model::stream::group::{ConsumerId, Group};
 use crate::model::stream::lineage::Lineage;
 use crate::model::stream::log::{Publish, Retention, Verdict};
@@ -75,11 +75,10 @@ impl RedisStream {
         link: Arc<Link>,
         heartbeat: Arc<Heartbeat>,
         keys: StreamKeys,
-        id: &StreamId,
         sink: Weak<dyn StreamSink>,
         groups: super::Groups,
     ) -> Self {
-        let publishes = Publishes::new(link.clone(), sink.clone(), &keys, &id.codec);
+        let publishes = Publishes::new(link.clone(), sink.clone(), &keys);
         let batcher = Batcher::new(link.clone(), publishes);
         let watched = heartbeat.stream(keys.clone(), sink.clone());
         let (life, density, paging) = (AtomicU64::new(0), AtomicUsize::new(1), Paging::log());
@@ -172,7 +171,7 @@ impl RedisStream {
         let mut keys = self.keys.publish.to_vec();
         keys.extend([self.keys.removed.clone(), self.keys.migrated_log()]);
         let (tail, groups) = tokio::join!(self.find_tail(), group_names(&self.link, &self.keys));
-        let is_outdated = tail.is_err_and(|error| Unreadable::of(&error) == Some(Unreadable::Outdated));
+        let is_outdated = tail.is_err_and(|error| format::is_outdated(&error));
         for name in groups.or_else(|error| if is_wrong_type(&error) { Ok(Vec::new()) } else { Err(error) })? {
             let [_, group, leases] = self.keys.group(&name).names;
             keys.extend(if is_outdated { self.keys.group_in_format_1(&name) } else { [group, leases] });
@@ -260,13 +259,14 @@ impl RedisStream {
             }
             _ => return Err(unexpected_reply()),
         };
-        joining.done();
-        self.life.store(life, Ordering::Relaxed);
         let owned = settings.lanes().is_some();
         let scores = scores(leases)?;
+        let state = VersionedGroup::read(&pairs(fields)?, &scores, owned);
+        let state = state.map_err(|error| unreadable_group(&name, &error))?;
+        joining.done();
+        self.life.store(life, Ordering::Relaxed);
         let lease = Lease::given(asked, is_known);
         lease.count_changes(&scores);
-        let state = VersionedGroup::read(&pairs(fields)?, &scores, owned)?;
         let [_, _, leases] = keys.names.clone();
         let number = self.heartbeat.consumer(
             self.watched,
@@ -316,6 +316,11 @@ impl Drop for Joining {
             }
         });
     }
+}
+
+fn unreadable_group(group: &str, error: &Error) -> Error {
+    let remedy = "delete the group, and create it again from the first event or from a time";
+    Error::new(error.kind(), format!("the group {group:?} cannot be read ({}): {remedy}", error.message()))
 }
 
 /// The settings that a group has.

@@ -35,8 +35,8 @@ pub(in crate::engine::redis) enum ScriptKind {
 }
 
 impl Publishes {
-    pub(super) fn new(link: Arc<Link>, sink: Weak<dyn StreamSink>, keys: &StreamKeys, codec: &str) -> Self {
-        Self { link, sink, keys: keys.publish.clone(), head: names(keys, codec) }
+    pub(super) fn new(link: Arc<Link>, sink: Weak<dyn StreamSink>, keys: &StreamKeys) -> Self {
+        Self { link, sink, keys: keys.publish.clone(), head: names(keys) }
     }
 
     /// The arguments that all calls begin with.
@@ -47,10 +47,10 @@ impl Publishes {
 }
 
 /// The first arguments of all calls: the channel and the codec.
-pub(in crate::engine::redis) fn names(keys: &StreamKeys, codec: &str) -> Args {
+pub(in crate::engine::redis) fn names(keys: &StreamKeys) -> Args {
     let mut args = Args::default();
     args.push(&keys.channel);
-    args.push(codec);
+    args.push(&keys.codec);
     args
 }
 

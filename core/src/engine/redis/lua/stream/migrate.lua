@@ -4,7 +4,8 @@
 -- the keys of groups. The log is copied to a new key page by page, and the stream stays whole in format 1 meanwhile. The call
 -- that reaches the end swaps everything at once. The copy is the only record of progress, so any client can go on with it.
 --
--- KEYS: info, log, the copy; for each group its two keys in format 1, then in format 2. ARGV: the names of the groups.
+-- KEYS: info, log, the copy; for each group its two keys in format 1, then in format 2. ARGV: the channel of format 1,
+-- the caller's codec, the names of the groups.
 -- Returns 1 if the stream does not have format 1 (any more), and 0 if another call is needed.
 
 local info, log, copy = KEYS[1], KEYS[2], KEYS[3]
@@ -16,6 +17,14 @@ local ABANDONED = 86400000
 local head = redis.call('HGET', info, '') or ''
 --OUTDATED
 if not is_outdated then return 1 end
+-- Only format 2 has this field: its head is damaged then, and a migration would damage the log as well.
+if redis.call('HEXISTS', info, '\1') == 1 then return redis.error_reply('PONOSDAMAGED') end
+local codec = string.sub(head, 65)
+if codec == 'str' then codec = 'text' end
+-- A caller with a wrong codec must change nothing.
+if codec ~= ARGV[2] then return redis.error_reply('PONOSCODEC ' .. codec) end
+-- Readers and consumers of format 1 would stall without an error, also on their other streams. They subscribe to the channel.
+if (redis.pcall('PUBSUB', 'NUMSUB', ARGV[1])[2] or 0) > 0 then return redis.error_reply('PONOSINUSE') end
 local generation, last, _, cut = struct.unpack('>I8I8I8I8', head)
 
 local from = '-'
@@ -47,7 +56,7 @@ until #page == 0
 
 -- A client of format 1 may have created a group since the caller read their names.
 local named = { [''] = true }
-for _, name in ipairs(ARGV) do named[name] = true end
+for index = 3, #ARGV do named[ARGV[index]] = true end
 for _, name in ipairs(redis.call('HKEYS', info)) do
   if not named[name] and string.byte(name) >= 32 then
     redis.call('PEXPIRE', copy, ABANDONED)
@@ -68,8 +77,7 @@ for at = 4, #KEYS, 4 do
   move(KEYS[at], KEYS[at + 2])
   move(KEYS[at + 1], KEYS[at + 3])
 end
-local codec = string.sub(head, 65)
 -- Format 1 does not say which run of the server wrote it: run 0 makes the next call begin a generation, as after a restart.
-head = string.sub(head, 1, 64) .. struct.pack('>I8I8I8', generation, 0, 0) .. (codec == 'str' and 'text' or codec)
+head = string.sub(head, 1, 64) .. struct.pack('>I8I8I8', generation, 0, 0) .. codec
 redis.call('HSET', info, '\1', struct.pack('>I8I8', generation, 1), '', head)
 return 1
