@@ -134,14 +134,17 @@ async fn what_an_old_client_publishes_and_trims_during_a_migration_counts() -> R
 
 #[tokio::test]
 async fn a_stream_that_is_created_again_during_a_migration_has_no_old_events() -> Result<()> {
-    let server = server();
-    publish(&server, 1_000, EVENTS, "bytes", "");
-    interrupt(&server).await?;
-    lua(&server, "redis.call('DEL', 'ponos:{s}:s:s:i', 'ponos:{s}:s:s:log')");
-    publish(&server, 2_000, 2, "bytes", "second ");
-    let client = Ponos::open(&server.url()).await?;
-    assert_eq!(read(&client.stream("s").await?, 2).await?, ["second 1", "second 2"]);
-    assert_eq!(server.command(&["XLEN", "ponos:{s}:s:s:log"]), ":2\r\n");
+    // The lower generation is that of a server whose clock was set back.
+    for generation in [2_000, 500] {
+        let server = server();
+        publish(&server, 1_000, EVENTS, "bytes", "");
+        interrupt(&server).await?;
+        lua(&server, "redis.call('DEL', 'ponos:{s}:s:s:i', 'ponos:{s}:s:s:log')");
+        publish(&server, generation, 2, "bytes", "second ");
+        let client = Ponos::open(&server.url()).await?;
+        assert_eq!(read(&client.stream("s").await?, 2).await?, ["second 1", "second 2"]);
+        assert_eq!(server.command(&["XLEN", "ponos:{s}:s:s:log"]), ":2\r\n");
+    }
     Ok(())
 }
 
