@@ -109,5 +109,5 @@ stage "vitest" env -C "$place" npx --no-install vitest run vitest.test.mjs
 stage "uvicorn" counts / uvicorn asgi:app --workers 2 --port PORT
 stage "gunicorn" counts / gunicorn wsgi:app --workers 2 --preload --bind 127.0.0.1:PORT
 stage "next: build" env -C "$place" npx --no-install next build
-stage "next" counts /api/visits node node_modules/next/dist/bin/next start --port PORT
+stage "next" counts /api/visits node node_modules/next/dist/bin/next start --hostname 127.0.0.1 --port PORT
 tally
