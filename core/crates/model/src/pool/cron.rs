@@ -1,8 +1,18 @@
 //! Cron expressions: `minute hour day month weekday`, with seconds before them if there are six.
 //!
-//! A field is `*`, a number, a range `a-b`, either with a step `/n`, or several with commas. Months and weekdays have names;
-//! Sunday is 0 or 7; `L` is the last day of a month. If both days are restricted, either will do; a field that begins with
-//! `*` does not restrict, whatever its step. `@hourly`, `@daily`, `@weekly`, `@monthly` and `@yearly` are known.
+//! A field is `*` or `?`, a number, a range `a-b`, any of them with a step `/n`, or several with commas. A range may wrap, as
+//! `22-2` and `FRI-MON` do. Months and weekdays have names, in full or from three letters on; Sunday is 0 or 7. Case does not matter.
+//!
+//! | Field | Item | Meaning |
+//! |---|---|---|
+//! | day | `L` | the last day of the month |
+//! | day | `15W` | the day from Monday to Friday that is nearest to the 15th, in the same month |
+//! | day | `LW` | the last day from Monday to Friday |
+//! | weekday | `FRI#2` | the second Friday of the month |
+//! | weekday | `5L`, `FRI#L` | the last Friday of the month |
+//!
+//! If both days are restricted, either will do; a field that begins with `*` or `?` does not restrict, whatever its step.
+//! `@hourly`, `@daily`, `@weekly`, `@monthly` and `@yearly` are known. `@every 1h30m` is a period, which [`every`] reads.
 //!
 //! Guarantees: the next moment depends on the one before it and on nothing else; a search ends, and an expression that never
 //! comes true is refused. Where clocks change, an expression that names hours comes once on each of its days: in an hour
@@ -12,11 +22,14 @@
 
 mod calendar;
 mod field;
+mod period;
+mod unit;
 
 use std::str::FromStr;
 
 use self::calendar::Date;
 use self::field::Field;
+use self::unit::Unit;
 use super::pack::fields;
 use super::zone::Zone;
 
@@ -24,6 +37,9 @@ const DAY: i64 = 86_400;
 
 /// How far ahead is searched: 29 February comes back to a weekday after 40 years at most.
 const DAYS: i64 = 41 * 366;
+
+/// The most bytes of an expression. One that lists every number of every field has about half as many.
+const LONGEST: usize = 1_024;
 
 /// When something is to happen, again and again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,15 +75,10 @@ impl FromStr for Cron {
     type Err = NotCron;
 
     fn from_str(text: &str) -> Result<Self, NotCron> {
-        let whole = match text.trim() {
-            "@hourly" => "0 * * * *",
-            "@daily" | "@midnight" => "0 0 * * *",
-            "@weekly" => "0 0 * * 0",
-            "@monthly" => "0 0 1 * *",
-            "@yearly" | "@annually" => "0 0 1 1 *",
-            other => other,
-        };
-        let mut parts: Vec<&str> = whole.split_whitespace().collect();
+        let mut parts = words(text)?;
+        if parts.first().is_some_and(|first| first.starts_with('@')) {
+            parts = words(shorthand(&parts.join(" "))?)?;
+        }
         if parts.len() == 5 {
             parts.insert(0, "0");
         }
@@ -75,16 +86,50 @@ impl FromStr for Cron {
             return Err(NotCron(format!("it has {} fields, not 5 or 6", parts.len())));
         };
         let cron = Self {
-            seconds: Field::read("second", seconds, 0..=59)?,
-            minutes: Field::read("minute", minutes, 0..=59)?,
-            hours: Field::read("hour", hours, 0..=23)?,
-            days: Field::read("day", days, 1..=31)?,
-            months: Field::read("month", months, 1..=12)?,
-            weekdays: Field::read("weekday", weekdays, 0..=7)?,
+            seconds: Field::read(Unit::Second, seconds)?,
+            minutes: Field::read(Unit::Minute, minutes)?,
+            hours: Field::read(Unit::Hour, hours)?,
+            days: Field::read(Unit::Day, days)?,
+            months: Field::read(Unit::Month, months)?,
+            weekdays: Field::read(Unit::Weekday, weekdays)?,
             changes: ClockChanges::default(),
         };
         let never = || NotCron("it never comes true".to_owned());
         cron.local(0, i64::MAX).map(|_| cron).ok_or_else(never)
+    }
+}
+
+/// The milliseconds of a text such as `@every 1h30m`; none if it is no `@every`. Any text that is too long is an error.
+#[must_use]
+pub fn every(text: &str) -> Option<Result<u64, NotCron>> {
+    let text = match words(text) {
+        Ok(words) => words.join(" "),
+        Err(too_long) => return Some(Err(too_long)),
+    };
+    let (first, rest) = text.split_at_checked("@every".len())?;
+    first.eq_ignore_ascii_case("@every").then(|| period::read(rest.trim_start()))
+}
+
+/// Splits a text at spaces, also at the invisible ones that come with text copied from a page.
+fn words(text: &str) -> Result<Vec<&str>, NotCron> {
+    if text.len() > LONGEST {
+        return Err(NotCron(format!("it is too long: bytes={} limit={LONGEST}", text.len())));
+    }
+    let is_space = |letter: char| letter.is_whitespace() || matches!(letter, '\u{200b}' | '\u{feff}');
+    Ok(text.split(is_space).filter(|word| !word.is_empty()).collect())
+}
+
+/// The fields that a name such as `@daily` stands for.
+fn shorthand(name: &str) -> Result<&'static str, NotCron> {
+    match name.to_ascii_lowercase().as_str() {
+        "@hourly" => Ok("0 * * * *"),
+        "@daily" | "@midnight" => Ok("0 0 * * *"),
+        "@weekly" => Ok("0 0 * * 0"),
+        "@monthly" => Ok("0 0 1 * *"),
+        "@yearly" | "@annually" => Ok("0 0 1 1 *"),
+        _ => Err(NotCron(format!(
+            "{name:?} names no times of the calendar; expected @hourly, @daily, @weekly, @monthly or @yearly"
+        ))),
     }
 }
 
@@ -147,8 +192,7 @@ impl Cron {
     }
 
     fn has(&self, date: &Date) -> bool {
-        let day = self.days.has(date.day) || (self.days.has_last() && date.is_last());
-        let weekday = self.weekdays.has(date.weekday()) || (date.weekday() == 0 && self.weekdays.has(7));
+        let (day, weekday) = (self.days.has_day(date), self.weekdays.has_weekday(date));
         let either = !self.days.is_any() && !self.weekdays.is_any();
         self.months.has(date.month) && if either { day || weekday } else { day && weekday }
     }

@@ -58,7 +58,25 @@ impl Date {
 
     /// Whether it is the last of its month.
     pub(super) const fn is_last(&self) -> bool {
-        self.day == days_in(self.year, self.month)
+        self.day == self.days_in_month()
+    }
+
+    /// How many days its month has.
+    pub(super) const fn days_in_month(&self) -> i64 {
+        days_in(self.year, self.month)
+    }
+
+    /// The day from Monday to Friday in its month that is nearest to `day`; none if the month has no such `day`.
+    pub(super) const fn nearest_workday(&self, day: i64) -> Option<i64> {
+        let last = self.days_in_month();
+        match (self.weekday() + day - self.day).rem_euclid(7) {
+            _ if day > last => None,
+            6 if day == 1 => Some(3),
+            6 => Some(day - 1),
+            0 if day == last => Some(day - 2),
+            0 => Some(day + 1),
+            _ => Some(day),
+        }
     }
 
     /// 0 for Sunday.
