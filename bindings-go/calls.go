@@ -436,11 +436,14 @@ func (d Delivery[T]) Progress() error {
 // with the same TaskID.
 // Cost: one round trip, which concurrent calls share; about 110 bytes at the engine, plus the payload.
 func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (*Task[T], error) {
-	encoded, err := p.of("pool.enqueue").Encode(payload)
-	if err != nil {
-		return nil, err
+	add := func(ctx context.Context, options []TaskOption) (*Task[T], error) {
+		encoded, err := p.of("pool.enqueue").Encode(payload)
+		if err != nil {
+			return nil, err
+		}
+		return do(ctx, p.handle, "pool.enqueue", p.readTask, kind, encoded, named(options))
 	}
-	return do(ctx, p.handle, "pool.enqueue", p.readTask, kind, encoded, named(options))
+	return addThrough(ctx, p.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
 }
 
 // EnqueueMany adds 1 to 1,000 tasks of a kind in one atomic step: all or none. The TaskID is the id of them together;
@@ -451,11 +454,14 @@ func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options .
 // Consistency: as Enqueue.
 // Cost: one round trip for all.
 func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, options ...TaskOption) (Batch, error) {
-	encoded, err := convert(payloads, p.of("pool.enqueue_many").Encode)
-	if err != nil {
-		return Batch{}, err
+	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
+		encoded, err := convert(payloads, p.of("pool.enqueue_many").Encode)
+		if err != nil {
+			return Batch{}, err
+		}
+		return do(ctx, p.handle, "pool.enqueue_many", readBatch, kind, encoded, named(options))
 	}
-	return do(ctx, p.handle, "pool.enqueue_many", readBatch, kind, encoded, named(options))
+	return addThrough(ctx, p.middleware(), EnqueueRequest[T]{kind, payloads, options}, add)
 }
 
 // EnqueueBatch adds tasks as EnqueueMany does, and one of the kind Then that starts when all of them have ended.
@@ -464,15 +470,18 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 // Errors: as EnqueueMany.
 // Cost: one round trip for all.
 func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, then string, thenPayload T, options ...TaskOption) (Batch, error) {
-	encoded, err := convert(payloads, p.of("pool.enqueue_batch").Encode)
-	if err != nil {
-		return Batch{}, err
+	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
+		encoded, err := convert(payloads, p.of("pool.enqueue_batch").Encode)
+		if err != nil {
+			return Batch{}, err
+		}
+		thenPayloadEncoded, err := p.of("pool.enqueue_batch").Encode(thenPayload)
+		if err != nil {
+			return Batch{}, err
+		}
+		return do(ctx, p.handle, "pool.enqueue_batch", readBatch, kind, encoded, then, thenPayloadEncoded, named(options))
 	}
-	thenPayloadEncoded, err := p.of("pool.enqueue_batch").Encode(thenPayload)
-	if err != nil {
-		return Batch{}, err
-	}
-	return do(ctx, p.handle, "pool.enqueue_batch", readBatch, kind, encoded, then, thenPayloadEncoded, named(options))
+	return addThrough(ctx, p.middleware(), EnqueueRequest[T]{kind, payloads, options}, add)
 }
 
 // Complete ends a task that its handler left open, with this result. Any program can do this, once. If the handler has
@@ -737,7 +746,7 @@ func (p *Pool[T]) Workers(ctx context.Context) ([]WorkerInfo, error) {
 // Cost: some round trips to join; an idle worker sends about one command a second. It keeps the waiting tasks of its
 // share in memory, about 2 KB each.
 func (p *Pool[T]) Work(ctx context.Context, handlers map[string]TaskHandler[T], options ...WorkOption) (*Worker, error) {
-	return p.work(ctx, "pool.work", handlers, named(options))
+	return p.work(ctx, "pool.work", p.handleThrough(handlers), named(options))
 }
 
 // Close closes the pool in this client, with its workers. Tasks that wait are kept. A second call does nothing.
@@ -913,11 +922,14 @@ func (j *Job[T]) Progress(ctx context.Context, text string) error {
 // TaskID to get it once.
 // Cost: one round trip.
 func (j *Job[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (string, error) {
-	encoded, err := j.of("job.enqueue").Encode(payload)
-	if err != nil {
-		return "", err
+	add := func(ctx context.Context, options []TaskOption) (string, error) {
+		encoded, err := j.of("job.enqueue").Encode(payload)
+		if err != nil {
+			return "", err
+		}
+		return do(ctx, j.handle, "job.enqueue", (*answer).text, kind, encoded, named(options))
 	}
-	return do(ctx, j.handle, "job.enqueue", (*answer).text, kind, encoded, named(options))
+	return addThrough(ctx, j.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
 }
 
 // Remember stores the result of a finished part of the task, so that a retry can skip that part: see Remembers and
@@ -1030,6 +1042,24 @@ func (j *Job[T]) Postpone(pause time.Duration) error {
 // this token, by Complete or Fail of the pool. If that does not happen within this time, the task is retried.
 func (j *Job[T]) LeaveOpen(within time.Duration) string {
 	return local(j.handle, "job.leave_open", (*answer).text, within)
+}
+
+// Messages yields the messages to a resident, until it has to end here: see [Job.Receive].
+//
+// Errors: [ErrInvalid] with a message that the codec cannot read: the loop goes on if it is not left; those of
+// [Job.Receive]: the loop ends.
+func (j *Job[T]) Messages(ctx context.Context) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		for {
+			more, err := j.Receive(ctx)
+			if err != nil {
+				yield(*new(T), err)
+			}
+			if !more || !yield(j.Message()) {
+				return
+			}
+		}
+	}
 }
 
 // Once calls a function and stores its result under a name. A retry of the task gets the stored result, and does not
@@ -1252,7 +1282,7 @@ func (s *Store[T]) Incr(ctx context.Context, key string, by int64, options ...Bo
 // Errors: [ErrInvalid] without handlers, or for a bad name; [ErrClosed].
 // Cost: none.
 func (s *Store[T]) Register(ctx context.Context, handlers map[string]TaskHandler[T], options ...RegisterOption) (*Worker, error) {
-	return s.work(ctx, "store.register", handlers, named(options))
+	return s.work(ctx, "store.register", s.handleThrough(handlers), named(options))
 }
 
 // Execute runs a command where a key of this store is kept, and returns the results: one, or those of all peers that
@@ -1438,6 +1468,79 @@ func pages(ctx context.Context, page func(context.Context, string) ([]StoreEntry
 			after = entries[len(entries)-1].Key
 		}
 	}
+}
+
+// EnqueueRequest is what a call is about to add: one task, or several with the same options.
+type EnqueueRequest[T any] struct {
+	Kind     string
+	Payloads []T
+	// Options are those of the caller. Of two options with one name, the later one counts.
+	Options []TaskOption
+}
+
+// EnqueueNext adds the tasks of an [EnqueueRequest] with these options, in place of those of the request.
+type EnqueueNext func(ctx context.Context, options ...TaskOption) error
+
+// Middleware runs around the calls of a pool: see [Pool.With]. Either field may be nil.
+type Middleware[T any] struct {
+	// Enqueue runs around Enqueue, EnqueueMany, EnqueueBatch and [Job.Enqueue]. Call next to add the tasks, or return an
+	// error to refuse them. If it returns nil, the caller gets the outcome of the last call of next.
+	Enqueue func(ctx context.Context, request EnqueueRequest[T], next EnqueueNext) error
+	// Handler wraps each handler, when a worker starts.
+	Handler func(next TaskHandler[T]) TaskHandler[T]
+}
+
+// With returns the same pool with middleware around what it adds and around the handlers of its workers. The first
+// middleware is the outermost, and p is not changed.
+func (p *Pool[T]) With(middleware Middleware[T]) *Pool[T] {
+	return &Pool[T]{coded[T]{p.handle, &withMiddleware[T]{p.codec, append(slices.Clone(p.middleware()), middleware)}}}
+}
+
+// withMiddleware keeps middleware beside the codec, which a pool hands on to its jobs.
+type withMiddleware[T any] struct {
+	Codec[T]
+	all []Middleware[T]
+}
+
+func (c coded[T]) middleware() []Middleware[T] {
+	if with, ok := c.codec.(*withMiddleware[T]); ok {
+		return with.all
+	}
+	return nil
+}
+
+// handleThrough is a copy of handlers, with the middleware around each.
+func (c coded[T]) handleThrough(handlers map[string]TaskHandler[T]) map[string]TaskHandler[T] {
+	wrapped := make(map[string]TaskHandler[T], len(handlers))
+	for kind, handler := range handlers {
+		for _, middleware := range slices.Backward(c.middleware()) {
+			if middleware.Handler != nil {
+				handler = middleware.Handler(handler)
+			}
+		}
+		wrapped[kind] = handler
+	}
+	return wrapped
+}
+
+// addThrough calls add inside of all middleware.
+func addThrough[T, R any](ctx context.Context, all []Middleware[T], request EnqueueRequest[T], add func(context.Context, []TaskOption) (R, error)) (added R, err error) {
+	if len(all) == 0 {
+		return add(ctx, request.Options)
+	}
+	if all[0].Enqueue == nil {
+		return addThrough(ctx, all[1:], request, add)
+	}
+	err = &Error{Kind: ErrInvalid, Message: "middleware of Enqueue has neither called next nor returned an error"}
+	request.Options = slices.Clone(request.Options) // the caller may share them among goroutines
+	refused := all[0].Enqueue(ctx, request, func(ctx context.Context, options ...TaskOption) error {
+		added, err = addThrough(ctx, all[1:], EnqueueRequest[T]{request.Kind, request.Payloads, options}, add)
+		return err
+	})
+	if refused != nil {
+		return *new(R), refused
+	}
+	return added, err
 }
 
 // TaskKind is a kind of task with the types of its payload and its result. Define it once, and use it where tasks are added

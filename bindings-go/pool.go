@@ -3,8 +3,10 @@
 package ponos
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 )
@@ -26,10 +28,24 @@ func (c coded[T]) work(ctx context.Context, op string, handlers map[string]TaskH
 		if err != nil {
 			return nil, err
 		}
-		return c.of(op).Encode(result)
+		return job.encodeResult(op, result)
 	}
 	read := func(a *answer) *Worker {
 		return &Worker{attend(ctx, newHandle(a.handle(), c.named), "worker", job, run)}
 	}
 	return do(ctx, c.handle, op, read, listed(slices.Collect(maps.Keys(handlers))), options)
+}
+
+// encodeResult gives the task up if the codec fails: a retry would repeat work that has succeeded, and return the same.
+func (j *Job[T]) encodeResult(op string, result T) (encoded []byte, err error) {
+	err = errGone // after runtime.Goexit
+	defer func() {
+		if failure := cmp.Or(recover(), any(err)); failure != nil {
+			reason := "its result cannot be encoded: " + storable(failure)
+			encoded, err = nil, j.GiveUp(reason)
+			defer func() { recover() }() // a panic of the logger must not bring a retry
+			slog.Default().Error("ponos: a task is given up", "given", j.String(), "error", reason)
+		}
+	}()
+	return j.of(op).Encode(result)
 }

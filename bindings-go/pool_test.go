@@ -138,3 +138,38 @@ func TestSIGTERMDrainsAWorker(t *testing.T) {
 	check(t, worker.Wait())
 	equal(t, ok(task.Info(t.Context())).State, TaskDone)
 }
+
+func TestAResidentRangesOverItsMessagesUntilItIsStopped(t *testing.T) {
+	ctx, ended := background(t, time.Minute), make(chan struct{})
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[int]()))
+	sum := func(ctx context.Context, job *Job[int]) (total int, _ error) {
+		defer close(ended)
+		for message, err := range job.Messages(ctx) {
+			if err != nil {
+				return 0, err
+			}
+			if total += message; job.Asks() {
+				job.Answer(total)
+			}
+		}
+		return total, nil
+	}
+	defer ok(pool.Work(ctx, map[string]TaskHandler[int]{"sum": sum})).Close()
+	ok(pool.Dispatch(ctx, "sum", "blue", 0))
+	check(t, pool.Notify(ctx, "blue", 2))
+	equal(t, ok(pool.Ask(ctx, "blue", 3, time.Minute)), 5)
+	check(t, pool.Stop(ctx, "blue"))
+	<-ended
+}
+
+func TestATaskThatIsNoResidentHasOneErrorForMessages(t *testing.T) {
+	ctx := background(t, time.Minute)
+	pool := ok(open(t).Pool(ctx, "p"))
+	defer ok(pool.Work(ctx, only(func(ctx context.Context, job *Job[[]byte]) (seen []byte, _ error) {
+		for _, err := range job.Messages(ctx) {
+			seen = fmt.Append(seen, errors.Is(err, ErrInvalid))
+		}
+		return seen, nil
+	}))).Close()
+	same(t, ok(ok(pool.Enqueue(ctx, "a", []byte("x"))).Result(ctx)), "true")
+}

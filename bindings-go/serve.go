@@ -67,22 +67,40 @@ func attend[G fmt.Stringer](ctx context.Context, on *handle, kind string, item f
 			ctx, cancel := context.WithCancelCause(values)
 			h.running[number] = cancel
 			h.begun = append(h.begun, func() {
-				result, err := []byte(nil), errGone // after runtime.Goexit
-				defer func() {
-					if panicked := recover(); panicked != nil {
-						err = fmt.Errorf("panic: %v\n%s", panicked, debug.Stack())
-					}
-					if err != nil && ctx.Err() == nil {
-						slog.Default().Error("ponos: a handler failed", "given", given.String(), "error", err)
-					}
-					cancel(nil)
-					h.end(number, result, err)
-				}()
-				result, err = handler(ctx, given)
+				defer cancel(nil)
+				h.call(ctx, number, given, func() ([]byte, error) { return handler(ctx, given) })
 			})
 		})
 	}()
 	return h
+}
+
+// call runs a handler and reports its end, however that comes.
+func (h *handling) call(ctx context.Context, number uint64, given fmt.Stringer, handler func() ([]byte, error)) {
+	result, err := []byte(nil), errGone // after runtime.Goexit
+	var failure any = "the handler has failed with an error that cannot be shown"
+	defer func() {
+		recover() // of a method of the error, or of the logger
+		h.end(number, result, failure)
+	}()
+	defer func() {
+		if panicked := recover(); panicked != nil {
+			err = fmt.Errorf("panic: %v\n%s", panicked, debug.Stack())
+		} else if err == errGone {
+			err = fmt.Errorf("%w\n%s", err, debug.Stack())
+		}
+		if err == nil {
+			failure = nil
+		} else if failure = storable(err); ctx.Err() == nil {
+			slog.Default().Error("ponos: a handler failed", "given", given.String(), "error", err)
+		}
+	}()
+	result, err = handler()
+}
+
+// storable is a failure as the core takes it: UTF-8, and no longer than what is kept.
+func storable(failure any) string {
+	return strings.ToValidUTF8(fmt.Sprintf("%.16384v", fmt.Sprint(failure)), "\uFFFD")
 }
 
 // take calls handlers one after the other: a goroutine for each would have to grow its stack each time. A handler may take
@@ -182,13 +200,10 @@ func signal(channel chan struct{}) {
 	}
 }
 
-func (h *handling) end(number uint64, result []byte, err error) {
-	var end, said any = number, nil // the number alone says that it succeeded without a result
-	if err != nil {
-		said, _, _ = strings.Cut(err.Error(), "\ngoroutine ") // where it panicked is in the log
-	}
-	if err != nil || result != nil {
-		end = []any{number, result, said}
+func (h *handling) end(number uint64, result []byte, failure any) {
+	var end any = number // the number alone says that it succeeded without a result
+	if failure != nil || result != nil {
+		end = []any{number, result, failure}
 	}
 	h.Lock()
 	delete(h.running, number)

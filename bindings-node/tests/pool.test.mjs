@@ -106,3 +106,21 @@ test("SIGTERM drains as the guide shows", () => {
   const printed = execFileSync(process.execPath, ["--input-type=module", "--eval", program], LIMIT);
   assert.equal(String(printed), "done\n");
 });
+
+test("a resident loops over its messages until it is stopped", LIMIT, async (context) => {
+  const pool = await opened(context, "memory://messages");
+  const loop = new EventEmitter();
+  const sum = async (job) => {
+    let total = 0;
+    for await (const message of job) {
+      total += message;
+      if (job.asks) job.answer(total);
+    }
+    loop.emit("ended");
+  };
+  await pool.work({ sum });
+  await pool.dispatch("sum", "blue", 0);
+  await pool.notify("blue", 2);
+  assert.equal(await pool.ask("blue", 3, 30_000), 5);
+  await Promise.all([once(loop, "ended"), pool.stop("blue")]);
+});

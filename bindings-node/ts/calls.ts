@@ -8,6 +8,7 @@ import * as give from "./given.js";
 import { callable, Handled, type Handler, type TaskHandler } from "./handling.js";
 import { type Handle, NATIVE, Named, VALUES } from "./held.js";
 import type { StreamEvent, StreamItem } from "./item.js";
+import { addMiddleware, addThrough, handleThrough, type Middleware } from "./middleware.js";
 import type * as Options from "./options.js";
 import type { Content } from "./packed.js";
 import { Txn } from "./parts.js";
@@ -555,11 +556,13 @@ export class Pool<T> extends Named<T> {
    * call it again with the same `taskId`.
    * *Cost*: one round trip, which concurrent calls share; about 110 bytes at the engine, plus the payload.
    */
-  async enqueue(kind: string, payload: T, options?: Options.TaskOptions): Promise<Task<T>> {
-    return new Task(
-      await call(this[NATIVE], "pool.enqueue", [kind, this[VALUES].encode(payload)], options),
-      this[VALUES],
-    );
+  enqueue(kind: string, payload: T, options?: Options.TaskOptions): Promise<Task<T>> {
+    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
+      return new Task(
+        await call(this[NATIVE], "pool.enqueue", [kind, this[VALUES].encode(payload)], options),
+        this[VALUES],
+      );
+    });
   }
 
   /**
@@ -571,14 +574,12 @@ export class Pool<T> extends Named<T> {
    * *Consistency*: as `enqueue`.
    * *Cost*: one round trip for all.
    */
-  async enqueueMany(
-    kind: string,
-    payloads: Iterable<T>,
-    options?: Options.TaskOptions,
-  ): Promise<records.Batch> {
-    return records.batch(
-      await call(this[NATIVE], "pool.enqueue_many", [kind, this[VALUES].encodeAll(payloads)], options),
-    );
+  enqueueMany(kind: string, payloads: Iterable<T>, options?: Options.TaskOptions): Promise<records.Batch> {
+    return addThrough(this[VALUES], kind, payloads, options, async (options, payloads) => {
+      return records.batch(
+        await call(this[NATIVE], "pool.enqueue_many", [kind, this[VALUES].encodeAll(payloads)], options),
+      );
+    });
   }
 
   /**
@@ -588,21 +589,23 @@ export class Pool<T> extends Named<T> {
    * *Errors*: as `enqueueMany`.
    * *Cost*: one round trip for all.
    */
-  async enqueueBatch(
+  enqueueBatch(
     kind: string,
     payloads: Iterable<T>,
     then: string,
     thenPayload: T,
     options?: Options.TaskOptions,
   ): Promise<records.Batch> {
-    return records.batch(
-      await call(
-        this[NATIVE],
-        "pool.enqueue_batch",
-        [kind, this[VALUES].encodeAll(payloads), then, this[VALUES].encode(thenPayload)],
-        options,
-      ),
-    );
+    return addThrough(this[VALUES], kind, payloads, options, async (options, payloads) => {
+      return records.batch(
+        await call(
+          this[NATIVE],
+          "pool.enqueue_batch",
+          [kind, this[VALUES].encodeAll(payloads), then, this[VALUES].encode(thenPayload)],
+          options,
+        ),
+      );
+    });
   }
 
   /**
@@ -942,12 +945,28 @@ export class Pool<T> extends Named<T> {
     const { onError, ...given } = options;
     const known = callable(handlers);
     const native = await call<Handle>(this[NATIVE], "pool.work", [Object.keys(handlers)], given);
-    return new Worker(native, this[VALUES], "worker", known, options);
+    return new Worker(native, this[VALUES], "worker", handleThrough(this[VALUES], known), options);
   }
 
   /** Closes the pool in this client, with its workers. Tasks that wait are kept. A second call does nothing. */
   async close(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "pool.close", [], options);
+  }
+
+  /**
+   * Adds middleware around the calls that add tasks, around handlers, or both. The first one added is the
+   * outermost. It applies to this object, and to the workers that it starts from now on.
+   *
+   * @example
+   * const mails = await client.pool("mails", { codec: json() });
+   * mails.use({
+   *   enqueue: ({ options }, next) => next({ tenant: "acme", ...options }),
+   *   handle: (job, next) => next().finally(() => console.log(job.id, "has ended")),
+   * });
+   */
+  use(middleware: Middleware<T>): this {
+    addMiddleware(this[VALUES], middleware);
+    return this;
   }
 
   /** Closes it: what `await using` calls. */

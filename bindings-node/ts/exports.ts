@@ -4,6 +4,7 @@ export { merge, type Pool, type Serving, type Stream, type Worker } from "./call
 export type * from "./feeds.js";
 export { joinRing, open } from "./functions.js";
 export { TaskKind, type TypedTask } from "./kinds.js";
+export type { EnqueueRequest, Middleware } from "./middleware.js";
 export type * from "./options.js";
 export type { Txn } from "./parts.js";
 export type * from "./records.js";

@@ -1,9 +1,10 @@
 // Calls the handlers of the program: for the events of a group, and for the tasks of a pool.
 
 import { setImmediate } from "node:timers";
-import { show } from "./checks.js";
+import { show, wellFormed } from "./checks.js";
 import type { Values } from "./codec.js";
 import { type Failure, thrown } from "./error.js";
+import { described, print } from "./failure.js";
 import { type Handle, Held, NATIVE, VALUES } from "./held.js";
 import { unpackItems } from "./item.js";
 import type { ServeOptions, WorkOptions } from "./options.js";
@@ -27,7 +28,7 @@ export type TaskHandler<T> = (job: Job<T>, context: HandlerContext) => unknown;
 type Handlers = Record<string, (given: never, context: HandlerContext) => unknown>;
 
 /** @internal Checks that all handlers are functions. */
-export function callable(handlers: Handlers): Handlers {
+export function callable<H extends Handlers>(handlers: H): H {
   for (const handler of Object.values(handlers))
     if (typeof handler !== "function") throw new TypeError(`a handler is a function, not ${show(handler)}`);
   return handlers;
@@ -60,7 +61,7 @@ export abstract class Handled extends Held<unknown> {
     super(native, values);
     this.#kind = kind;
     this.#handlers = handlers;
-    this.#onError = onError ?? ((error, { id }) => console.error(`the handler of ${id} failed:`, error));
+    this.#onError = onError ?? ((error, { id }) => print(`the handler of ${id}`, error));
     const close = async () => call(native, `${kind}.close`, []);
     const forget = signal && onAbort(signal, () => close().catch(() => {}));
     this.#serve()
@@ -90,19 +91,29 @@ export abstract class Handled extends Held<unknown> {
   async #call(number: number, given: { readonly kind: string }): Promise<void> {
     const stop = new AbortController();
     this.#running.set(number, stop);
-    let end: unknown;
+    let end: unknown = number;
+    let hasReturned = false;
     try {
       const result = await this.#handlers[given.kind]?.(given as never, stop);
+      hasReturned = true;
       // The result for an event is not used.
-      end = result === undefined || this.#kind === "serving" ? number : [number, this[VALUES].encode(result)];
+      if (result !== undefined && this.#kind === "worker") end = [number, this.#encoded(result)];
     } catch (error) {
-      end = [number, null, String(error)];
+      // A retry would repeat work that has succeeded, and return the same.
+      if (hasReturned) (given as Job<unknown>).giveUp(`its result cannot be encoded: ${described(error)}`);
+      else end = [number, null, described(error)];
       // A handler that was stopped may fail. An exception of `onError` is printed, and the other handlers continue.
       const told = async () => stop.signal.aborted || this.#onError(error, given as never);
-      told().catch((fault) => console.error(fault));
+      told().catch((fault) => print("onError", fault));
     }
     this.#running.delete(number);
     // Many handlers end at about the same time, so their results are reported together.
     if (this.#ended.push(end) === 1) setImmediate(() => this.#turn());
+  }
+
+  /** A result as the core takes it. It is sent later with others, so nothing may be left that can fail or change. */
+  #encoded(result: unknown): Uint8Array | string {
+    const data = this[VALUES].encode(result);
+    return typeof data === "string" ? wellFormed(data) : new Uint8Array(data);
   }
 }

@@ -1,6 +1,7 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
 import { Held, NATIVE, PARTS, VALUES } from "./held.js";
+import { addThrough } from "./middleware.js";
 import type * as Options from "./options.js";
 import type { Content } from "./packed.js";
 import { type CallOptions, call, read } from "./queue.js";
@@ -179,8 +180,10 @@ export class Job<T> extends Held<T> {
    * again: give each a `taskId` to get it once.
    * *Cost*: one round trip.
    */
-  async enqueue(kind: string, payload: T, options?: Options.TaskOptions): Promise<string> {
-    return await call(this[NATIVE], "job.enqueue", [kind, this[VALUES].encode(payload)], options);
+  enqueue(kind: string, payload: T, options?: Options.TaskOptions): Promise<string> {
+    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
+      return await call(this[NATIVE], "job.enqueue", [kind, this[VALUES].encode(payload)], options);
+    });
   }
 
   /**
@@ -287,6 +290,11 @@ export class Job<T> extends Held<T> {
    */
   leaveOpen(withinMs: number): string {
     return read(this[NATIVE], "job.leave_open", [withinMs]);
+  }
+
+  /** Yields the messages to a resident, until it has to end here: see `receive`. */
+  async *[Symbol.asyncIterator](): AsyncGenerator<T, void, undefined> {
+    while (await this.receive()) yield this.message;
   }
 
   /**

@@ -4,6 +4,7 @@ mod calls;
 mod driver;
 mod format;
 mod kinds;
+mod middleware;
 mod objects;
 mod options;
 mod records;

@@ -6,6 +6,7 @@ mod format;
 mod forms;
 mod kinds;
 mod library;
+mod middleware;
 mod options;
 mod records;
 

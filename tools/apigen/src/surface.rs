@@ -200,6 +200,16 @@ pub(crate) struct Field {
 }
 
 impl Operation {
+    /// Whether it adds tasks with the options of a task: middleware runs around it.
+    pub(crate) fn adds_tasks(&self) -> bool {
+        self.options.as_deref() == Some("TaskOptions")
+    }
+
+    /// Whether it takes the payloads of several tasks.
+    pub(crate) fn adds_many(&self) -> bool {
+        self.arguments.iter().any(|(name, _)| name == "payloads")
+    }
+
     /// Whether it opens something by name, whose values a codec makes.
     pub(crate) fn opens(&self) -> bool {
         self.arguments.iter().any(|(name, _)| name == "codec")

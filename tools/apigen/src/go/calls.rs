@@ -6,7 +6,7 @@ use std::process::Command;
 use super::kinds::kinds;
 use super::objects::objects;
 use super::records::typed;
-use super::{Go, WIDTH, options, pascal, written};
+use super::{Go, WIDTH, middleware, options, pascal, written};
 use crate::composites;
 use crate::docs::{ACK, camel, paragraphs, wrapped};
 use crate::format::through;
@@ -98,6 +98,26 @@ func (RECEIVER) All(ctx context.Context) iter.Seq2[StoreEntry, error] { return p
 func (RECEIVER) Decode(entry StoreEntry) (T, error) { return SELF.of("decode").Decode(entry.Value) }
 "#;
 
+const MESSAGES: &str = r"
+// Messages yields the messages to a resident, until it has to end here: see [Job.Receive].
+//
+// Errors: [ErrInvalid] with a message that the codec cannot read: the loop goes on if it is not left; those of
+// [Job.Receive]: the loop ends.
+func (j *Job[T]) Messages(ctx context.Context) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		for {
+			more, err := j.Receive(ctx)
+			if err != nil {
+				yield(*new(T), err)
+			}
+			if !more || !yield(j.Message()) {
+				return
+			}
+		}
+	}
+}
+";
+
 /// The whole file.
 pub(crate) fn calls(surface: &Surface) -> Result<String, String> {
     let mut out = HEAD.to_owned();
@@ -116,12 +136,16 @@ pub(crate) fn calls(surface: &Surface) -> Result<String, String> {
         if object.has_pages() {
             out.push_str(&ALL.replace("RECEIVER", receiver).replace("SELF", &receiver[..1]));
         }
+        if object.has("receive") {
+            out.push_str(MESSAGES);
+        }
         for composite in composites::of(object) {
             let (name, code) = composite.go;
             let _ = writeln!(out, "\n{}{code}", documentation(name, composite.docs));
         }
     }
     out.push_str(PAGES);
+    out.push_str(middleware::CODE);
     kinds(&mut out, surface)?;
     objects(&mut out, surface)?;
     txn(&mut out, surface)?;
@@ -195,6 +219,9 @@ fn method(
         read => format!("local({on}, {id:?}, {read}{sends})"),
     };
     body += &ending(operation, &call, zero, &format!("{}.of({id:?}).Decode(reply)", &receiver[..1]));
+    if operation.adds_tasks() {
+        body = middleware::around(operation, &receiver[..1], returned, &body);
+    }
     let _ = writeln!(out, "\n{docs}func ({receiver}) {name}({}) {returned} {{\n{body}}}", takes.join(", "));
     Ok(())
 }
@@ -376,7 +403,7 @@ fn handled(out: &mut String, surface: &Surface, operation: &Operation, receiver:
     let _ = writeln!(
         out,
         "\n{docs}func ({receiver}) {name}(ctx context.Context, handlers map[string]TaskHandler[T], {takes}) (*Worker, error) {{\n\
-         return {on}.work(ctx, {id:?}, handlers, named(options))\n}}"
+         return {on}.work(ctx, {id:?}, {on}.handleThrough(handlers), named(options))\n}}"
     );
     Ok(())
 }

@@ -5,10 +5,12 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use super::records::has_value;
-use super::{Node, comment, feeds, formatted, forms, generic, kinds, lower, named, words, written};
+use super::{
+    Node, comment, feeds, formatted, forms, generic, kinds, lower, middleware, named, words, written,
+};
 use crate::composites;
 use crate::docs::camel;
-use crate::surface::{Field, Operation, Surface};
+use crate::surface::{Field, Object, Operation, Surface};
 use crate::types::{Type, inside};
 
 pub(super) const HEAD: &str = r#"// @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
@@ -25,6 +27,7 @@ import { callable, Handled, type Handler, type HandlerContext, type TaskHandler 
 import { ADD, type Handle, Held, Named, NATIVE, OPEN, PARTS, VALUES } from "./held.js";
 import { StreamEvent, type StreamItem, unpackItems } from "./item.js";
 import { PonosMap } from "./map.js";
+import { addMiddleware, addThrough, handleThrough, type Middleware } from "./middleware.js";
 import { Opener } from "./opener.js";
 import type * as Options from "./options.js";
 import type { Content } from "./packed.js";
@@ -111,6 +114,14 @@ const PAGES: &str = "
   }
 ";
 
+/// What hands a resident its messages.
+const MESSAGES: &str = "
+  /** Yields the messages to a resident, until it has to end here: see `receive`. */
+  async *[Symbol.asyncIterator](): AsyncGenerator<T, void, undefined> {
+    while (await this.receive()) yield this.message;
+  }
+";
+
 /// The files, by name.
 pub(crate) fn calls(surface: &Surface, root: &Path) -> Result<BTreeMap<&'static str, String>, String> {
     let words = &words(surface);
@@ -121,6 +132,8 @@ pub(crate) fn calls(surface: &Surface, root: &Path) -> Result<BTreeMap<&'static 
     }
     merge(files.entry("calls").or_default(), words, surface, root)?;
     files.insert("kinds", kinds::kinds(HEAD, words, surface, root)?);
+    let imports = HEAD.lines().filter(|line| !line.contains("./middleware.js"));
+    files.insert("middleware", imports.collect::<Vec<_>>().join("\n") + "\n" + middleware::FILE);
     files.insert("exports", exports(surface));
     files.insert("functions", functions(words, surface, root));
     files.insert("feeds", feeds::feeds(words, surface, root));
@@ -157,6 +170,7 @@ fn exports(surface: &Surface) -> String {
         names.entry(class.file).or_default().push(format!("type {}", class.name));
     }
     names.insert("kinds", vec!["TaskKind".to_owned(), "type TypedTask".to_owned()]);
+    names.insert("middleware", vec!["type EnqueueRequest".to_owned(), "type Middleware".to_owned()]);
     names.insert("functions", opening_functions(surface).map(|it| camel(&it.function)).collect());
     let mut out = String::from(
         "// @generated from bindings-core/src/api by `make generate`: what a program can import of it.\n\n",
@@ -256,12 +270,7 @@ fn write(
                 .map_err(|wrong| format!("{}: {wrong}", operation.place))?,
         }
     }
-    if object.has_pages() {
-        out.push_str(PAGES);
-    }
-    for composite in composites::of(object) {
-        let _ = writeln!(out, "\n{}  {}", comment(words, "  ", composite.docs, None), composite.node);
-    }
+    composed(out, words, object, root);
     if *name == "Map" {
         let example = example("txn", root);
         forms::txn(out, &comment(words, "  ", &surface.object("Txn")?.docs, example.as_deref()));
@@ -277,6 +286,23 @@ fn write(
     }
     out.push_str("}\n");
     Ok(())
+}
+
+/// The methods that are made of an object's operations.
+fn composed(out: &mut String, words: &Node, object: &Object, root: &Path) {
+    if object.has_pages() {
+        out.push_str(PAGES);
+    }
+    if object.has("receive") {
+        out.push_str(MESSAGES);
+    }
+    if object.has("work") {
+        let docs = comment(words, "  ", middleware::ABOUT, example("pool.use", root).as_deref());
+        let _ = writeln!(out, "\n{docs}  {}", middleware::USE);
+    }
+    for composite in composites::of(object) {
+        let _ = writeln!(out, "\n{}  {}", comment(words, "  ", composite.docs, None), composite.node);
+    }
 }
 
 /// What says which event an answer is for.
@@ -380,6 +406,10 @@ fn method(
     let is_property = !waits && takes.is_empty() && (simple || surface.choices.contains_key(result));
     let takes = takes.join(", ");
     let _ = match (*waits, is_property) {
+        _ if operation.adds_tasks() => {
+            let body = middleware::around(operation, &body);
+            writeln!(out, "\n{docs}  {name}({takes}): Promise<{returned}> {{\n{body}\n}}")
+        }
         (true, _) => writeln!(out, "\n{docs}  async {name}({takes}): Promise<{returned}> {{\n{body}\n}}"),
         (_, true) => writeln!(out, "\n{docs}  get {name}(): {returned} {{\n{body}\n}}"),
         _ => writeln!(out, "\n{docs}  {name}({takes}): {returned} {{\n{body}\n}}"),

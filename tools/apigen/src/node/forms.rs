@@ -89,12 +89,13 @@ fn handled(out: &mut String, operation: &Operation, docs: &str) {
         _ => ("handlers: Record<string, TaskHandler<T>>", "handlers", "Object.keys(handlers)"),
     };
     let options = operation.options.as_deref().unwrap_or_default();
+    let through = if function == "work" { "handleThrough(this[VALUES], known)" } else { "known" };
     let _ = writeln!(
         out,
         "\n{docs}  async {function}({takes}, options: Options.{options}<T> = {{}}): Promise<{result}> {{\n\
          const {{ onError, ...given }} = options;\nconst known = callable({handlers});\n\
          const native = await call<Handle>(this[NATIVE], {id:?}, [{sends}], given);\n\
-         return new {result}(native, this[VALUES], {:?}, known, options);\n}}",
+         return new {result}(native, this[VALUES], {:?}, {through}, options);\n}}",
         result.to_lowercase()
     );
 }
