@@ -43,7 +43,7 @@ generate: ## write anew what follows from bindings-core/src/api
 fix: ## mend what verify can mend
 	@tools/fix.sh
 
-bench: ## measure, beside peers: [ARGS="maps|streams|pools|rings|calls ROUNDS"]
+bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|rings|calls ROUNDS"]
 	@tools/bench.sh $(ARGS)
 
 soak: ## run the long randomised tests: [ARGS=…]

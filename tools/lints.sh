@@ -14,7 +14,7 @@ node_tool() (cd bindings-node && npx --no-install "$@")
 
 go_format() {
     local bad
-    bad=$(gofmt -l bindings-go tests/drivers/go examples/go tools)
+    bad=$(gofmt -l bindings-go tests/drivers/go examples/go benches/queues tools)
     if [ -n "$bad" ]; then
         printf 'not as gofmt writes it:\n%s\n' "$bad"
         return 1
@@ -57,7 +57,7 @@ quick_lints() {
     stage "generated files" tools/generate.sh --check
     stage "python: lint" .venv/bin/ruff check "${python_sources[@]}"
     stage "python: format" .venv/bin/ruff format --check "${python_sources[@]}"
-    stage "node: lint and format" node_tool biome check . ../tests/parity ../tests/drivers ../examples/node
+    stage "node: lint and format" node_tool biome check . ../tests/parity ../tests/drivers ../examples/node ../benches/queues
     stage "go: format" go_format
     stage "shell: lint" shell_scripts
     stage "rules of the tree" cargo test --quiet -p ponos-tidy

@@ -1,5 +1,5 @@
 //! `make bench`: runs every program of the comparison several times, each on a server of its own, and writes medians
-//! and ratios to benches/results. Arguments: `maps`, `streams`, `pools`, `rings` or `calls` for one of the five, the number of rounds (default 5);
+//! and ratios to benches/results. Arguments: `maps`, `streams`, `pools`, `queues`, `rings` or `calls` for one of them, the number of rounds (default 5);
 //! `tables` runs nothing and makes the tables again of what was measured last; `rust`, `python`, `node` or `go` measures only that package.
 #![allow(clippy::print_stdout, clippy::disallowed_methods, reason = "a program with a clock prints")]
 
@@ -52,8 +52,11 @@ async fn measure(plan: &Plan) -> Result<(), String> {
     let root = PathBuf::from(std::env::var("PONOS_ROOT").unwrap_or_else(|_| ".".to_owned()));
     for work in &plan.works {
         if plan.tables {
-            let (results, rounds) = Results::read(&root, *work)?;
-            println!("{}", results.write(&root, rounds)?);
+            match Results::read(&root, *work) {
+                Ok((results, rounds)) => println!("{}", results.write(&root, rounds)?),
+                Err(why) if plan.works.len() > 1 => println!("skipped {}: {why}", work.word()),
+                Err(why) => return Err(why),
+            }
             continue;
         }
         let mut results = Results::new(*work);
@@ -112,6 +115,7 @@ async fn ours(work: Work, results: &mut Results) -> Result<(), String> {
         Work::Maps => tokio::spawn(maps()),
         Work::Streams => tokio::spawn(streams()),
         Work::Pools => tokio::spawn(pools()),
+        Work::Queues => return Ok(()),
         Work::Rings => tokio::spawn(async { Ok(vec![("ponos rust", ring::all().await?)]) }),
         Work::Calls => tokio::spawn(large()),
     };

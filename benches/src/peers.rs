@@ -31,6 +31,7 @@ pub fn all(root: &Path, work: Work) -> Vec<Peer> {
         Work::Maps | Work::Calls => vec![pulse(&root, work), raw_redis(&root, work)],
         Work::Streams => vec![pulse(&root, work), raw_redis(&root, work), nats(&root)],
         Work::Pools => vec![pulse(&root, work), asynq(&root), bullmq(&root), arq(&root)],
+        Work::Queues => ["ponos node", "bullmq", "ponos go", "asynq"].map(|name| queue(&root, name)).into(),
         Work::Rings => vec![raw_redis(&root, work), olric(&root)],
     };
     beside.into_iter().chain(bindings(&root, work)).collect()
@@ -43,6 +44,16 @@ pub fn holders(root: &Path) -> Vec<Peer> {
     let ours =
         Peer::new("ponos rust", &std::env::current_exe().unwrap_or_default(), &root, &[HOLD, "{port}"]);
     vec![ours, pulse(&root, Work::Pools), asynq(&root), bullmq(&root)]
+}
+
+/// A task queue under load. The script finds or builds the programs of each.
+fn queue(root: &Path, name: &'static str) -> Peer {
+    Peer::new(
+        name,
+        Path::new("node"),
+        &root.join("benches/queues"),
+        &["run.mjs", "--system", name, "--port", "{port}"],
+    )
 }
 
 fn raw_redis(root: &Path, work: Work) -> Peer {

@@ -19,6 +19,9 @@ pub struct Sample {
     /// Nanoseconds an operation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ns_per_op: Option<f64>,
+    /// Mean latency in microseconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mean_us: Option<f64>,
     /// Median latency in microseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub p50_us: Option<f64>,
@@ -56,6 +59,7 @@ impl Sample {
         let all = [
             ("ops_per_s", self.ops_per_s),
             ("ns_per_op", self.ns_per_op),
+            ("mean_us", self.mean_us),
             ("p50_us", self.p50_us),
             ("p99_us", self.p99_us),
             ("ms", self.ms),

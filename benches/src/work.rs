@@ -9,6 +9,8 @@ pub enum Work {
     Streams,
     /// Worker pools.
     Pools,
+    /// Worker pools with tasks that take time, through Node and Go.
+    Queues,
     /// Rings of peers.
     Rings,
     /// What one caller of a package waits for, what calls of the user's code cost, and large payloads.
@@ -17,7 +19,8 @@ pub enum Work {
 
 impl Work {
     /// All of them, in their order.
-    pub const ALL: [Self; 5] = [Self::Maps, Self::Streams, Self::Pools, Self::Rings, Self::Calls];
+    pub const ALL: [Self; 6] =
+        [Self::Maps, Self::Streams, Self::Pools, Self::Queues, Self::Rings, Self::Calls];
 
     /// What its files of results are called.
     #[must_use]
@@ -26,6 +29,7 @@ impl Work {
             Self::Maps => "map",
             Self::Streams => "stream",
             Self::Pools => "pool",
+            Self::Queues => "queue",
             Self::Rings => "ring",
             Self::Calls => "calls",
         }
@@ -38,6 +42,7 @@ impl Work {
             Self::Maps => "maps",
             Self::Streams => "streams",
             Self::Pools => "pools",
+            Self::Queues => "queues",
             Self::Rings => "rings",
             Self::Calls => "calls",
         }
@@ -50,6 +55,7 @@ impl Work {
             Self::Maps => "bench",
             Self::Streams => "bench streams",
             Self::Pools => "bench pools",
+            Self::Queues => "bench queues",
             Self::Rings => "bench rings",
             Self::Calls => "bench calls",
         }
@@ -73,7 +79,7 @@ pub struct Plan {
 const LANGUAGES: [&str; 4] = ["rust", "python", "node", "go"];
 
 impl Plan {
-    /// Reads `maps`, `streams`, `pools`, `rings`, `calls` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
+    /// Reads `maps`, `streams`, `pools`, `queues`, `rings`, `calls` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
     /// number of rounds (default 5), in any order.
     ///
     /// # Errors
@@ -89,7 +95,7 @@ impl Plan {
                 (None, Ok(rounds @ 1..)) => plan.rounds = rounds,
                 _ => {
                     return Err(format!(
-                        "{argument:?} is not `maps`, `streams`, `pools`, `rings`, `calls`, `tables`, a language or a number of rounds"
+                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `rings`, `calls`, `tables`, a language or a number of rounds"
                     ));
                 }
             }

@@ -3,6 +3,7 @@
 mod calls;
 mod map;
 mod pool;
+mod queue;
 mod ring;
 mod stream;
 
@@ -36,6 +37,7 @@ pub(crate) fn of(work: Work) -> &'static [Bar] {
         Work::Maps => map::BARS,
         Work::Streams => stream::BARS,
         Work::Pools => pool::BARS,
+        Work::Queues => queue::BARS,
         Work::Rings => ring::BARS,
         Work::Calls => calls::BARS,
     }

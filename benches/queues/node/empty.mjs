@@ -1,0 +1,52 @@
+// Tasks whose handlers do nothing, in one process: what a system itself costs.
+
+const AT_ONCE = 64;
+
+/** A value that has so many bytes as JSON. */
+const payload = (bytes) => ({ text: "t".repeat(bytes - '{"text":""}'.length) });
+
+/** Adds a backlog, then runs it. */
+async function rates(queue, bytes, each) {
+  const [count, data] = [each * AT_ONCE, payload(bytes)];
+  const rate = (since) => (count * 1_000) / (performance.now() - since);
+  const caller = async () => {
+    for (let left = each; left > 0; left -= 1) await queue.enqueue(data);
+  };
+  let start = performance.now();
+  await Promise.all(Array.from({ length: AT_ONCE }, caller));
+  const enqueued = rate(start);
+  let left = count;
+  start = performance.now();
+  await new Promise((finish, fail) =>
+    queue.work(AT_ONCE, async () => void (--left === 0 && finish())).catch(fail),
+  );
+  const processed = rate(start);
+  await queue.close();
+  return [
+    { bench: "enqueue", params: { bytes }, ops_per_s: enqueued },
+    { bench: "process", params: { bytes }, ops_per_s: processed },
+  ];
+}
+
+/** One caller waits for the result of each task before it adds the next. */
+async function roundTrips(queue, count) {
+  const [call, data, taken] = [await queue.caller(), payload(100), []];
+  await queue.work(AT_ONCE, async () => 1);
+  while (taken.length < count) {
+    const start = performance.now();
+    if ((await call(data)) !== 1) throw new Error("a task has a wrong result");
+    taken.push((performance.now() - start) * 1_000);
+  }
+  await queue.close();
+  const warm = taken.slice(count / 10).sort((one, other) => one - other);
+  const at = (share) => warm[Math.floor(warm.length * share)];
+  return { bench: "result", params: {}, p50_us: at(0.5), p99_us: at(0.99) };
+}
+
+/** Returns the samples. The numbers of tasks grow with `seconds`. */
+export async function empty(connect, seconds) {
+  const samples = [];
+  for (const bytes of [100, 1_000])
+    samples.push(...(await rates(await connect(bytes), bytes, Math.ceil(75 * seconds))));
+  return [...samples, await roundTrips(await connect("result"), Math.ceil(250 * seconds))];
+}

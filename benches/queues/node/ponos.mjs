@@ -1,0 +1,13 @@
+// A pool of Ponos, with its default settings.
+import { json, open } from "@ponos/ponos";
+
+export async function connect(port, name) {
+  const client = await open(`redis://127.0.0.1:${port}`);
+  const pool = await client.pool(name, { codec: json() });
+  return {
+    enqueue: (data) => pool.enqueue("work", data),
+    caller: async () => async (data) => (await pool.enqueue("work", data)).result(),
+    work: (concurrency, handler) => pool.work({ work: (job) => handler(job.payload) }, { concurrency }),
+    close: () => client.close(),
+  };
+}
