@@ -1,6 +1,6 @@
 # Thin on purpose: each target is a script of tools/, or one cargo command. `make help` lists them.
 .DEFAULT_GOAL := help
-.PHONY: help setup demo demo-ring check test test-full verify generate fix bench soak mutants package release
+.PHONY: help setup demo demo-pool demo-ring check test test-full verify generate fix bench soak mutants package release
 
 # LANG is also the locale's name in every environment: it means a language only on make's own command line,
 # and then it is kept from the programs, whose locale it is not.
@@ -20,6 +20,9 @@ setup: ## install what building and testing need beyond the toolchains
 
 demo: ## run the departures demo, consumers killed on the way: [LANG=rust|python|node|go|all] [URL=redis://…] [ARGS=…]
 	@tools/demo.sh $(DEMO) $(ARGS)
+
+demo-pool: ## count the same flights with a worker pool, embedded and on Redis: [LANG=rust|python|node|go|all] [URL=redis://…]
+	@tools/demo.sh --pool $(DEMO)
 
 demo-ring: ## count the same flights on a ring of peers, without a server; peers are killed on the way: [LANG=all]
 	@$(if $(filter all,$(LANG)),tools/demo.sh --ring,cargo run --release -p ponos-example-departures --bin ponos-example-ring)

@@ -13,6 +13,8 @@
 # our own runs for as long as the demo does. Fails unless the totals are exactly those of the file.
 # With --ring it is the other demo: four peers in four languages write the same flights to a ring, without a server.
 # The fourth joins late, and each is killed and started again. Fails if a flight is missing whose write was acknowledged.
+# With --pool the flights are counted by the tasks of a worker pool, in one language after the other: on --url, or without it
+# embedded and then on a redis-server of our own. Fails unless the totals are those of the file.
 # PONOS_PROFILE is cargo's profile for what is still to be built. With PONOS_BUILT=1 the programs in Rust are built already.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -22,7 +24,7 @@ installed=$root/target/installed
 data=$root/examples/data
 logs=$root/target/demo
 export PONOS_PROFILE=${PONOS_PROFILE:-dev}
-# The programs that there are in each language: departures and ring.
+# The programs that there are in each language: departures, ring and pool.
 example=departures
 
 # What runs, by name: none of it outlives us.
@@ -205,6 +207,23 @@ ring() {
     done
 }
 
+pools() {
+    local language engine engines=("$url")
+    for language in "${languages[@]}"; do prepare "$language"; done
+    if [ -z "$url" ]; then
+        own_server
+        engines=(memory:// "$url")
+    fi
+    for language in "${languages[@]}"; do
+        for engine in "${engines[@]}"; do
+            url=$engine
+            own_names
+            echo "demo: $language on ${engine%%:*}"
+            (program "$language" "$url" "$data")
+        done
+    done
+}
+
 # Waits until all have ended, and shows the last word of each.
 last_words() {
     local language name
@@ -221,6 +240,7 @@ mkdir -p "$logs"
 while [ $# -gt 0 ]; do
     case $1 in
     --ring) example=ring language=all ;;
+    --pool) example=pool ;;
     --lang) language=$2 && shift ;;
     --url) url=$2 && shift ;;
     *) break ;;
@@ -228,14 +248,18 @@ while [ $# -gt 0 ]; do
     shift
 done
 
-case $language in
-rust | python | node | go)
+case $example:$language in
+pool:rust | pool:python | pool:node | pool:go | pool:all)
+    [ "$language" = all ] || languages=("$language")
+    pools
+    ;;
+*:rust | *:python | *:node | *:go)
     prepare "$language"
     url=${url:-memory://}
     own_names
     (program "$language" --url "$url" --role all --data "$data" "$@")
     ;;
-all)
+*:all)
     for each in "${languages[@]}"; do prepare "$each"; done
     rm -f "$logs"/*-[12]
     if [ "$example" = ring ]; then ring; else all_languages "$@"; fi

@@ -59,5 +59,6 @@ test_packages() {
     stage "go: tests" test_go
     for each in scenarios cross parity readme; do stage "$each" "target/debug/$each"; done
     stage "demo in all languages" env PONOS_BUILT=1 tools/demo.sh --lang all
+    stage "demo of a pool" env PONOS_BUILT=1 tools/demo.sh --pool --lang all
     stage "demo of a ring" env PONOS_BUILT=1 tools/demo.sh --ring
 }
