@@ -30,6 +30,8 @@ WORDS = {
     r"\bHandle\(\)": "Handle(waits=True)",
     r"\bponos\.(open|join_ring|merge|Step)\b": r"ponos.sync.\1",
     r"\bAwaitable\[(\w+)\]": r"\1",
+    r" \| Callable\[\[SyncJob\[V\]\], object\]": "",
+    r" +from \.sync\.calls import Job as SyncJob\n": "",
     r"\bAsyncIterator\b": "Iterator",
     r"\basyncio\.(Event|Lock)\b": r"threading.\1",
     r"(?m)^import asyncio$": "import threading",
@@ -49,6 +51,7 @@ SAYINGS = {
     "as an async context manager": "as a context manager",
     "or `await` it": "or by itself",
     "`def` handlers run on this event loop, `def` handlers in threads.": "Handlers run in threads.",
+    " There, the calls of what a handler is given wait for their answers.": "",
     "the handler is cancelled": "`ponos.cancellation` tells the handler",
     "(a time-out, a cancelled task)": "(by Ctrl-C, say)",
     'as adders:\n                asking = asyncio.create_task(sums.request("add",': (

@@ -105,15 +105,18 @@ thread_local! {
     static LAST: RefCell<Option<Py<Queue>>> = const { RefCell::new(None) };
 }
 
-/// Does an operation: gives its answer, or a [`Pending`] if it has to wait and is not to do so here.
+/// Does an operation: gives its answer, or a [`Pending`] if it has to wait and is not to do so here. A thread without an event loop
+/// has nothing else to do, and waits.
 pub(crate) fn ask<'py>(py: Python<'py>, of: &Handle, op: &str, args: Vec<Plain>) -> Made<'py> {
+    static RUNNING: PyOnceLock<Py<PyAny>> = PyOnceLock::new();
     let on = of.object.get().map_err(|error| raised(place(error, of.object.read(), op)))?;
-    if of.waits {
+    let running = (!of.waits).then(|| RUNNING.import(py, "asyncio", "_get_running_loop")?.call0());
+    let Some(running) = running.transpose()?.filter(|running| !running.is_none()) else {
         return shown(py, wait(py, on, op, args)?.map_err(raised)?, &of.codec);
-    }
+    };
     // As a whole: the core, too, is not to be met while it is being shut down.
     into_python(py, || {
-        let (queue, running) = current(py)?;
+        let queue = queue_of(py, &running)?;
         let calls = &queue.get().open.get().map_err(raised)?.calls;
         match calls.begin(on, op, args) {
             (_, Submitted::Ready(result)) => shown(py, result.map_err(raised)?, &of.codec),
@@ -145,22 +148,20 @@ fn wait(py: Python<'_>, on: &Object, op: &str, args: Vec<Plain>) -> PyResult<Res
     }
 }
 
-/// The queue of the running loop, and the loop.
-fn current(py: Python<'_>) -> PyResult<(Py<Queue>, Bound<'_, PyAny>)> {
-    static RUNNING: PyOnceLock<Py<PyAny>> = PyOnceLock::new();
+/// The queue of the running loop.
+fn queue_of(py: Python<'_>, running: &Bound<'_, PyAny>) -> PyResult<Py<Queue>> {
     static QUEUE: PyOnceLock<Py<PyAny>> = PyOnceLock::new();
-    let running = RUNNING.import(py, "asyncio", "get_running_loop")?.call0()?;
     let last = LAST.with_borrow(|last| last.as_ref().map(|queue| queue.clone_ref(py)));
     // Not after a fork, even if the loop runs on in the child.
     let last = last.filter(|queue| queue.get().open.get().is_ok());
-    let is_its = |queue: &Queue| queue.owner.bind(py).upgrade().is_some_and(|owner| owner.is(&running));
+    let is_its = |queue: &Queue| queue.owner.bind(py).upgrade().is_some_and(|owner| owner.is(running));
     if let Some(queue) = last.filter(|queue| is_its(queue.get())) {
-        return Ok((queue, running));
+        return Ok(queue);
     }
-    let queue = QUEUE.import(py, "ponos.runtime", "queue_of")?.call1((&running,))?;
+    let queue = QUEUE.import(py, "ponos.runtime", "queue_of")?.call1((running,))?;
     let queue = queue.cast_into::<Queue>()?.unbind();
     drop(LAST.replace(Some(queue.clone_ref(py))));
-    Ok((queue, running))
+    Ok(queue)
 }
 
 /// Whether whoever has things at hand is to let the running loop have its turn before it takes the next one.

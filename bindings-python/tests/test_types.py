@@ -168,3 +168,45 @@ def test_types_are_precise(tmp_path, version):
     wrong = [number for number, line in enumerate(PROGRAM.splitlines(), 1) if line.endswith("# wrong")]
     errors = [int(line.split(":")[1]) for line in said.splitlines() if ": error:" in line]
     assert sorted(set(errors)) == wrong, said
+
+
+TASKS = """
+from typing import Any
+import ponos, ponos.sync
+
+app = ponos.App("memory://", "p", keep_done=10)
+
+@app.task
+def add(x: int, y: int) -> int: return x + y
+@app.task("mails.send", retries=3)
+async def send(to: str, more: dict[str, Any] | None = None) -> list[str]: return [to]
+@app.task(priority=1)
+def resize(job: ponos.sync.Job[Any], width: int) -> float: return width
+@app.task
+async def crop(job: ponos.Job[Any], width: int) -> bytes: return b""
+@app.task
+def plain(job: ponos.sync.Job[int]) -> int: return job.payload
+
+async def main(pool: ponos.Pool[int]) -> None:
+    a: int = add.enqueue(4, 4).result() + add(1, 2)
+    b: list[str] = await (await send.options(delay=1).enqueue("ann")).result() + await send("ann")
+    c: float = resize.enqueue(width=1).result()
+    d: bytes = crop.enqueue(1).result()
+    app.schedule("s", crop.kind, crop.payload(1), every=1)
+    pool.work({"plain": plain, "echo": lambda job: job.payload}).close()
+    add.enqueue(4, "4")  # wrong
+    resize.enqueue()  # wrong
+    crop.payload("1")  # wrong
+    g: str = crop.enqueue(1).result()  # wrong
+    add.options(retries="3")  # wrong
+    add("4", 4)  # wrong
+    e: str = add.enqueue(4, 4).result()  # wrong
+    f: str = await (await send.enqueue("ann")).result()  # wrong
+"""
+
+
+def test_task_functions_have_the_types_of_their_parameters_and_results(tmp_path):
+    command = [sys.executable, "-m", "mypy", "--strict", "-c", TASKS]
+    said = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
+    refused = {int(line.split(":")[1]) for line in said.splitlines() if ": error:" in line}
+    assert refused == {at for at, line in enumerate(TASKS.splitlines(), 1) if line.endswith("# wrong")}, said

@@ -2,6 +2,7 @@
 
 import os
 import re
+import select
 import signal
 import subprocess
 import sys
@@ -16,13 +17,25 @@ PROGRAM = re.search(
     r"(?s)```python\n(# tasks\.py.*?)```", Path(os.environ["PONOS_ROOT"], "docs/frameworks.md").read_text()
 )
 
-#: A handler that says that it runs, and waits.
+#: A handler that says that it runs, and waits; one that blocks its event loop; one that exits in a task of its own.
 SLOW = """
 @app.task
 def wait(job):
     print("begun", flush=True)
     import time; time.sleep(job.payload)
     return "finished"
+
+@app.task
+async def blocks(job):
+    import time; time.sleep(job.payload)
+
+@app.task
+async def exits(job):
+    import asyncio, logging
+    async def part():
+        logging.warning("%s", job.payload)
+        raise SystemExit(job.payload)
+    await asyncio.gather(part())
 """
 
 
@@ -78,6 +91,33 @@ def test_a_second_signal_stops_it_at_once(start, mails):
     assert "1 running tasks may finish" in process.stderr.readline()
     process.send_signal(signal.SIGTERM)
     assert process.wait(5) == 128 + signal.SIGTERM
+
+
+def test_it_exits_soon_after_its_grace_although_a_thread_still_runs(start, mails):
+    process = start("--grace", "0.1")
+    mails.enqueue("wait", 60)
+    assert process.stdout.readline() == "begun\n"
+    process.terminate()
+    assert process.wait(8) == 0
+
+
+def test_a_handler_cannot_end_it_or_forge_a_line_of_its_log(start, mails):
+    process = start()
+    with pytest.raises(ponos.ConflictError, match="SystemExit"):
+        mails.enqueue("exits", "a\n2030-01-01 ERROR forged\x1b[2J", retries=0).result()
+    assert mails.enqueue("send", "ann").result() == "sent to ann"
+    process.terminate()
+    log = process.communicate(timeout=10)[1]
+    assert "WARNING a\\n2030-01-01 ERROR forged\\x1b[2J\n" in log
+    assert "\n2030" not in log and "\x1b" not in log
+
+
+def test_it_logs_the_warnings_of_the_core(start, mails):
+    process = start()
+    task = mails.enqueue("blocks", 60)
+    assert select.select([process.stderr], [], [], 20)[0]
+    line = process.stderr.readline()
+    assert (" WARNING a handler blocks its event loop" in line, task.id in line) == (True, True), line
 
 
 @pytest.mark.parametrize(

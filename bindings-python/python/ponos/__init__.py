@@ -25,7 +25,6 @@ A stream is an ordered log of events: readers each see all of it, the sinks of a
 from ._ponos import Delivery, Event, Merged, StreamEvent
 from ._ponos import Handle as _Handle
 from .calls import Job, Multistore, Pool, Ring, Serving, Store, Stream, Task, Txn, Worker
-from .cli import App
 from .client import Client, Scope, Step
 from .codec import Codec, raw, text
 
@@ -40,8 +39,13 @@ from .functions import open as open
 from .handling import cancellation
 from .log import disable_logging, enable_logging
 from .map import Map, Snapshot
+from .options import ScheduleOptions, TaskOptions, WorkOptions
 from .records import *
 from .runtime import Opening
+
+# isort: split
+# These are built on the names above.
+from .app import App, Connection, Enqueue, Enqueued, Middleware, TaskFunction, TypedTask
 
 bytes = raw
 """The codec of values that are bytes and stay so."""
@@ -62,4 +66,5 @@ __all__ += ["Job", "MapEvent", "Owners", "Pool", "RingEvent", "Task", "TaskInfo"
 __all__ += ["ClosedError", "ConflictError", "FencedError", "InternalError", "InvalidError", "LimitedError"]
 __all__ += ["NotFoundError", "PonosError", "QuorumError", "UnavailableError", "Written"]
 __all__ += ["Backlog", "Batch", "Reconciled", "ScheduleInfo", "SetResult", "StoreEntry", "TaskCount"]
-__all__ += ["Watch", "raw"]
+__all__ += ["Connection", "Enqueue", "Enqueued", "Middleware", "TaskFunction", "TypedTask", "Watch", "raw"]
+__all__ += ["ScheduleOptions", "TaskOptions", "WorkOptions"]

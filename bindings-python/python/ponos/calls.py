@@ -51,6 +51,7 @@ if TYPE_CHECKING:
     from .client import Step
     from .codec import Codec
     from .map import Map
+    from .sync.calls import Job as SyncJob
 
 V = TypeVar("V")
 T = TypeVar("T")
@@ -394,6 +395,7 @@ class MapCalls(Generic[V]):
         _encode: Callable[[V], bytes]
         _name: str
         _codec: Codec[V]
+        _origin: tuple[Any, ...]
 
     async def set(
         self,
@@ -1062,7 +1064,8 @@ class Stream(Held[V]):
         without one waits 100 ms, and twice as long after each further failure, up to 30 s. By default this never
         ends: set `max_deliver` and `dead_letter` to limit it. Use it with `async with`, or `await` it.
 
-        `async def` handlers run on this event loop, `def` handlers in threads.
+        `async def` handlers run on this event loop, `def` handlers in threads. There, the calls of what a handler is
+        given wait for their answers.
 
         The event stays with its handler as long as it runs: its `ack_wait` starts again and again. If this process
         loses the event, for example because it cannot reach the engine for too long, the handler is cancelled. A
@@ -2021,7 +2024,7 @@ class Pool(Held[V]):
 
     def work(
         self,
-        handlers: Mapping[str, Callable[[Job[V]], object]],
+        handlers: Mapping[str, Callable[[Job[V]], object] | Callable[[SyncJob[V]], object]],
         *,
         concurrency: int | None = None,
         grace: float | timedelta | None = None,
@@ -2039,7 +2042,8 @@ class Pool(Held[V]):
         with handlers for other kinds. If some tasks take minutes and others must start at once, use two pools. Use it
         with `async with`, or `await` it.
 
-        `async def` handlers run on this event loop, `def` handlers in threads.
+        `async def` handlers run on this event loop, `def` handlers in threads. There, the calls of what a handler is
+        given wait for their answers.
 
         - `concurrency`: How many tasks it runs at the same time. Default: 64.
         - `grace`, in seconds: How long running handlers may continue when the worker closes, before they are
@@ -2473,6 +2477,11 @@ class Job(Held[V]):
         """
         return self._ask("job.leave_open", within)
 
+    async def __aiter__(self) -> AsyncIterator[V]:
+        """Yields the messages of a resident, until it ends: see `receive`."""
+        while await self.receive():
+            yield self.message
+
     async def once(self, name: str, run: Callable[[], Awaitable[V]]) -> V:
         """Calls a function and stores its result under a name. A retry of the task gets the stored result, and does not
         call it again.
@@ -2820,13 +2829,17 @@ class Store(Held[V]):
         return await do(self._ask, "store.incr", key, by, [min, max])
 
     def register(
-        self, handlers: Mapping[str, Callable[[Job[V]], object]], *, concurrency: int | None = None
+        self,
+        handlers: Mapping[str, Callable[[Job[V]], object] | Callable[[SyncJob[V]], object]],
+        *,
+        concurrency: int | None = None,
     ) -> Opening[Worker[V]]:
         """Registers handlers for commands on keys of this store, one for each name, until what this returns is closed.
         Any peer can `execute` them, in any language, and they run on the peers that keep the key. Register them on
         all peers: those without are skipped. Use it with `async with`, or `await` it.
 
-        `async def` handlers run on this event loop, `def` handlers in threads.
+        `async def` handlers run on this event loop, `def` handlers in threads. There, the calls of what a handler is
+        given wait for their answers.
 
         A handler gets the name as `kind`, the key and the payload of the command, as those of a pool do. What it
         returns is the result. Nothing else of a task exists for a command.

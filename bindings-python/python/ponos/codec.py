@@ -162,7 +162,9 @@ def known(codec: Any) -> Any:
 class Held(Generic[V]):
     """A thing of the core, with the codec of its values and the name that it was opened by."""
 
-    __slots__ = ("_ask", "_codec", "_encode", "_handle", "_name")
+    __slots__ = ("_ask", "_codec", "_encode", "_handle", "_name", "_origin")
+
+    _origin: tuple[Any, ...]
 
     def __init__(self, handle: Handle[Any], codec: Codec[Any] = raw, name: str = "") -> None:
         self._handle, self._ask, self._name = handle, handle._ask, name

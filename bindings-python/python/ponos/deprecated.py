@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+import asyncio
 import warnings
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Coroutine, Generator, Iterator
 from dataclasses import replace
 from functools import wraps
 from inspect import iscoroutinefunction
 from typing import TYPE_CHECKING, Any, TypeVar
 
-__all__ = ["Unpackable", "deprecated", "renamed"]
+__all__ = ["Unpackable", "awaitable", "deprecated", "renamed", "still_awaited"]
 
 T = TypeVar("T")
 
@@ -72,3 +73,48 @@ class Unpackable:
 
     def __hash__(self) -> int:
         return hash(tuple(vars(self).values()))
+
+
+class _Answered(Coroutine[Any, Any, Any]):
+    """The answer of a call that has waited for it, in the place of the coroutine that the call used to return."""
+
+    def __await__(self) -> Generator[Any, Any, Any]:
+        yield from ()
+        return str(self) if isinstance(self, str) else None
+
+    def send(self, value: Any) -> Any:
+        return self.__await__().send(value)
+
+    def throw(self, *why: Any) -> Any:
+        return self.__await__().throw(*why)
+
+    def close(self) -> None:
+        pass
+
+    def __bool__(self) -> bool:
+        return isinstance(self, str) and len(self) > 0
+
+
+class _AnsweredText(str, _Answered):
+    """The same for an answer that is text."""
+
+
+def awaitable(answer: Any) -> Any:
+    """An answer that a `def` handler may still return to be awaited, or give to `asyncio.run`, if its type allows that."""
+    return _Answered() if answer is None else _AnsweredText(answer) if type(answer) is str else answer
+
+
+def still_awaited(waits: Callable[..., Any], awaited: Callable[..., Any]) -> Callable[..., Any]:
+    """A method that waits for its answer, for `def` handlers that were written for the one that is awaited.
+
+    It is the latter on an event loop, to which such a handler may pass its job, and if it is given an `async def` function.
+    """
+
+    @wraps(waits)
+    def method(*args: Any, **named: Any) -> Any:
+        if asyncio._get_running_loop() or any(map(iscoroutinefunction, [*args, *named.values()])):
+            return awaited(*args, **named)
+        answer = waits(*args, **named)
+        return answer if waits.__name__ == "once" else awaitable(answer)  # that answer is the program's own
+
+    return method

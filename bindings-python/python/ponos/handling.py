@@ -6,7 +6,7 @@ import asyncio
 import inspect
 import logging
 from collections import deque
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from contextvars import ContextVar, copy_context
@@ -15,6 +15,7 @@ from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from ._ponos import Handle, Pending
 from .errors import ClosedError
+from .failure import described, is_from_signal
 
 V = TypeVar("V")
 Handler: TypeAlias = Callable[[Any], Any]
@@ -24,6 +25,12 @@ BATCH = 64
 
 #: What a handler takes, by the object that has it called.
 TAKES = {"serving": "an event", "worker": "a job"}
+
+#: The levels at which a handler may go on.
+GO_ON = (None, "draining")
+
+#: What is said of a call that has neither returned nor raised.
+CANCELLED = "it was cancelled, or the process is ending"
 
 _log = logging.getLogger("ponos.serve")
 
@@ -36,6 +43,8 @@ class _Call:
     task: asyncio.Task[None] | None = None
     #: Why it is to end.
     level: Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None = None
+    #: Whether its handler is a `def` function.
+    in_thread: bool = False
 
 
 _current = ContextVar("ponos_call", default=_Call())  # noqa: B039 (nobody changes this one)
@@ -51,12 +60,19 @@ def cancellation() -> Literal["draining", "cancelled", "deadline", "fenced", "cl
     return _current.get().level
 
 
+def cannot_await() -> bool:
+    """Whether the caller is a `def` handler, on a thread without an event loop."""
+    return _current.get().in_thread and asyncio._get_running_loop() is None
+
+
 class Handlers(Generic[V]):
     """Fetches what there is for handlers, calls them, and hands in how they have ended; also if nobody keeps it."""
 
     #: What it is in the core, and what makes a job of what was fetched; events are given as they are.
     _of: str
     _job: Any = None
+    #: What a `def` handler gets for a job or an event.
+    _for_thread: Any = staticmethod(lambda given: given)
 
     def __init__(self, handle: Handle[V], handlers: Mapping[str, Handler], codec: Any = None) -> None:
         """The handlers are by the kind of what they take; the codec encodes what they return."""
@@ -81,20 +97,21 @@ class Handlers(Generic[V]):
     async def _run(self) -> None:
         """Hands in what handlers have done, and begins what is there for them, until the end."""
         waits: asyncio.Future[None] | None = None
+        calls: deque[tuple[int, Any]] = deque()
         try:
             while (turn := self._turn(BATCH)) is not None:
                 self._news.clear()
                 first, _, begins, ends = turn
+                calls = self._calls(first, begins)
+                self._running.update((number, _Call()) for number, _ in calls)
                 for number, level, _ in ends:
                     if call := self._running.get(number):
                         call.level = level
                         if level != "draining" and call.task is not None:
                             call.task.cancel()
-                given = begins if self._job is None else [self._job(task, self._codec) for task in begins]
-                calls = deque(enumerate(given, first))
                 while calls:
                     # Handlers that need not wait share a task, which costs more than most of them.
-                    for _ in range(min(1 + 2 * len(self._running), len(calls))):
+                    for _ in range(min(1 + 2 * (len(self._running) - len(calls)), len(calls))):
                         asyncio.create_task(self._call(calls))  # noqa: RUF006 (`_running` has it)
                     await asyncio.sleep(0)  # they begin, and many are done by then
                     # Nothing is left to one that had to wait: it keeps its task for itself.
@@ -117,6 +134,24 @@ class Handlers(Generic[V]):
         finally:
             self._over = True
             self._threads.shutdown(wait=False)
+            self._give_back(calls)
+
+    def _calls(self, first: int, begins: list[Any]) -> deque[tuple[int, Any]]:
+        given = begins if self._job is None else [self._job(task, self._codec) for task in begins]
+        return deque(enumerate(given, first))
+
+    def _give_back(self, calls: Iterable[tuple[int, Any]] = ()) -> None:
+        """After the end: hands in what has ended, and each call that no handler will begin. The core waits for them."""
+        with suppress(ClosedError):
+            for number, given in calls:
+                self._running.pop(number, None)
+                if self._job is not None:
+                    given.postpone(0)  # which costs it no retry
+                self._ended.append([number, None, CANCELLED] if self._job is None else number)
+            if (turn := self._turn(BATCH)) and turn[2]:
+                self._give_back(self._calls(turn[0], turn[2]))
+            elif turn and (loop := asyncio._get_running_loop()) and not self._running:
+                loop.call_later(0.05, self._give_back)  # more may be on their way while it closes
 
     def _turn(self, most: int) -> Any:
         ended, self._ended = self._ended, []
@@ -133,33 +168,67 @@ class Handlers(Generic[V]):
         with suppress(ValueError):  # an array was left in a variable, and does not say whether it is equal
             while calls and not self._over:
                 number, given = calls.popleft()
-                call = self._running[number] = _Call(task)
-                _current.set(call)
+                _current.set(call := self._running[number])
                 before = copy_context()
-                end: Any = [number, None, "it was cancelled, or the process is ending"]
+                end: Any = [number, None, CANCELLED]
                 try:
                     handler, on_loop = self._handlers[given.kind]
-                    out = await (handler(given) if on_loop else self._in_thread(call, handler, given))
-                    end = number if self._codec is None or out is None else [number, self._codec.encode(out)]
-                except Exception as error:  # noqa: BLE001 (whatever it is, the event or task is to come again)
-                    end[2] = f"{type(error).__name__}: {error}"
+                    if call.level not in GO_ON:  # it was told to end before its first step
+                        continue
+                    if on_loop:
+                        call.task = task
+                        out = await handler(given)
+                    else:
+                        out, failure = await self._in_thread(call, handler, self._for_thread(given))
+                        if failure is not None:
+                            raise failure
+                        if inspect.isawaitable(out):
+                            call.task = task
+                            if call.level not in GO_ON:
+                                task.cancel()
+                            out = await out
+                    end = number if self._codec is None or out is None else self._result(number, given, out)
+                except BaseException as error:
+                    if call.task and is_from_signal(error):
+                        raise
+                    end[2] = described(error)
+                    if isinstance(error, (asyncio.CancelledError, GeneratorExit)):
+                        return  # this task may be ending
                     _log.exception("the handler of %s %s failed", given.kind, given.id)
                 finally:
-                    del self._running[number]
-                    self._ended.append(end)
-                    self._news.set()
-                    if self._over:  # the event loop is ending
-                        with suppress(ClosedError):
-                            self._turn(1)
+                    self._end(number, end)
                 if task._must_cancel or copy_context() != before:
                     return
 
-    async def _in_thread(self, call: _Call, handler: Handler, given: Any) -> Any:
-        loop, task, call.task = asyncio.get_running_loop(), call.task, None
+    def _result(self, number: int, job: Any, out: object) -> Any:
+        """The end of a call that has returned something. Its work is done, so it must not run again."""
         try:
-            running = loop.run_in_executor(self._threads, copy_context().run, handler, given)
+            data = self._codec.encode(out)
+            return [number, b"".join([data.encode() if isinstance(data, str) else data])]
+        except Exception as error:  # noqa: BLE001 (a codec may raise anything)
+            job.give_up(f"its result cannot be encoded: {described(error)}")
+            _log.exception("the result of %s %s cannot be encoded", job.kind, job.id)
+            return number
+
+    def _end(self, number: int, end: Any) -> None:
+        del self._running[number]
+        self._ended.append(end)
+        self._news.set()
+        if self._over:  # the event loop is ending
+            self._give_back()
+
+    def _in_thread(self, call: _Call, handler: Handler, given: Any) -> asyncio.Future[tuple[Any, Any]]:
+        """What a `def` handler returns, and what it raises: a future cannot carry every exception."""
+
+        def outcome() -> tuple[Any, BaseException | None]:
+            try:
+                return handler(given), None
+            except BaseException as error:  # noqa: BLE001 (it is raised again on the event loop)
+                return None, error
+
+        call.in_thread = True
+        try:
+            return asyncio.get_running_loop().run_in_executor(self._threads, copy_context().run, outcome)
         except RuntimeError as error:  # the interpreter is ending, and runs no more threads
             self._close()
             raise asyncio.CancelledError from error
-        result, call.task = await running, task
-        return await result if inspect.isawaitable(result) else result

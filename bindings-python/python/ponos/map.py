@@ -64,7 +64,7 @@ class Map(Reads[V], MapCalls[V]):
     `memory://` are done at once; the event loop has a turn every 5 ms all the same.
     """
 
-    __slots__ = ("_codec", "_encode", "_name")
+    __slots__ = ("_codec", "_encode", "_name", "_origin")
     __eq__ = object.__eq__
     __hash__ = object.__hash__
 

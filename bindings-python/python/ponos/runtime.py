@@ -11,8 +11,9 @@ from typing import Any, TypeVar
 from weakref import WeakKeyDictionary
 
 from ._ponos import Handle, Pending, Queue, is_due, shutdown
+from .deprecated import awaitable
 from .errors import ClosedError, InvalidError
-from .handling import Handlers
+from .handling import Handlers, cannot_await
 from .records import SCHEMA
 
 __all__ = ["Handled", "Opening", "answer", "do", "is_due", "queue_of"]
@@ -28,7 +29,7 @@ ENDING = ClosedError("the process is ending: its runtime is shut down")
 #: How long the process waits at its end for the core's threads, in seconds.
 PATIENCE = 2.0
 
-_lock = threading.Lock()
+_lock, _forked = threading.Lock(), False
 _queues: WeakKeyDictionary[asyncio.AbstractEventLoop, Queue] = WeakKeyDictionary()
 
 
@@ -46,6 +47,8 @@ def queue_of(loop: asyncio.AbstractEventLoop) -> Queue:
 
 async def do(ask: Callable[..., Any], *args: object) -> Any:
     """Asks the core, and waits for the answer; to be cancelled here cancels the call."""
+    if not _forked:  # a fork leaves no event loop running, and the core has the better error for that
+        asyncio.get_running_loop()  # without one, the call would block its thread
     answer = ask(*args)
     if not isinstance(answer, Pending):
         return answer
@@ -57,8 +60,10 @@ async def do(ask: Callable[..., Any], *args: object) -> Any:
 
 
 def answer(event: Any, *args: object) -> Any:
-    """Answers an event: awaited like any other call, unless its sink is of `ponos.sync`."""
-    return event._ask(*args) if event._waits else do(event._ask, *args)
+    """Answers an event: awaited like any other call, unless its sink is of `ponos.sync` or the caller is a `def` handler."""
+    if event._waits:
+        return event._ask(*args)
+    return awaitable(event._ask(*args)) if cannot_await() else do(event._ask, *args)
 
 
 T = TypeVar("T")
@@ -119,6 +124,13 @@ class Handled(Handlers[T]):
         super().__init__(*what)
         self._pump = asyncio.create_task(self._run(), name="ponos-serve")
 
+    def _for_thread(self, given: Any) -> Any:
+        if self._job is None:
+            return given
+        from .thread_job import ThreadJob  # which needs all of `ponos.sync`
+
+        return ThreadJob(given._handle, self._codec)
+
     async def _until(self, op: str) -> None:
         """Asks the core, and waits until no handler is called any more."""
         if any(call.task is asyncio.current_task() for call in self._running.values()):
@@ -129,9 +141,8 @@ class Handled(Handlers[T]):
 
 def _after_fork() -> None:
     # The parent's queues are of no use here, and its lock may have been held by a thread that is missing now.
-    global _lock, _queues
-    _lock = threading.Lock()
-    _queues = WeakKeyDictionary()
+    global _lock, _queues, _forked
+    _lock, _queues, _forked = threading.Lock(), WeakKeyDictionary(), True
 
 
 def _at_exit() -> None:

@@ -103,6 +103,7 @@ fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
         ("bindings-python/python/ponos/errors.py", python::errors(surface, root)?),
         ("bindings-python/python/ponos/feeds.py", python::feeds(surface, root)?),
         ("bindings-python/python/ponos/functions.py", python::functions(surface, root)?),
+        ("bindings-python/python/ponos/options.py", python::options(surface, root)?),
         ("bindings-python/python/ponos/records.py", python::records(surface, root)?),
         ("bindings-python/python/ponos/starts.py", python::starts(surface, root)?),
         ("bindings-node/ts/format.ts", node::format(surface, root)?),

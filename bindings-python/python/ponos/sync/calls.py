@@ -340,6 +340,7 @@ class MapCalls(Generic[V]):
         _encode: Callable[[V], bytes]
         _name: str
         _codec: Codec[V]
+        _origin: tuple[Any, ...]
 
     def set(
         self,
@@ -2408,6 +2409,11 @@ class Job(Held[V]):
         """
         return self._ask("job.leave_open", within)
 
+    def __iter__(self) -> Iterator[V]:
+        """Yields the messages of a resident, until it ends: see `receive`."""
+        while self.receive():
+            yield self.message
+
     def once(self, name: str, run: Callable[[], V]) -> V:
         """Calls a function and stores its result under a name. A retry of the task gets the stored result, and does not
         call it again.
@@ -2754,7 +2760,10 @@ class Store(Held[V]):
         return do(self._ask, "store.incr", key, by, [min, max])
 
     def register(
-        self, handlers: Mapping[str, Callable[[Job[V]], object]], *, concurrency: int | None = None
+        self,
+        handlers: Mapping[str, Callable[[Job[V]], object]],
+        *,
+        concurrency: int | None = None,
     ) -> Worker[V]:
         """Registers handlers for commands on keys of this store, one for each name, until what this returns is closed.
         Any peer can `execute` them, in any language, and they run on the peers that keep the key. Register them on

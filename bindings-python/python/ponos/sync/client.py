@@ -7,10 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from typing import Any, Literal, TypeVar
+from zlib import crc32
 
 from .._ponos import Handle
 from ..codec import Codec, known, raw
 from ..encode import packed
+from ..errors import InvalidError
 from ..records import Message
 from .calls import ClientCalls, Pool, Ring, ScopeCalls, Stream, Txn
 from .feeds import MergedReader
@@ -26,17 +28,19 @@ class Scope(ScopeCalls):
     On Redis they are in one hash slot. Errors: its maps and streams refuse a bad name.
     """
 
-    __slots__ = ("_scope",)
+    __slots__ = ("_adopted", "_engine", "_scope")
 
-    def __init__(self, handle: Handle[Any], scope: str | None, scheme: str = "") -> None:
+    def __init__(self, handle: Handle[Any], scope: str | None, scheme: str = "", engine: int = 0) -> None:
         super().__init__(handle, name=scheme)
-        self._scope = scope
+        self._scope, self._engine, self._adopted = scope, engine, dict[str, object]()
 
     def _opened(self, op: str, name: str, codec: Codec[Any] | None, options: list[object]) -> Any:
         codec = known(codec)
         handle = do(self._ask, op, name, codec.name, options)
         made: Any = {"client.map": Map, "client.stream": Stream, "client.pool": Pool}[op]
-        return made(handle if codec is raw else Handle(handle, codec=codec), codec, name)
+        made = made(handle if codec is raw else Handle(handle, codec=codec), codec, name)
+        made._origin = (self._engine, op, name, codec.name, options)
+        return made
 
     def __repr__(self) -> str:
         return f"<ponos.Scope {self._scope!r}>"
@@ -59,7 +63,22 @@ class Client(Scope, ClientCalls):
             office = client.scope("office")
             letters, counts = office.stream("letters"), office.map("counts")
         """
-        return Scope(self._handle, "" if name is None else name)  # None is for no scope
+        return Scope(self._handle, "" if name is None else name, "", self._engine)  # None is for no scope
+
+    def adopt(self, step: Step) -> Step:
+        """The same step on maps and streams of this client, which it opens and keeps open. A step that was pickled, to be done
+        by another process, needs this there.
+
+        Errors: `InvalidError` if the step was made with a client of another URL or other options; those of `map` and `stream`.
+        Cost: that of opening what is not open yet.
+        """
+        adopted = Step()
+        for origin, (_, *part) in zip(step._origins, step._parts, strict=True):
+            if origin[0] != self._engine:
+                raise InvalidError(f"{origin[2]!r} was opened by a client with another URL or other options")
+            handle = self._adopted[repr(origin)] = do(self._ask, *origin[1:])
+            adopted._add(origin, [handle, *part])
+        return adopted
 
     def statuses(self) -> Iterator[Literal["live", "lost", "refused", "closed"]]:
         """The status now, and each time that it has changed, up to `"closed"`: `for status in client.statuses()`. A change
@@ -76,20 +95,34 @@ class Step:
     """What is done to maps and streams in one step, all or nothing; nothing happens before `commit`, or before an event
     is acknowledged with it (`Delivery.ack_with`). They are of one scope, that of the event: see `Client.scope`."""
 
-    __slots__ = ("_parts",)
+    __slots__ = ("_origins", "_parts")
 
     def __init__(self) -> None:
         self._parts: list[list[Any]] = []
+        #: For each part, how its map or stream was opened.
+        self._origins: list[tuple[Any, ...]] = []
+
+    def _add(self, origin: tuple[Any, ...], part: list[Any]) -> Step:
+        self._origins.append(origin)
+        self._parts.append(part)
+        return self
+
+    def __copy__(self) -> Step:
+        copy = Step()
+        copy._origins, copy._parts = [*self._origins], [*self._parts]
+        return copy
+
+    def __reduce__(self) -> tuple[object, ...]:
+        parts = [[None, *part[1:]] for part in self._parts]  # handles mean nothing in another process
+        return Step, (), (None, {"_origins": self._origins, "_parts": parts})
 
     def map(self, txn: Txn[Any]) -> Step:
         """Writes to a map what a transaction says; its conditions are conditions of the step. Once for each map."""
-        self._parts.append([txn._map, *txn._parts])
-        return self
+        return self._add(txn._map._origin, [txn._map, *txn._parts])
 
     def publish(self, stream: Stream[V], *messages: Message[V]) -> Step:
         """Publishes to a stream. Once for each stream."""
-        self._parts.append([stream._handle, packed(messages, stream._encode)])
-        return self
+        return self._add(stream._origin, [stream._handle, packed(messages, stream._encode)])
 
     def commit(self) -> None:
         """Does it, without an event.
@@ -111,7 +144,8 @@ class Step:
 
 def opened(url: str, options: list[object]) -> Client:
     """What `ponos.sync.open` gives."""
-    return Client(do(Handle(waits=True)._ask, "open", url, options), None, url.split(":", 1)[0])
+    engine = crc32(ascii((url, options)).encode())  # tells engines apart, without their passwords
+    return Client(do(Handle(waits=True)._ask, "open", url, options), None, url.split(":", 1)[0], engine)
 
 
 def joined(url: str, options: list[object]) -> Ring:

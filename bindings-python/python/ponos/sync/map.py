@@ -30,7 +30,7 @@ class Map(Reads[V], MapCalls[V]):
     `UnavailableError` (see `PonosError.maybe_applied`). To interrupt one leaves it open whether it is applied.
     """
 
-    __slots__ = ("_codec", "_encode", "_name")
+    __slots__ = ("_codec", "_encode", "_name", "_origin")
     __eq__ = object.__eq__
     __hash__ = object.__hash__
 

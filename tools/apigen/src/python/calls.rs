@@ -40,6 +40,7 @@ if TYPE_CHECKING:
     from .codec import Codec
     from .client import Step
     from .map import Map
+    from .sync.calls import Job as SyncJob
 
 V = TypeVar("V")
 T = TypeVar("T")
@@ -76,6 +77,14 @@ const PAGES: &str = r#"
                 yield entry
 "#;
 
+/// What gives the messages of a resident.
+const MESSAGES: &str = r#"
+    async def __aiter__(self) -> AsyncIterator[V]:
+        """Yields the messages of a resident, until it ends: see `receive`."""
+        while await self.receive():
+            yield self.message
+"#;
+
 /// How something is opened that can be closed.
 const USES: &str = " Use it with `async with`, or `await` it.";
 
@@ -83,7 +92,8 @@ const USES: &str = " Use it with `async with`, or `await` it.";
 const LOOPS: &str = " Use it with `async with` or `async for`, or `await` it.";
 
 /// Where handlers run.
-const HANDLERS: &str = "\n\n`async def` handlers run on this event loop, `def` handlers in threads.";
+const HANDLERS: &str = "\n\n`async def` handlers run on this event loop, `def` handlers in threads. There, the calls of \
+                        what a handler is given wait for their answers.";
 
 /// The whole file.
 pub(crate) fn calls(surface: &Surface, root: &Path) -> Result<String, String> {
@@ -173,6 +183,9 @@ fn life(out: &mut String, surface: &Surface, object: &Object, class: &Class) {
     if object.has_pages() {
         out.push_str(PAGES);
     }
+    if object.has("receive") {
+        out.push_str(MESSAGES);
+    }
     for composite in composites::of(object) {
         let ((head, body), docs) = (composite.python, docstring(composite.docs, &[], None, "        "));
         let _ = writeln!(out, "\n    {head}\n        {docs}\n        {body}");
@@ -258,7 +271,7 @@ fn passes(surface: &Surface, operation: &Operation) -> (Vec<String>, Vec<String>
     let (mut takes, mut sends) = (Vec::new(), Vec::new());
     if operation.result == "Worker" {
         // The kinds are those that there are handlers for.
-        let takes = "handlers: Mapping[str, Callable[[Job[V]], object]]";
+        let takes = "handlers: Mapping[str, Callable[[Job[V]], object] | Callable[[SyncJob[V]], object]]";
         return (vec![takes.to_owned()], vec!["list(handlers)".to_owned()]);
     }
     for (name, kind) in operation.arguments.iter().filter(|(_, kind)| !is_ticket(kind)) {

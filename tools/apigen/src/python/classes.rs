@@ -95,7 +95,7 @@ pub(super) const CLASSES: &[Class] = &[
     part("Scope", "Client", "Held[Any]", &[OPENED_BY_NAME, "_scope: str | None"]),
     part("Client", "Client", "", &[ASK]),
     part("Reads", "Reads", OWN, &[ASK]),
-    part("Map", "Map", OWN, &[ASK, ENCODE, "_name: str", "_codec: Codec[V]"]),
+    part("Map", "Map", OWN, &[ASK, ENCODE, "_name: str", "_codec: Codec[V]", "_origin: tuple[Any, ...]"]),
     whole("Txn", OWN, TXN),
     whole("Stream", HELD, STREAM),
     whole("Serving", HANDLED, SERVING),

@@ -1,0 +1,264 @@
+"""The handlers, hooks and schedules of a program, and how they are run."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import logging
+from collections.abc import AsyncIterator, Callable
+from contextlib import AsyncExitStack, asynccontextmanager
+from datetime import timedelta
+from functools import partial
+from typing import TYPE_CHECKING, Any, Generic, ParamSpec, Protocol, TypeVar, overload
+
+from .. import Client, Codec, InvalidError, Job, Pool, ScheduleOptions, TaskOptions, Worker, WorkOptions, json
+from .. import open as open_client
+from .arguments import Arguments
+from .awaiting import is_async
+from .connection import Connection, Shared
+from .middleware import Enqueue, Middleware
+from .task_function import TaskFunction, handler_of
+
+if TYPE_CHECKING:
+    import typing_extensions
+    from typing_extensions import Unpack
+
+    from .. import sync
+
+    V = typing_extensions.TypeVar("V", default=Any)
+else:
+    V = TypeVar("V")
+
+P = ParamSpec("P")
+R = TypeVar("R")
+H = TypeVar("H", bound="Callable[[Job[Any]], object] | Callable[[sync.Job[Any]], object]")
+Hook = TypeVar("Hook", bound=Callable[[], object])
+
+_log = logging.getLogger("ponos.worker")
+
+
+class Decorator(Protocol):
+    """What `app.task` returns if it is given a kind or defaults."""
+
+    @overload
+    def __call__(self, function: H, /) -> H: ...
+    @overload
+    def __call__(self, function: Callable[P, R], /) -> TaskFunction[P, R]: ...
+
+
+class App(Generic[V]):
+    """The handlers of a program for the tasks of a pool. The command `ponos worker module:app` runs them, in as many processes as
+    you start. Nothing is opened before it is needed.
+
+    `url` is that of `ponos.open`; `pool`, `codec` and `lease` are those of `client.pool`. Further options are those of `Pool.work`,
+    such as `concurrency`, `versions` and `keep_done`.
+
+        app = ponos.App("redis://localhost:6379", "mails", codec=ponos.json)
+
+        @app.task
+        async def send(to: str) -> str:
+            return f"sent to {to}"
+    """
+
+    __match_args__ = ("url", "pool")
+
+    url: str
+    """The URL of the server."""
+    pool: str
+    """The name of the pool."""
+    codec: Codec[V] | None
+    """What encodes payloads and results. Default: `ponos.json` if the app has a task function, else bytes."""
+    scope: str | None
+    """The scope of the pool: see `Client.scope`."""
+    lease: float | timedelta | None
+    """How long a worker keeps its tasks without a heartbeat."""
+    processes: int
+    """How many child processes run the handlers, one task each. With 0, the worker runs them itself."""
+    max_tasks: int | None
+    """After how many tasks a child process is replaced."""
+    max_memory: int | None
+    """A child process is replaced if it holds more bytes than this after a task."""
+    options: WorkOptions
+    """The options of its workers."""
+    handlers: dict[str, Callable[[Any], object]]
+    """The handlers by the kind of their tasks."""
+    middleware: Middleware
+    """What runs around its enqueues and handlers."""
+
+    def __init__(
+        self,
+        url: str,
+        pool: str,
+        *,
+        codec: Codec[V] | None = None,
+        scope: str | None = None,
+        lease: float | timedelta | None = None,
+        processes: int = 0,
+        max_tasks: int | None = None,
+        max_memory: int | None = None,
+        **options: Unpack[WorkOptions],
+    ) -> None:
+        _refuse_unknown(options, WorkOptions, "App")
+        self.url, self.pool, self.codec, self.scope, self.lease = url, pool, codec, scope, lease
+        self.processes, self.max_tasks, self.max_memory = processes, max_tasks, max_memory
+        self.options, self.handlers, self.middleware = options, {}, Middleware()
+        self._defaults: dict[str, TaskOptions] = {}
+        self._schedules: dict[tuple[str | None, str], tuple[str, V, ScheduleOptions]] = {}
+        self._starts: list[Callable[[], object]] = []
+        self._stops: list[Callable[[], object]] = []
+        self._async = Shared(lambda url: asyncio.run(self._connect(url)))
+        self._sync = Shared(self._connect_sync)
+
+    @overload
+    def task(self, kind: str | None = None, **defaults: Unpack[TaskOptions]) -> Decorator: ...
+    @overload
+    def task(self, kind: H) -> H: ...
+    @overload
+    def task(self, kind: Callable[P, R]) -> TaskFunction[P, R]: ...
+
+    def task(self, kind: Any = None, **defaults: Any) -> Any:
+        """Makes a function the handler for tasks of a kind: `@app.task` for the kind with the name of the function, or
+        `@app.task("mails.send")`. Options of `Pool.enqueue`, as in `@app.task(retries=3)`, are defaults for the tasks of
+        this kind that the app adds.
+
+        A function with parameters of its own becomes a `TaskFunction`; it gets the job too if its first parameter is a `Job`.
+        A function that takes only a job, as the handlers of `Pool.work` do, stays as it is. A single parameter without an
+        annotation is the job.
+
+        Errors: `InvalidError` if the kind has a handler, or for a task function in an app whose codec is not JSON.
+        """
+        _refuse_unknown(defaults, TaskOptions, "task")
+        if callable(kind):
+            return self._register(None, defaults, kind)
+        return partial(self._register, kind, defaults)
+
+    def _register(self, kind: str | None, defaults: Any, function: Any) -> Any:
+        kind = function.__name__ if kind is None else kind
+        if kind in self.handlers:
+            raise InvalidError(f"the kind {kind!r} has two handlers; give one of them another name")
+        if isinstance(function, TaskFunction):  # it gets a second kind
+            function = function._function
+        handler, arguments = function, Arguments(function)
+        if not arguments.is_handler:
+            if self.codec is not None and self.codec.name != json.name:
+                raise InvalidError(f"{kind!r} takes its arguments as JSON: give the app codec=ponos.json")
+            self.codec = self.codec or json
+            handler, function = handler_of(function, arguments), TaskFunction(self, kind, function, arguments)
+        if defaults:
+            if not self._defaults:
+                self.middleware._enqueue.insert(0, self._add_defaults)
+            self._defaults[kind] = defaults
+        self.handlers[kind] = handler
+        return function
+
+    def _add_defaults(self, call: Enqueue) -> None:
+        call.options = self._defaults.get(call.kind, {}) | call.options
+
+    def on_start(self, hook: Hook) -> Hook:
+        """Has a function called before the first task, in the worker and in each of its child processes. If it raises, the
+        worker does not start."""
+        self._starts.append(hook)
+        return hook
+
+    def on_stop(self, hook: Hook) -> Hook:
+        """Has a function called after the last task, in the worker and in each child process that is not killed; the last
+        one first. What it raises is logged."""
+        self._stops.append(hook)
+        return hook
+
+    def schedule(self, name: str, kind: str, payload: V, **options: Unpack[ScheduleOptions]) -> None:
+        """Declares a schedule, which each worker sets when it starts: see `Pool.schedule`.
+
+        Errors: `InvalidError` if the app has a schedule of this name.
+        """
+        _refuse_unknown(options, ScheduleOptions, "schedule")
+        if (key := (options.get("tenant"), name)) in self._schedules:
+            raise InvalidError(f"there are two schedules {name!r}; give one of them another name")
+        self._schedules[key] = (kind, payload, options)
+
+    async def open(self) -> Connection[Client, Pool[V]]:
+        """The app's client and pool, which the first call in each process opens. All threads and event loops share them.
+
+        Errors: those of `ponos.open` and `client.pool`; the next call tries again.
+        """
+        opening = self._async.get(self.url)
+        return opening.result() if opening.done() else await asyncio.wrap_future(opening)
+
+    def open_sync(self) -> Connection[sync.Client, sync.Pool[V]]:
+        """As `open`, for code without an event loop."""
+        return self._sync.get(self.url).result()
+
+    async def close(self) -> None:
+        """Closes what `open` and `open_sync` have opened. A later call opens it again."""
+        await asyncio.to_thread(self.close_sync)
+
+    def close_sync(self) -> None:
+        """As `close`, for code without an event loop."""
+        for waiting in self._sync.take():
+            waiting.client.close()
+        for awaited in self._async.take():
+            asyncio.run(awaited.client.close())
+
+    async def _connect(self, url: str) -> Connection[Client, Pool[V]]:
+        client = await open_client(url)
+        return Connection(client, self.middleware.wrap(await self._pool_of(client, self.codec)))
+
+    def _connect_sync(self, url: str) -> Connection[sync.Client, sync.Pool[V]]:
+        from .. import sync  # which most programs with an event loop never need
+
+        client = sync.open(url)
+        return Connection(client, self.middleware.wrap(self._pool_of(client, self.codec)))
+
+    def _pool_of(self, client: Any, codec: Codec[Any] | None) -> Any:
+        scope = client if self.scope is None else client.scope(self.scope)
+        return scope.pool(self.pool, codec=codec, lease=self.lease)
+
+    @asynccontextmanager
+    async def work(self, **options: Unpack[WorkOptions]) -> AsyncIterator[Worker[V]]:
+        """Runs a worker within `async with`, as `ponos worker` does: with hooks, schedules and child processes. These options
+        replace those of the app.
+
+        Errors: those of `open`, `Pool.schedule`, `Pool.work` and the start hooks; `InvalidError` if a child process cannot start.
+        """
+        options = self.options | options
+        if not self.processes and (self.max_tasks or self.max_memory):
+            raise InvalidError("max_tasks and max_memory replace child processes: give processes too")
+        connection = await self.open()
+        pool, handlers = connection.pool, self.handlers
+        async with AsyncExitStack() as stack:
+            for hook in self._starts:
+                await _call(hook)
+            stack.push_async_callback(self._stop)
+            for (_, name), (kind, payload, given) in self._schedules.items():
+                await pool.schedule(name, kind, payload, **given)
+            if self.processes:
+                from .processes import Processes  # and with it `multiprocessing`
+
+                children = Processes(self, connection.client)
+                stack.push_async_callback(children.close)
+                await children.start()
+                # The children run the middleware, and encode their results.
+                pool = await self._pool_of(connection.client, children.codec)
+                handlers = dict.fromkeys(self.handlers, children.run)
+                options["concurrency"] = options.get("concurrency") or self.processes
+            yield await stack.enter_async_context(pool.work(handlers, **options))
+
+    async def _stop(self) -> None:
+        for hook in reversed(self._stops):
+            try:
+                await _call(hook)
+            except Exception:  # noqa: BLE001 (the other hooks still run)
+                _log.exception("a stop hook failed")
+
+
+async def _call(hook: Callable[[], object]) -> None:
+    """A `def` hook runs in a thread, as a `def` handler does."""
+    out = hook() if is_async(hook) else await asyncio.to_thread(hook)
+    if inspect.iscoroutine(out):
+        await out
+
+
+def _refuse_unknown(options: Any, known: Any, function: str) -> None:
+    """Fails where the mistake is, and not at the first task."""
+    for name in options.keys() - known.__annotations__.keys():
+        raise TypeError(f"{function}() got an unexpected keyword argument {name!r}")

@@ -1,0 +1,213 @@
+"""What runs in a child process: the hooks of the app, and one handler at a time, on the main thread."""
+
+from __future__ import annotations
+
+import asyncio
+import ctypes
+import importlib
+import inspect
+import io
+import itertools
+import logging
+import os
+import pickle
+import signal
+import socket
+import sys
+import traceback
+from collections.abc import Callable
+from concurrent.futures import Future, InvalidStateError
+from contextlib import suppress
+from contextvars import copy_context
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from queue import SimpleQueue
+from threading import Lock, Thread
+from typing import TYPE_CHECKING, Any
+
+from .. import InvalidError, raw
+from . import log_lines
+from .awaiting import is_async
+from .messages import framed, read
+from .remote_job import RemoteJob
+
+if TYPE_CHECKING:
+    from .application import App
+
+#: The request of `prctl` for a signal when the parent dies.
+PR_SET_PDEATHSIG = 1
+
+#: How many characters of an exception's message are sent, and how many of its innermost frames.
+MESSAGE, FRAMES = 1_000, 6
+
+_log = logging.getLogger("ponos.worker")
+
+
+@dataclass(frozen=True)
+class Setup:
+    """What a child is told about its worker."""
+
+    parent: int
+    #: The module and the name of the app, and all modules that may add to it.
+    place: tuple[str, str]
+    modules: list[str]
+    kinds: list[str]
+    url: str
+    #: Whether it logs as `ponos worker` does.
+    logs: bool
+
+
+class Link:
+    """The connection to the worker, for all threads of a handler."""
+
+    def __init__(self, connection: socket.socket) -> None:
+        self._connection, self._sending = connection, Lock()
+        self._numbers, self._calls = itertools.count(), dict[int, Future[Any]]()
+        #: What the main thread is to do.
+        self.orders = SimpleQueue[Any]()
+        Thread(target=self._listen, name="ponos-link", daemon=True).start()
+
+    def send(self, *message: object) -> None:
+        data = framed(*message)
+        with self._sending:
+            self._connection.sendall(data)
+
+    def ask(self, run: int, name: str, arguments: object) -> Future[Any]:
+        call, number, answer = pickle.dumps((name, arguments)), next(self._numbers), Future[Any]()
+        self._calls[number] = answer
+        answer.add_done_callback(partial(self._forget, number))
+        self.send("call", number, run, call)
+        return answer
+
+    def _forget(self, number: int, answer: Future[Any]) -> None:
+        del self._calls[number]
+        if answer.cancelled():
+            self.send("cancel", number)
+
+    def _listen(self) -> None:
+        with suppress(EOFError, OSError), self._connection.makefile("rb") as file:
+            while True:
+                match read(file):
+                    case "answer", number, data:
+                        self._settle(self._calls.get(number, Future()), data)
+                    case order:
+                        self.orders.put(order)
+        os.killpg(0, signal.SIGKILL)  # the worker has gone
+
+    @staticmethod
+    def _settle(answer: Future[Any], data: bytes) -> None:
+        try:
+            value, error = pickle.loads(data)
+        except Exception as unread:  # noqa: BLE001 (it is raised for the caller)
+            value, error = None, unread
+        with suppress(InvalidStateError):  # it was cancelled meanwhile
+            answer.set_result(value) if error is None else answer.set_exception(error)
+
+
+def main(connection: socket.socket, setup: Setup) -> None:
+    """Runs tasks until the worker says stop."""
+    _belong_to(setup.parent, connection)
+    link, loop = Link(connection), asyncio.new_event_loop()
+    try:
+        app = _load(setup)
+        for hook in app._starts:
+            _call(loop, hook)
+    except BaseException as error:  # noqa: BLE001 (the worker reports it)
+        link.send("ended", None, _failure(error), 0)
+        return
+    link.send("ready")
+    while (order := link.orders.get())[0] == "task":
+        _, run, kind, id = order
+        job = RemoteJob(partial(link.ask, run), kind, id)
+        link.send("ended", *copy_context().run(_run, app, loop, job), _memory())
+    for hook in reversed(app._stops):
+        try:
+            _call(loop, hook)
+        except Exception:  # noqa: BLE001 (the other hooks still run)
+            _log.exception("a stop hook failed")
+    app.close_sync()
+    loop.close()
+
+
+def _belong_to(parent: int, connection: socket.socket) -> None:
+    """Only the worker ends this process, and its death does."""
+    os.setsid()  # a group of its own, so that what a handler starts is killed with it
+    if sys.platform == "linux":  # this needs no thread, which a handler that holds the GIL would block
+        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL))
+    if os.getppid() != parent:
+        os._exit(1)
+    # systemd signals all processes of a service. Unlike SIG_IGN, a function is not inherited by other programs.
+    for number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(number, lambda *_: None)
+    # The worker learns of this process's end when the connection closes, so no other process may hold it.
+    connection.set_inheritable(False)
+    os.register_at_fork(after_in_child=partial(_disown, connection))
+    if isinstance(sys.stdout, io.TextIOWrapper):
+        sys.stdout.reconfigure(line_buffering=True)  # a process that is killed flushes nothing
+
+
+def _disown(connection: socket.socket) -> None:
+    """In a process that a handler has forked."""
+    if connection.fileno() >= 0:
+        os.close(connection.detach())
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+
+
+def _load(setup: Setup) -> App[Any]:
+    if setup.logs:
+        log_lines.install()
+    for module in setup.modules:
+        importlib.import_module(module)
+    app: App[Any] | None = getattr(sys.modules[setup.place[0]], setup.place[1], None)
+    if app is None or not app.handlers.keys() >= set(setup.kinds):
+        raise InvalidError(f"importing {setup.place[0]} has to define {setup.place[1]} and all its handlers")
+    app.url = setup.url
+    return app
+
+
+def _call(loop: asyncio.AbstractEventLoop, function: Callable[..., Any], *args: object) -> Any:
+    """Hooks and handlers share one event loop, which runs while one of them is awaited."""
+    out = function(*args)
+    return loop.run_until_complete(out) if is_async(function) or inspect.iscoroutine(out) else out
+
+
+def _run(app: App[Any], loop: asyncio.AbstractEventLoop, job: RemoteJob) -> tuple[bytes | None, object]:
+    """The encoded result of a task, and its failure."""
+    try:
+        out = _call(loop, app.middleware._wrap_handler(app.handlers[job.kind]), job)
+    except BaseException as error:  # noqa: BLE001 (the worker reports it)
+        return None, _failure(error)
+    try:
+        return None if out is None else b"".join([(app.codec or raw).encode(out)]), None
+    except Exception as error:  # noqa: BLE001 (the work is done, and must not run again)
+        job.give_up(f"its result cannot be encoded: {type(error).__name__}: {_message(error)}")
+        return None, None
+
+
+def _failure(error: BaseException) -> tuple[str, str]:
+    """The name of an exception, and its message with the program's frames: it may not survive pickling itself."""
+    frames = [
+        (frame, line)
+        for frame, line in traceback.walk_tb(error.__traceback__)
+        if not frame.f_globals.get("__name__", "").startswith(("ponos.", "asyncio.", "contextlib"))
+    ]
+    lines = [f"{_message(error)}\n", *traceback.StackSummary.extract(iter(frames[-FRAMES:])).format()]
+    if (cause := error.__cause__ if error.__suppress_context__ else error.__context__) is not None:
+        lines.append(f"caused by {type(cause).__name__}: {_message(cause)}")
+    return type(error).__name__, "".join(lines).rstrip()
+
+
+def _message(error: BaseException) -> str:
+    try:
+        return str(error)[:MESSAGE].encode(errors="backslashreplace").decode()
+    except BaseException:  # noqa: BLE001 (its `__str__` may raise anything)
+        return "<str() failed>"
+
+
+def _memory() -> int:
+    """How many bytes this process holds; 0 if the system does not say."""
+    try:
+        return int(Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE")
+    except OSError:
+        return 0

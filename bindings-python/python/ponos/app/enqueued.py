@@ -1,0 +1,86 @@
+"""Tasks that a task function has added, with results of its type."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Generator
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
+
+from .. import InvalidError, Task, TaskInfo
+
+if TYPE_CHECKING:
+    from .. import sync
+
+R = TypeVar("R")
+
+
+class TypedTask(Generic[R]):
+    """A task of a task function, on an event loop: what `await add.enqueue(4, 4)` returns."""
+
+    def __init__(self, task: Task[Any], restore: Callable[[Any], R]) -> None:
+        self._task, self._restore = task, restore
+
+    @property
+    def task(self) -> Task[Any]:
+        """The same task with all its methods."""
+        return self._task
+
+    @property
+    def id(self) -> str:
+        """Its id."""
+        return self._task.id
+
+    async def result(self) -> R:
+        """Waits until it has ended, and returns what its function returned: see `Task.result`."""
+        return self._restore(await self._task.result())
+
+    async def info(self) -> TaskInfo:
+        """Its state: see `Task.info`."""
+        return await self._task.info()
+
+    async def cancel(self) -> None:
+        """Cancels it: see `Task.cancel`."""
+        await self._task.cancel()
+
+    def __repr__(self) -> str:
+        return f"<ponos.TypedTask {self.id}>"
+
+
+class Enqueued(Generic[R]):
+    """What `add.enqueue(4, 4)` returns. Without an event loop it is the stored task, whose methods wait. On an event loop
+    the task is on its way: `await` this to know that it is stored, and to get a `TypedTask`."""
+
+    def __init__(self, task: sync.Task[Any] | asyncio.Task[Task[Any]], restore: Callable[[Any], R]) -> None:
+        self._task, self._restore = task, restore
+
+    def __await__(self) -> Generator[Any, None, TypedTask[R]]:
+        if not isinstance(self._task, asyncio.Task):
+            raise InvalidError("this task was added without an event loop: use its methods without await")
+        return TypedTask((yield from self._task.__await__()), self._restore)
+
+    @property
+    def task(self) -> sync.Task[Any]:
+        """The same task with all its methods.
+
+        Errors: `InvalidError` if it was added on an event loop and is not awaited; so do the other methods.
+        """
+        if isinstance(self._task, asyncio.Task):
+            raise InvalidError("on an event loop, enqueue is awaited: task = await function.enqueue(…)")
+        return self._task
+
+    @property
+    def id(self) -> str:
+        """Its id."""
+        return self.task.id
+
+    def result(self) -> R:
+        """Waits until it has ended, and returns what its function returned: see `Task.result`."""
+        return self._restore(self.task.result())
+
+    def info(self) -> TaskInfo:
+        """Its state: see `Task.info`."""
+        return self.task.info()
+
+    def cancel(self) -> None:
+        """Cancels it: see `Task.cancel`."""
+        self.task.cancel()

@@ -1,0 +1,202 @@
+"""Code of the program that runs around each enqueue and around each handler."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Awaitable, Callable, Mapping
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
+from dataclasses import dataclass
+from functools import partial
+from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast
+
+from .. import Job, Pool, TaskOptions
+from .awaiting import is_async, on_event_loop
+
+if TYPE_CHECKING:
+    from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
+
+F = TypeVar("F", bound=Callable[[Any], object])
+P = TypeVar("P")
+Around = Callable[[Any], Any]
+
+#: The methods that add tasks, and what each takes before its options.
+ADDING = {
+    "enqueue": ("kind", "payload"),
+    "enqueue_many": ("kind", "payloads"),
+    "enqueue_batch": ("kind", "payloads", "then", "then_payload"),
+    "schedule": ("name", "kind", "payload"),
+}
+
+
+@dataclass
+class Enqueue:
+    """A call that adds tasks, as middleware sees it. What is changed before the `yield` is what is sent."""
+
+    method: Literal["enqueue", "enqueue_many", "enqueue_batch", "schedule"]
+    """The method that was called."""
+    kind: str
+    """The kind of the tasks."""
+    payloads: list[Any]
+    """Their payloads: one, unless the method takes many."""
+    options: TaskOptions
+    """The options that were given."""
+
+
+class Middleware:
+    """Functions that run around each enqueue and each handler, the first one outermost. Each `App` has one.
+
+    A function is a generator that yields once, or returns a context manager. If it returns nothing, it only runs before.
+    It runs where the caller or the handler runs. An `async def` one serves only what is awaited.
+
+        middleware = ponos.Middleware()
+
+        @middleware.around_enqueue
+        def urgent(call):
+            call.options.setdefault("priority", 9)
+            yield
+
+        client = await ponos.open("memory://")
+        mails = middleware.wrap(await client.pool("mails", codec=ponos.json))
+        await mails.enqueue("send", "ann")
+    """
+
+    def __init__(self) -> None:
+        self._enqueue: list[Around] = []
+        self._handler: list[Around] = []
+
+    def around_enqueue(self, function: F) -> F:
+        """Adds a function that takes an `Enqueue`. It runs around `enqueue`, `enqueue_many`, `enqueue_batch` and `schedule` of a
+        pool, and around `job.enqueue`. If it raises before its `yield`, nothing is added."""
+        self._enqueue.append(_as_context(function))
+        return function
+
+    def around_handler(self, function: F) -> F:
+        """Adds a function that takes the job. What the handler raises is raised at its `yield`; if it catches that, the task is
+        done, without a result."""
+        self._handler.append(_as_context(function))
+        return function
+
+    def wrap(self, pool: P) -> P:
+        """The same `ponos.Pool` or `ponos.sync.Pool`, with this middleware around its enqueues and the handlers of its `work`."""
+        return cast(P, _Wrapped(pool, self))
+
+    def _wrap_handler(self, handler: Around) -> Around:
+        if not callable(handler) or not (self._enqueue or self._handler):
+            return handler
+
+        async def awaited(job: Any) -> Any:
+            job = self.wrap(job) if self._enqueue else job
+            return await _awaited_within(self._handler, job, partial(handler, job))
+
+        def called(job: Any) -> Any:
+            job = self.wrap(job) if self._enqueue else job
+            return _called_within(self._handler, job, partial(handler, job))
+
+        return awaited if is_async(handler) else called
+
+
+class _Wrapped:
+    """A pool or a job whose enqueues pass the middleware."""
+
+    def __init__(self, inner: Any, middleware: Middleware) -> None:
+        self._inner, self._middleware = inner, middleware
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> Any:
+        return self._inner.__class__
+
+    def __getattr__(self, name: str) -> Any:
+        member = getattr(self._inner, name)
+        if name in ADDING and self._middleware._enqueue:
+            return partial(self._add, name)
+        return self._work if name == "work" else member
+
+    def _work(self, handlers: Mapping[str, Around], **options: Any) -> Any:
+        wrapped = {kind: self._middleware._wrap_handler(handler) for kind, handler in handlers.items()}
+        return self._inner.work(wrapped, **options)
+
+    def _add(self, method: Any, /, *args: Any, **options: Any) -> Any:
+        inner, names = self._inner, ADDING[method]
+        given = dict(zip(names, args, strict=False))
+        given |= {name: options.pop(name) for name in names[len(args) :] if name in options}
+        if (
+            len(args) > len(names)
+            or len(given) < len(names)
+            or isinstance(given.get("payloads"), (str, bytes))
+        ):
+            return getattr(inner, method)(
+                *args, **dict(list(given.items())[len(args) :]), **options
+            )  # it says why
+        payloads = list(given["payloads"]) if "payloads" in given else [given["payload"]]
+        call = Enqueue(method, given["kind"], payloads, cast(TaskOptions, options))
+
+        def send() -> Any:
+            changed = {"payloads": call.payloads} if "payloads" in given else {"payload": call.payloads[0]}
+            return getattr(inner, method)(**(given | changed | {"kind": call.kind}), **call.options)
+
+        is_awaited = isinstance(inner, Pool) or (isinstance(inner, Job) and on_event_loop())
+        return (_awaited_within if is_awaited else _called_within)(self._middleware._enqueue, call, send)
+
+    def __repr__(self) -> str:
+        return repr(self._inner)
+
+    # Python looks for these in the class alone.
+    def __iter__(self) -> Any:
+        return iter(self._inner)
+
+    def __aiter__(self) -> Any:
+        return aiter(self._inner)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *why: object) -> None:
+        self._inner.__exit__(*why)
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *why: object) -> None:
+        await self._inner.__aexit__(*why)
+
+
+def _as_context(function: Around) -> Around:
+    if inspect.isgeneratorfunction(function):
+        return contextmanager(function)
+    return asynccontextmanager(function) if inspect.isasyncgenfunction(function) else function
+
+
+async def _awaited_within(layers: list[Around], subject: object, run: Callable[[], Awaitable[Any]]) -> Any:
+    async with AsyncExitStack() as stack:
+        for layer in layers:
+            context = layer(subject)
+            if inspect.iscoroutine(context):
+                context = await context
+            if hasattr(context, "__aenter__"):
+                await stack.enter_async_context(context)
+            elif context is not None:
+                stack.enter_context(context)
+        return await run()
+
+
+def _called_within(layers: list[Around], subject: object, run: Callable[[], Any]) -> Any:
+    with ExitStack() as stack:
+        for layer in layers:
+            context = layer(subject)
+            if inspect.iscoroutine(context):
+                context.close()
+            if hasattr(context, "__enter__"):
+                stack.enter_context(context)
+            elif context is not None:
+                name = getattr(layer, "__name__", layer)
+                raise TypeError(
+                    f"the middleware {name} cannot run around what is not awaited: write it as a `def` generator"
+                )
+        out = run()
+        # A `def` handler may leave its work to a coroutine.
+        return _leave_after(stack.pop_all(), out) if inspect.iscoroutine(out) else out
+
+
+async def _leave_after(stack: ExitStack[Any], work: Awaitable[Any]) -> Any:
+    with stack:
+        return await work

@@ -1,0 +1,156 @@
+"""Functions whose calls are tasks."""
+
+from __future__ import annotations
+
+import asyncio
+import copy
+import inspect
+from collections.abc import Awaitable, Callable, Coroutine
+from functools import update_wrapper
+from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, overload
+
+from .. import Job, Task, TaskOptions
+from .arguments import Arguments, plain
+from .awaiting import is_async, on_event_loop
+from .enqueued import Enqueued
+
+if TYPE_CHECKING:
+    from typing_extensions import Self, Unpack  # noqa: UP035 (neither is in the standard library of 3.10)
+
+    from .. import sync
+    from .application import App
+
+P = ParamSpec("P")
+R = TypeVar("R", covariant=True)  # noqa: PLC0105 (it is shown in the messages of type checkers)
+Q = ParamSpec("Q")
+T = TypeVar("T")
+
+#: Enqueues that nobody may be awaiting: an event loop keeps no task alive.
+_on_their_way: set[asyncio.Task[Any]] = set()
+
+
+class TaskFunction(Generic[P, R]):
+    """What `@app.task` makes of a function with parameters of its own. To call it runs the function here.
+
+    Its payload is a JSON object with the arguments by name, such as `{"x": 4, "y": 4}`. Dataclasses, pydantic models and
+    msgspec structs travel as objects, and are restored by the annotations.
+
+        app = ponos.App("memory://", "sums")
+
+        @app.task(retries=3)
+        def add(x: int, y: int) -> int:
+            return x + y
+
+        async with app.work():
+            task = await add.enqueue(4, 4)
+            assert await task.result() == 8
+    """
+
+    kind: str
+    """The kind of its tasks."""
+
+    def __init__(self, app: App[Any], kind: str, function: Callable[P, R], arguments: Arguments) -> None:
+        update_wrapper(self, function, updated=())
+        self.kind, self._app, self._function, self._arguments = kind, app, function, arguments
+        self._options: TaskOptions = {}
+
+    def __call__(self, /, *args: P.args, **named: P.kwargs) -> R:
+        return self._function(*args, **named)
+
+    # The caller gives no job, and the result is that of the coroutine.
+    @overload
+    def enqueue(
+        self: TaskFunction[Concatenate[Job[Any], Q], Coroutine[Any, Any, T]],
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> Enqueued[T]: ...
+    @overload
+    def enqueue(
+        self: TaskFunction[Concatenate[sync.Job[Any], Q], T], /, *args: Q.args, **named: Q.kwargs
+    ) -> Enqueued[T]: ...
+    @overload
+    def enqueue(
+        self: TaskFunction[Q, Coroutine[Any, Any, T]], /, *args: Q.args, **named: Q.kwargs
+    ) -> Enqueued[T]: ...
+    @overload
+    def enqueue(self, /, *args: P.args, **named: P.kwargs) -> Enqueued[R]: ...
+
+    def enqueue(self, /, *args: Any, **named: Any) -> Enqueued[Any]:
+        """Adds a task that calls the function with these arguments. On an event loop, `await` it; elsewhere it waits itself.
+
+        Errors: `TypeError` for arguments that the function does not take, or that are no JSON; those of `Pool.enqueue`.
+        """
+        payload, restore = self.payload(*args, **named), self._arguments.result
+        if not on_event_loop():
+            return Enqueued(self._app.open_sync().pool.enqueue(self.kind, payload, **self._options), restore)
+        # At once, so that a `def` function that is called on an event loop loses no task.
+        adding = asyncio.create_task(self._add(payload))
+        _on_their_way.add(adding)
+        adding.add_done_callback(_on_their_way.discard)
+        return Enqueued(adding, restore)
+
+    async def _add(self, payload: object) -> Task[Any]:
+        return await (await self._app.open()).pool.enqueue(self.kind, payload, **self._options)
+
+    def options(self, **options: Unpack[TaskOptions]) -> Self:
+        """The same function with these options of `Pool.enqueue`: `add.options(delay=60).enqueue(4, 4)`."""
+        other = copy.copy(self)
+        other._options = self._options | options
+        return other
+
+    @overload
+    def payload(
+        self: TaskFunction[Concatenate[Job[Any], Q], object], /, *args: Q.args, **named: Q.kwargs
+    ) -> Any: ...
+    @overload
+    def payload(
+        self: TaskFunction[Concatenate[sync.Job[Any], Q], object], /, *args: Q.args, **named: Q.kwargs
+    ) -> Any: ...
+    @overload
+    def payload(self, /, *args: P.args, **named: P.kwargs) -> Any: ...
+
+    def payload(self, /, *args: Any, **named: Any) -> Any:
+        """The payload of a call, for `App.schedule`, `job.enqueue` or `Pool.enqueue_many`."""
+        return self._arguments.payload(args, named)
+
+    def __repr__(self) -> str:
+        return f"<ponos.TaskFunction {self.kind!r}>"
+
+
+def handler_of(function: Callable[..., Any], arguments: Arguments) -> Callable[[Any], object]:
+    """The handler that calls a function with the arguments in the payload of its job."""
+
+    def begin(job: Any) -> Any:
+        try:
+            call = arguments.call(job.payload)
+        except (TypeError, ValueError) as error:  # no retry can help
+            job.give_up(f"its payload does not fit the function: {str(error)[:1_000]!a}")
+            return None
+        return function(*[job][: arguments.takes_job], *call.args, **call.kwargs)
+
+    def result(job: Any, value: object) -> Any:
+        try:
+            return plain(value)
+        except Exception as error:  # noqa: BLE001 (the work is done, and must not run again)
+            job.give_up(f"its result cannot be encoded: {error!a}")
+            return None
+
+    async def finish(job: Any, work: Awaitable[object]) -> Any:
+        return result(job, await work)
+
+    def called(job: Any) -> Any:
+        out = begin(job)
+        return (
+            finish(job, out)
+            if inspect.isawaitable(out) and not isinstance(out, Enqueued)
+            else result(job, out)
+        )
+
+    async def awaited(job: Any) -> Any:
+        work = begin(job)
+        return None if work is None else await finish(job, work)
+
+    handler = awaited if is_async(function) else called
+    handler.__module__ = getattr(function, "__module__", __name__)
+    return handler

@@ -1,0 +1,40 @@
+"""What is made of an exception that a handler has raised."""
+
+from __future__ import annotations
+
+import signal
+from dis import opmap
+from threading import current_thread, main_thread
+from traceback import StackSummary, walk_tb
+
+#: How many characters of a message are kept, how many of the innermost frames, and the packages whose frames are not.
+MESSAGE, FRAMES, OURS = 2_000, 8, ("ponos", "ponos.app", "asyncio")
+
+
+def described(error: BaseException) -> str:
+    """Its type and message, then the program's own frames and its cause: always text that the core takes."""
+    frames = [at for at in walk_tb(error.__traceback__) if at[0].f_globals.get("__package__") not in OURS]
+    lines = [_said(error), *StackSummary.extract(iter(frames[-FRAMES:])).format()]
+    if (cause := error.__cause__ if error.__suppress_context__ else error.__context__) is not None:
+        lines.append(f"caused by {_said(cause)}")
+    return "".join(lines).rstrip().encode(errors="backslashreplace").decode()
+
+
+def _said(error: BaseException) -> str:
+    try:
+        return f"{type(error).__name__}: {str(error)[:MESSAGE]}\n"
+    except BaseException:  # noqa: BLE001 (its `__str__` may raise anything)
+        return f"{type(error).__name__}: <str() failed>\n"
+
+
+def is_from_signal(error: BaseException) -> bool:
+    """Whether a signal has raised it while the handler happened to run. Then it is meant for the process."""
+    if isinstance(error, Exception) or not (last := error.__traceback__) or current_thread() != main_thread():
+        return False
+    handlers = map(signal.getsignal, signal.valid_signals())
+    codes = [getattr(getattr(each, "func", each), "__code__", None) for each in handlers]
+    while last.tb_next and last.tb_frame.f_code not in codes:
+        last = last.tb_next
+    # Python's own handler of Ctrl-C leaves no frame, and no `raise` statement.
+    is_raised = last.tb_frame.f_code.co_code[last.tb_lasti] == opmap["RAISE_VARARGS"]
+    return last.tb_frame.f_code in codes or (isinstance(error, KeyboardInterrupt) and not is_raised)
