@@ -14,6 +14,10 @@ const BINDINGS: [(&str, usize, &[&str]); 3] = [
     ("go", 1_250, &["bindings-go/"]),
 ];
 
+/// The folder of `ponos.App`, its child processes and the command `ponos`, and its most lines of code. It is an application of the Python
+/// binding and no part of it: `bindings-python/tests/test_app.py` checks that it uses only what every program can use.
+const PYTHON_APP: (&str, usize) = ("bindings-python/python/ponos/app/", 1_300);
+
 /// The drivers of the scenarios, and the most lines that each may have. They call every operation by its name; what they call it
 /// with, and what they answer, is brought into form once for all, in `tests/src/driver/forms`.
 const DRIVERS: [(&str, usize); 4] = [
@@ -49,13 +53,23 @@ fn no_binding_has_too_many_lines_of_code() {
     expect_none("a binding stays thin; what two of them need is bindings-core's:", &offenders);
 }
 
+#[test]
+fn the_python_app_has_not_too_many_lines_of_code() {
+    let (folder, most) = PYTHON_APP;
+    let lines = lines_within(&[folder]);
+    println!("{folder}: {lines} lines");
+    assert!((1..=most).contains(&lines), "{folder}: {lines} lines, not 1 to {most}");
+}
+
 fn lines_within(folders: &[&str]) -> usize {
     let counts = |source: &&tree::Source| {
         let language = matches!(source.extension(), "rs" | "py" | "pyi" | "ts" | "go" | "mjs");
         let is_driver = source.path.starts_with("tests/");
         let within = folders.iter().any(|folder| source.path.starts_with(folder));
+        let is_app = source.path.starts_with(PYTHON_APP.0);
         language
             && within
+            && is_app == folders.contains(&PYTHON_APP.0)
             && (is_driver || !source.is_test())
             && !source.is_generated()
             && !source.is_deprecated()
