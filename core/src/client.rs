@@ -343,7 +343,7 @@ impl Ponos {
         if *shared.options() != options {
             return Err(differs("pool", shared.options().listed(), options.listed()));
         }
-        Ok(Pool { shared: shared.clone(), tenant: "".into() })
+        Ok(Pool { shared: shared.clone(), tenant: "".into(), middleware: Default::default() })
     }
 
     /// Returns a scope: a set of maps and streams that can be changed together in one atomic step, see
@@ -359,11 +359,12 @@ impl Ponos {
 
     /// Moves the clock of this process forward, so that a test does not have to wait. Before this returns,
     /// everything that is due by then has happened, in order: keys expire, delays, backoff, timeouts and
-    /// `ack_wait` end. The program itself may still be handling the results. Time also passes by itself. All
-    /// clients of the process share this clock, so run tests that move it one at a time.
+    /// `ack_wait` end. The program itself may still be handling the results. Time also passes by itself. All open
+    /// clients of the process share this clock, so run tests that move it one at a time. A store that is opened
+    /// later begins with the true time.
     ///
     /// *Errors*: `Invalid` if the client was not opened with `memory://?clock=test`. *Cost*: some
-    /// microseconds for each timer that fires; a client has a few in each second.
+    /// microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each task that starts.
     ///
     /// ```
     /// # let runtime = tokio::runtime::Runtime::new()?;

@@ -65,6 +65,17 @@ pub(crate) fn now() -> Instant {
     Instant::now() + settable::ahead()
 }
 
+/// The monotonic clock without the time that a test has skipped. Leases go by it, so a skip neither ends them nor has to visit
+/// each heartbeat.
+pub(crate) fn awake() -> Instant {
+    Instant::now() + settable::ahead_awake()
+}
+
+/// Waits until `when` by the clock [`awake`].
+pub(crate) async fn sleep_awake(when: Instant) {
+    wait(Until::awake(when), when - settable::ahead_awake()).await;
+}
+
 /// The time that has passed since then.
 pub(crate) fn since(then: Instant) -> Duration {
     now().saturating_duration_since(then)
@@ -77,7 +88,11 @@ pub(crate) async fn sleep(time: Duration) {
 
 /// Waits until `when`.
 pub(crate) async fn sleep_until(when: Instant) {
-    let (mut until, mut sleep) = (Until::new(when), pin!(tokio::time::sleep_until(when - settable::ahead())));
+    wait(Until::new(when), when - settable::ahead()).await;
+}
+
+async fn wait(mut until: Until, by_machine: Instant) {
+    let mut sleep = pin!(tokio::time::sleep_until(by_machine));
     poll_fn(|context| match sleep.as_mut().poll(context) {
         Poll::Pending if until.is_past(context.waker()) => Poll::Ready(()),
         poll => poll,

@@ -1,22 +1,24 @@
-//! What an engine does for pools: it keeps [cells](crate::model::pool::cells), and tells those whom it concerns of changes.
+//! What an engine does for pools: it keeps their [store](crate::model::pool::store), and runs the machine on it.
 //!
 //! # Rules
-//! 1. **As the model has it.** [`PoolEngine::redraw`], [`renew`](PoolEngine::renew) and [`write`](PoolEngine::write) decide as
-//!    [`Cells`](crate::model::pool::cells::Cells) does, on the state that everything before them has left. What the cells
-//!    mean is no affair of the engine: the [store](crate::model::pool::store) has all rules of a pool.
-//! 2. **Told.** A [`PoolSink`] hears, in order, of what it [listens](PoolEngine::listen) to. An engine that may lose a message
-//!    says so with [`PoolSink::lost`] and [`PoolSink::restored`].
-//! 3. **Room.** An engine that is full refuses cells that are to be new, and lets owners go on: what ends makes room.
+//! 1. **As the model has it.** [`PoolEngine::apply`] replies and writes as [`machine::apply`](crate::model::pool::machine::apply)
+//!    does, on the state that all commands before it have left.
+//! 2. **Announced.** A [`PoolSink`] gets the notices of the topics that it [listens](PoolEngine::listen) to. An engine that may have
+//!    lost one says so with [`PoolSink::restored`].
+//! 3. **Room.** An engine that is full refuses the commands that [need room](Command::needs_room), and no others.
 
-use smol_str::SmolStr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
 
 use super::Reply;
 use crate::error::Error;
-use crate::model::pool::cells::Board;
-use crate::model::pool::cells::{Cell, News, Redraw, Verdict, Write};
-use crate::model::pool::limit::Meter;
-use crate::model::pool::permits::Ask;
-use crate::model::pool::{JobId, NodeId, SlotId};
+use crate::model::pool::command::{self, Command, Notice};
+use crate::model::pool::keys::Key;
+use crate::model::pool::records::Settings;
+use crate::model::pool::store::Table;
+use crate::model::pool::{FORMAT, WorkerId};
 
 /// Names one pool of an engine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -27,86 +29,89 @@ pub struct PoolId {
     pub name: String,
 }
 
-/// What can be listened to.
+/// The receivers of a notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Topic {
-    /// Changes of the board, and limits that may allow more.
-    Board,
-    /// What others change in the slots of this node.
-    Node(NodeId),
-    /// Ends of jobs, and their progress.
-    Ends,
+    /// All workers.
+    Workers,
+    /// One worker.
+    Worker(WorkerId),
+    /// Callers that wait for tasks.
+    Callers,
 }
 
-/// Hears of one pool. Its methods are called in order and must not wait or call the engine.
+impl Topic {
+    /// The topic of a notice.
+    #[must_use]
+    pub const fn of(notice: &Notice) -> Self {
+        match notice {
+            Notice::Wake(worker) | Notice::Standby(worker) => Self::Worker(*worker),
+            Notice::Members(()) | Notice::Due(_) => Self::Workers,
+            Notice::Changed(_) => Self::Callers,
+        }
+    }
+}
+
+/// A subscriber of one pool. Its methods must not wait or call the engine.
 pub trait PoolSink: Send + Sync {
-    /// The board has gone from one version to the next by these cells.
-    fn redrawn(&self, from: u64, to: u64, cells: Vec<Cell>);
-    /// Somebody has changed cells of a slot of the node that is listened for.
-    fn news(&self, news: News);
-    /// A limit may allow more than before: what is counted for it has [moved](crate::model::pool::limit::Meter::freed).
-    fn freed(&self, limit: &str, freed: u64);
-    /// A job has ended, or reported progress.
-    fn ended(&self, slot: SlotId, job: &JobId);
-    /// From now on something may be missed.
-    fn lost(&self);
-    /// All is heard again; something may have been missed.
+    /// The machine has announced this.
+    fn notice(&self, notice: &Notice);
+    /// Notices arrive again; some may have been lost.
     fn restored(&self);
-}
-
-/// Some cells of a slot.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Page {
-    /// The cells; one may come twice, and each as new as the scan found it.
-    pub cells: Vec<(String, Vec<u8>)>,
-    /// Where to go on; 0 at the end.
-    pub cursor: u64,
 }
 
 /// One pool at an engine.
 pub trait PoolEngine: Send + Sync {
-    /// From now on the sink hears of this.
+    /// Creates the pool with these settings if there is none, and migrates one of an older format if it has these settings.
+    /// Returns the settings that it has. A migration may take long, so `timeout` is for each of its calls.
+    fn open(&self, settings: Settings, timeout: Duration) -> Reply<'_, Settings>;
+
+    /// From now on the sink gets the notices of this topic.
     fn listen(&self, topic: Topic) -> Reply<'_, ()>;
 
-    /// The sink is not told of this any more.
+    /// The sink does not get them any more.
     fn ignore(&self, topic: Topic);
 
-    /// The board with its version; 0 if there is none.
-    fn board(&self) -> Reply<'_, (u64, Board)>;
+    /// Applies a command.
+    fn apply(&self, command: Arc<Command>) -> Reply<'_, command::Reply>;
 
-    /// Changes the board; whether it was as the change takes it to be.
-    fn redraw(&self, redraw: Redraw) -> Reply<'_, bool>;
+    /// Reads records, all at one moment.
+    fn get(&self, keys: &[Key]) -> Reply<'_, Vec<Option<Bytes>>>;
 
-    /// A node raises its count. Whether it has: not if it is none of them, and not if its count is as high already.
-    fn renew(&self, node: NodeId, beat: u64) -> Reply<'_, bool>;
+    /// Reads a whole table.
+    fn table(&self, table: Table) -> Reply<'_, Vec<(Bytes, Bytes)>>;
 
-    /// The counts of all nodes.
-    fn beats(&self) -> Reply<'_, Vec<(NodeId, u64)>>;
+    /// Reads the index: see [`Store::range`](crate::model::pool::store::Store::range).
+    fn range(&self, prefix: &[u8], from: &[u8], limit: usize) -> Reply<'_, Vec<Key>>;
 
-    /// Changes cells of a slot.
-    fn write(&self, write: Write) -> Reply<'_, Verdict>;
+    /// Raises the heartbeat of a worker. Returns false if it is no member, or its heartbeat is as high already.
+    fn renew(&self, worker: WorkerId, beat: u64) -> Reply<'_, bool>;
 
-    /// The version of the board, and how many changes by others each of these slots has seen.
-    fn news(&self, slots: Vec<SlotId>) -> Reply<'_, (u64, Vec<u64>)>;
+    /// The heartbeats of all workers.
+    fn heartbeats(&self) -> Reply<'_, Vec<(WorkerId, u64)>>;
 
-    /// What is counted for one limit or batch.
-    fn meter(&self, name: SmolStr) -> Reply<'_, Meter>;
+    /// Deletes the pool in any format; returns whether there was one.
+    fn destroy(&self) -> Reply<'_, bool>;
+}
 
-    /// A node keeps some of its permits and wants more. Gives how many more it has of each limit: see
-    /// [`Cells::permit`](crate::model::pool::cells::Cells::permit).
-    fn permit(&self, node: NodeId, asks: Vec<Ask>) -> Reply<'_, Vec<u64>>;
+/// The error for a pool of a later format, or for one that is damaged if `format` is 0.
+pub(crate) fn unreadable(format: u32) -> Error {
+    let release = env!("CARGO_PKG_VERSION");
+    if format > FORMAT.into() {
+        return Error::invalid(format!(
+            "the pool has format {format}, and ponos {release} reads pools up to format {FORMAT}: upgrade ponos"
+        ));
+    }
+    Error::internal(format!(
+        "the pool is damaged, or in another format than format {FORMAT} of ponos {release}: restore it, or delete it with destroy_pool"
+    ))
+}
 
-    /// What is counted for the limits of all tenants and kinds, without permits.
-    fn meters(&self) -> Reply<'_, Vec<(SmolStr, Meter)>>;
-
-    /// Cells of a slot by their names.
-    fn read(&self, slot: SlotId, names: Vec<String>) -> Reply<'_, Vec<Option<Vec<u8>>>>;
-
-    /// Some cells, from `cursor` on (0 to begin). One that exists throughout the scan is given at least once.
-    fn scan(&self, slot: SlotId, cursor: u64) -> Reply<'_, Page>;
-
-    /// Deletes the board and all cells; returns whether there were any.
-    fn destroy(&self) -> Reply<'_, bool> {
-        Box::pin(std::future::ready(Err(Error::invalid("this engine cannot destroy pools"))))
+/// What the reply to [`Command::Open`] says.
+pub(super) fn opened(reply: command::Reply) -> Result<command::Open, Error> {
+    match reply {
+        command::Reply::Opened(open) => Ok(open),
+        command::Reply::Unreadable(format) => Err(unreadable(format.into())),
+        _ => Err(unreadable(0)),
     }
 }

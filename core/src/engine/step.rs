@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::stream::StreamId;
 use super::{Engine, MapId, Request, Verdict};
 use crate::model::map::op::Refusal;
-use crate::model::pool::cells::{self, Write};
+use crate::model::pool::command::{self, Command};
 use crate::model::stream::group::{self, Answer, ConsumerId};
 use crate::model::stream::log::{self, Publish, Retention};
 
@@ -33,8 +33,8 @@ pub struct Step {
     pub scope: String,
     /// What is settled.
     pub settle: Option<Settlement>,
-    /// The name of a pool, and what the owner of one of its slots writes there.
-    pub pool: Option<(String, Write)>,
+    /// The name of a pool, and the command that ends a task or a turn there.
+    pub pool: Option<(String, Arc<Command>)>,
     /// What is written, at most once to each map. Transactions, whose conditions are those of the step.
     pub maps: Vec<(MapId, Request)>,
     /// What is published, at most once to each stream.
@@ -61,8 +61,8 @@ pub enum Outcome {
     Unknown,
     /// The group refuses the settlement.
     GroupRefuses(Answer),
-    /// The pool refuses the write.
-    PoolRefuses(cells::Verdict),
+    /// The pool refuses the command.
+    PoolRefuses(command::Reply),
 }
 
 /// Where a step is done.

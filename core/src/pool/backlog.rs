@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::Pool;
 use crate::error::Result;
-use crate::model::pool::job::Record;
+use crate::model::pool::records::State;
 
 /// The tasks of one tenant, kind and priority that are due and have not started.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ impl Pool {
     /// sorted by these.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each task as it was at some moment of the search. *Cost*: it reads all
-    /// tasks of the pool, some hundreds at a time; [`Pool::counts`] takes one round trip.
+    /// waiting tasks without their payloads, some hundreds at a time; [`Pool::counts`] takes one round trip.
     ///
     /// ```
     /// # let runtime = tokio::runtime::Runtime::new()?;
@@ -40,18 +40,26 @@ impl Pool {
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub async fn backlog(&self) -> Result<Vec<Backlog>> {
-        let now = self.shared.engine.now();
-        let due = |_, record: Record| {
-            let since = record.startable().filter(|due| *due <= now)?.max(record.asked);
-            Some(((record.spec.tenant, record.spec.kind.name, record.spec.priority), since))
+        let (now, mut classes) = (self.shared.engine.now(), BTreeMap::new());
+        let read = async {
+            let _pass = self.shared.enter()?;
+            for state in [State::Ready, State::InLine, State::Held, State::Delayed, State::Retrying] {
+                let is_timed = matches!(state, State::Delayed | State::Retrying);
+                let visit = self.shared.each_task(state, |task| {
+                    let since = if is_timed { task.head.at } else { task.head.since };
+                    if is_timed && since > now {
+                        return false;
+                    }
+                    let class = (task.spec.tenant, task.spec.kind, task.spec.priority);
+                    let (tasks, oldest) = classes.entry(class).or_insert((0, 0));
+                    (*tasks, *oldest) = (*tasks + 1, now.saturating_sub(since).max(*oldest));
+                    true
+                });
+                visit.await?;
+            }
+            Ok(())
         };
-        let due =
-            self.search(usize::MAX, due).await.map_err(|error| error.at("pool.backlog", self.name()))?;
-        let mut classes = BTreeMap::new();
-        for (class, since) in due {
-            let (tasks, oldest) = classes.entry(class).or_insert((0, 0));
-            (*tasks, *oldest) = (*tasks + 1, now.saturating_sub(since).max(*oldest));
-        }
+        read.await.map_err(|error: crate::error::Error| error.at("pool.backlog", self.name()))?;
         let backlogs = classes.into_iter().map(|((tenant, kind, priority), (tasks, oldest))| Backlog {
             tenant: tenant.into(),
             kind: kind.into(),

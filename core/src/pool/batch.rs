@@ -1,22 +1,18 @@
 //! Many tasks that are added together, and a task that starts when all of them have ended.
 
 use bytes::Bytes;
-use smol_str::format_smolstr;
 
+use super::enqueue::NewTasks;
 use super::options::TaskOptions;
-use super::patience::with_room;
-use super::shared::error;
 use super::{Pool, Task};
 use crate::error::{Error, Result};
 use crate::limits::{CALL, PARTS};
-use crate::model::pool::assign::slot_of;
-use crate::model::pool::cells::Verdict;
-use crate::model::pool::fence::Fence;
-use crate::model::pool::job::{Batch as Part, Record, Spec};
-use crate::model::pool::visit::{add_all, as_owner};
-use crate::model::pool::{JobId, Refused, SlotId};
-use crate::retry::Attempts;
-use crate::time;
+use crate::model::pool::TaskId;
+use crate::model::pool::command::{Add, Command, Reply};
+use crate::model::pool::records::Spec;
+use crate::model::pool::task::{self, Options};
+use crate::model::pool::wire::Wire;
+use crate::model::pool::keys;
 
 /// Options of tasks that are added together.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
@@ -37,7 +33,8 @@ impl BatchOptions {
     }
 
     /// Adds a task that starts when all tasks of the batch have ended. Its handler gets from
-    /// [`Job::batch`](super::Job::batch) how many of them succeeded and failed.
+    /// [`Job::batch`](super::Job::batch) how many of them succeeded and failed, and from
+    /// [`Job::results`](super::Job::results) what they returned.
     #[must_use]
     pub fn then(mut self, kind: impl Into<String>, payload: impl Into<Bytes>) -> Self {
         self.then = Some((kind.into(), payload.into()));
@@ -63,20 +60,6 @@ pub struct BatchCounts {
     pub succeeded: u64,
     /// How many were given up or cancelled.
     pub failed: u64,
-}
-
-/// A new task that has no unique name and waits for no others.
-pub(super) struct NewTask {
-    id: JobId,
-    record: Record,
-    /// What decides its slot, unless it has a key.
-    place_by: JobId,
-}
-
-impl NewTask {
-    pub(super) fn new(now: u64, id: JobId, spec: Spec) -> Self {
-        Self { place_by: id.clone(), id, record: Record::new(now, 0, spec, false) }
-    }
 }
 
 impl Pool {
@@ -112,97 +95,46 @@ impl Pool {
         payloads: impl IntoIterator<Item = P>,
         options: BatchOptions,
     ) -> Result<Batch> {
-        let payloads: Vec<Bytes> = payloads.into_iter().map(Into::into).collect();
-        let add = || async {
+        let payloads = payloads.into_iter().map(Into::into).collect();
+        let added = async {
             let _pass = self.shared.enter()?;
-            let (is_named, has_end) = (options.task.id.is_some(), options.then.is_some());
-            let mut new = self.batch(kind, payloads.clone(), options.clone())?;
-            let mut tasks = self.add_many(&mut new, is_named, None).await?;
-            let last = if has_end { tasks.pop() } else { None };
-            Ok(Batch { tasks, last })
+            let new = self.prepare(kind, payloads, options.task)?;
+            let (count, bytes) = (new.payloads.len(), new.payloads.iter().map(Bytes::len).sum::<usize>());
+            if count == 0 || count > PARTS || bytes > CALL {
+                return Err(Error::invalid(format!(
+                    "a batch has 1 to {PARTS} tasks with {CALL} bytes in all, and not {count} with {bytes}: make several"
+                )));
+            }
+            if new.options.unique.is_some() || !new.options.after.is_empty() {
+                return Err(Error::invalid("a task of a batch has no unique name, and waits for no others"));
+            }
+            self.add_batch(&new, options.then).await
         };
-        with_room(options.task.wait_for_room, add)
-            .await
-            .map_err(|error: Error| error.at("pool.enqueue_many", self.name()))
+        added.await.map_err(|error| error.at("pool.enqueue_many", self.name()))
     }
 
-    /// The tasks of a batch, and at last the one that waits for their end.
-    fn batch(&self, kind: &str, payloads: Vec<Bytes>, options: BatchOptions) -> Result<Vec<NewTask>> {
-        let (count, bytes) = (payloads.len(), payloads.iter().map(Bytes::len).sum::<usize>());
-        if count == 0 || count > PARTS || bytes > CALL {
-            let message = format!(
-                "a batch has 1 to {PARTS} tasks with {CALL} bytes in all, and not {count} with {bytes}: make several"
-            );
-            return Err(Error::invalid(message));
+    async fn add_batch(&self, new: &NewTasks, then: Option<(String, Bytes)>) -> Result<Batch> {
+        let name = new.options.id.as_deref().map_or_else(|| self.shared.new_name(), Into::into);
+        let id = |suffix: &dyn std::fmt::Display| task::id(&new.options.tenant, &format!("{name}-{suffix}"));
+        let mut ids: Vec<TaskId> = (0..new.payloads.len()).map(|number| id(&number)).collect();
+        let mut add = self.command(new, &ids, false);
+        if let Some((kind, payload)) = then {
+            let mut options = TaskOptions::default().tenant(&new.options.tenant);
+            options.headers.clone_from(&new.options.headers);
+            let last = self.prepare(&kind, vec![payload], options)?;
+            let body = Options { batch: ids.len() as u32, ..last.options.stored() };
+            let spec = Spec { ends_batch: true, ..self.template(&last, false).spec };
+            add = Add { last: id(&"then"), last_spec: spec.encode(), last_body: body.body(&last.payloads[0]), ..add };
+            ids.push(add.last.clone());
         }
-        let BatchOptions { task, then } = options;
-        if task.unique.is_some() || !task.after.is_empty() {
-            return Err(Error::invalid("a task of a batch has no unique name, and waits for no others"));
+        let has_last = !add.last.is_empty();
+        if let Reply::Existing(_) = self.add(new, Command::Add(add)).await? {
+            // The batch was added in format 2, and has the ids of that format.
+            let aliases = self.shared.get(&ids.iter().map(|id| keys::alias(&**id)).collect::<Vec<_>>()).await?;
+            ids = ids.into_iter().zip(aliases).map(|(id, old)| old.map_or(id, |old| keys::text(&old))).collect();
         }
-        let id = task.id.clone().map_or_else(|| self.shared.new_id(), JobId::from);
-        let now = self.shared.engine.now();
-        let end = then.as_ref().map(|(kind, payload)| {
-            let options = TaskOptions::default().tenant(task.tenant.clone());
-            let spec = self.spec(kind, payload.clone(), options)?;
-            let batch = Some(Part::End(id.to_string(), count as u64));
-            let end = NewTask::new(now, format_smolstr!("{id}-then"), Spec { batch, ..spec });
-            Ok(NewTask { place_by: id.clone(), ..end })
-        });
-        let part = |(number, payload): (usize, Bytes)| {
-            let spec = self.spec(kind, payload, task.clone())?;
-            let spec = Spec { batch: then.is_some().then(|| Part::Part(id.to_string())), ..spec };
-            Ok(NewTask::new(now, format_smolstr!("{id}-{number}"), spec))
-        };
-        payloads.into_iter().enumerate().map(part).chain(end).collect()
-    }
-
-    /// Adds new tasks that have no unique names and wait for no others: all or none. `is_named` says whether they may be there already.
-    /// With an `owner`, they are added only if that still owns its slot.
-    pub(super) async fn add_many(
-        &self,
-        new: &mut [NewTask],
-        mut is_named: bool,
-        owner: Option<Fence>,
-    ) -> Result<Vec<Task>> {
-        let mut attempts = Attempts::until(time::now() + self.shared.timeout);
-        loop {
-            let groups = self.shared.groups();
-            for NewTask { record, .. } in &mut *new {
-                record.spec.metered = groups.metered(&record.spec);
-            }
-            let new = &*new;
-            let tenant = new.first().map_or("", |new| &new.record.spec.tenant);
-            let mut places = groups.places(tenant).into_iter();
-            let tasks = |place| new.iter().map(move |new| self.placed(new, &place)).collect::<Vec<Task>>();
-            let now = places.next().map(tasks).unwrap_or_default();
-            for before in places.filter(|_| is_named) {
-                let before = tasks(before);
-                let Some(first) = before.first() else { continue };
-                if Box::pin(self.shared.job(first.slot, &first.id)).await?.is_some() {
-                    return Ok(before); // the tenant had another group when they were added
-                }
-            }
-            let jobs = now.iter().zip(new).map(|(task, new)| (task.slot, &new.id, &new.record));
-            let write = add_all(jobs, groups.version());
-            let write = write.ok_or_else(|| Error::internal("there are no tasks to add"))?;
-            let write = if let Some(fence) = owner { as_owner(write, fence) } else { write };
-            let limits: Vec<_> = write.counts.iter().map(|count| count.name.clone()).collect();
-            match attempts.make("the answer", self.shared.link.write(write)).await? {
-                Some(Verdict::Done(_) | Verdict::There) => return Ok(now),
-                Some(Verdict::Limited(at, until, freed)) => {
-                    let name = limits.into_iter().nth(at).unwrap_or_default();
-                    return Err(error(&Refused::Limited { name, until, freed }));
-                }
-                Some(Verdict::Fenced) => return Err(error(&Refused::Fenced)),
-                Some(Verdict::Moved) => drop(Box::pin(self.shared.look()).await?),
-                _ => {}
-            }
-            is_named = true; // an attempt may have added them
-        }
-    }
-
-    fn placed(&self, new: &NewTask, place: &std::ops::Range<SlotId>) -> Task {
-        let name = new.record.spec.key.as_deref().unwrap_or(&new.place_by);
-        Task { shared: self.shared.clone(), slot: slot_of(name, place), id: new.id.clone() }
+        let mut tasks: Vec<Task> = ids.into_iter().map(|id| self.handle(id)).collect();
+        let last = if has_last { tasks.pop() } else { None };
+        Ok(Batch { tasks, last })
     }
 }

@@ -1,28 +1,53 @@
-//! Asking for tasks.
+//! Adding tasks.
+
+use std::sync::Arc;
 
 use bytes::Bytes;
 use tracing::Instrument;
 
 use super::Pool;
-use super::batch::NewTask;
 use super::options::{TaskOptions, check_name};
 use super::patience::with_room;
-use super::place::Placed;
 use super::task::Task;
-use crate::error::{Error, Result};
+use crate::error::{Error, ErrorKind, Result};
+use crate::limits::PARTS;
 use crate::model::pool::assign::slot_of;
-use crate::model::pool::fence::Fence;
-use crate::model::pool::job::{Kind, Spec};
-use crate::model::pool::{JobId, SlotId};
+use crate::model::pool::command::{Add, Claim, Command, OnTaken, Reply};
+use crate::model::pool::records::{Routing, Spec};
+use crate::model::pool::retry::UsedUp;
+use crate::model::pool::task::{self, Template};
+use crate::model::pool::{NEVER, TaskId};
 use crate::rt::span;
 use crate::time;
 
-/// A task that is to be added.
-enum Wanted {
-    /// Nothing has to be read for it. `is_named` says whether the caller has chosen its id.
-    Plain { new: Box<NewTask>, is_named: bool },
-    /// It has a unique name, or waits for other tasks.
-    Tied(Box<Placed>),
+/// Tasks that are about to be added: see [`Pool::before_enqueue`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct NewTasks {
+    /// Their kind.
+    pub kind: String,
+    /// Their options.
+    pub options: TaskOptions,
+    pub(super) payloads: Vec<Bytes>,
+}
+
+impl NewTasks {
+    /// Their payloads, one for each task.
+    pub fn payloads(&mut self) -> &mut [Bytes] {
+        &mut self.payloads
+    }
+}
+
+type Hook = Arc<dyn Fn(&mut NewTasks) -> Result<()> + Send + Sync>;
+
+/// What sees new tasks before they are added.
+#[derive(Clone, Default)]
+pub(crate) struct Middleware(Vec<Hook>);
+
+impl std::fmt::Debug for Middleware {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(out, "Middleware({})", self.0.len())
+    }
 }
 
 impl Pool {
@@ -31,7 +56,7 @@ impl Pool {
     /// *Errors*: `Invalid` for an empty kind or a payload over the client's `max_value`; `Closed`, `Timeout`,
     /// `Unavailable`. *Consistency*: when this returns, the task is stored until it has ended. If the error
     /// says `maybe_applied`, call it again with the same [id](TaskOptions::id). *Cost*: one round trip, which
-    /// concurrent calls share; about 110 bytes at the engine, plus the payload.
+    /// concurrent calls share; about 400 bytes at the engine, plus the payload.
     ///
     /// ```
     /// # let runtime = tokio::runtime::Runtime::new()?;
@@ -56,119 +81,118 @@ impl Pool {
     /// As [`Pool::enqueue`], with a key, a tenant, a delay and other options.
     ///
     /// *Errors*: as [`Pool::enqueue`]; `Invalid` for an option out of its limits; `Conflict` if its
-    /// [unique](TaskOptions::unique) name is taken. *Cost*: up to three more round trips if its unique
-    /// name is in use.
+    /// [unique](TaskOptions::unique) name is taken; `NotFound` if a task that it comes [after](TaskOptions::after)
+    /// is not kept any more.
     pub async fn enqueue_with(
         &self,
         kind: &str,
         payload: impl Into<Bytes>,
         options: TaskOptions,
     ) -> Result<Task> {
-        let (payload, span) = (payload.into(), span("pool.enqueue", self.name()));
-        let asked = if options.wait_for_room.is_zero() {
-            self.want(kind, payload, options, None).instrument(span).await
-        } else {
-            let add = || self.want(kind, payload.clone(), options.clone(), None);
-            // Boxed, so that the future of a plain enqueue does not grow.
-            Box::pin(with_room(options.wait_for_room, add)).instrument(span).await
+        let added = async {
+            let _pass = self.shared.enter()?;
+            self.add_one(self.prepare(kind, vec![payload.into()], options)?, false, Claim::default()).await
         };
-        asked.map_err(|error| error.at("pool.enqueue", self.name()))
+        added.instrument(span("pool.enqueue", self.name())).await.map_err(|error| error.at("pool.enqueue", self.name()))
     }
 
-    /// Adds a task for a handler, if `owner` still owns the slot of the handler's task.
-    pub(super) async fn enqueue_child(
-        &self,
-        owner: Fence,
-        kind: &str,
-        payload: Bytes,
-        options: TaskOptions,
-    ) -> Result<Task> {
-        if options.unique.is_some() || !options.after.is_empty() {
-            return Err(Error::invalid(
-                "a child task has no unique name, and waits for no others: give it an id, or a key",
-            ));
-        }
-        with_room(options.wait_for_room, || self.want(kind, payload.clone(), options.clone(), Some(owner)))
-            .await
+    /// The pool with middleware: `hook` sees every task, resident and schedule that is added through it, or by the handlers of its
+    /// workers. It can change them, or refuse them with an error. Hooks run in the order in which they were added.
+    ///
+    /// ```
+    /// # let runtime = tokio::runtime::Runtime::new()?;
+    /// # runtime.block_on(async {
+    /// let pool = ponos::Ponos::open("memory://").await?.pool("mails").await?.before_enqueue(|new| {
+    ///     new.options.headers.push(("origin".into(), "shop".into()));
+    ///     Ok(())
+    /// });
+    /// pool.enqueue("welcome", "ann").await?;
+    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    #[must_use]
+    pub fn before_enqueue(mut self, hook: impl Fn(&mut NewTasks) -> Result<()> + Send + Sync + 'static) -> Self {
+        self.middleware.0.push(Arc::new(hook));
+        self
     }
 
-    /// Adds a task. The future of the usual case is kept small: it is moved several times in each call.
-    fn want(
-        &self,
-        kind: &str,
-        payload: Bytes,
-        options: TaskOptions,
-        owner: Option<Fence>,
-    ) -> impl Future<Output = Result<Task>> {
-        let wanted = self.wanted(kind, payload, options);
-        async move {
-            // Handlers go on while their pool closes, and closing waits for them.
-            let _pass = owner.is_none().then(|| self.shared.enter()).transpose()?;
-            match wanted? {
-                Wanted::Tied(placed) => Box::pin(self.add(*placed)).await,
-                Wanted::Plain { mut new, is_named } => {
-                    let mut added = self.add_many(std::slice::from_mut(&mut new), is_named, owner).await?;
-                    added.pop().ok_or_else(|| Error::internal("nothing was added"))
-                }
-            }
-        }
-    }
-
-    fn wanted(&self, kind: &str, payload: Bytes, options: TaskOptions) -> Result<Wanted> {
-        let id = options.id.as_deref().map_or_else(|| self.shared.new_id(), JobId::from);
-        let before: Vec<Task> = options.after.iter().map(|id| self.task(id)).collect::<Result<_>>()?;
-        let is_named = options.id.is_some() || options.unique.is_some();
-        let mut spec = self.spec(kind, payload, options)?;
-        if before.is_empty() && spec.unique.is_none() {
-            let new = Box::new(NewTask::new(self.shared.engine.now(), id, spec));
-            return Ok(Wanted::Plain { new, is_named });
-        }
-        // Whatever must find it again decides where it is.
-        let unique = spec.unique.as_ref().map(|unique| &unique.name);
-        let name = spec.key.as_ref().or(unique).cloned().unwrap_or_else(|| id.to_string());
-        let slot = before.first().map(|first| first.slot);
-        let places = self.shared.groups().places(&spec.tenant);
-        let may_be = |slot: SlotId| {
-            let mut own = places.iter().filter(|place| place.contains(&slot));
-            own.any(|place| spec.key.is_none() || slot_of(&name, place) == slot)
-        };
-        if before.iter().any(|task| Some(task.slot) != slot || !may_be(task.slot)) {
-            return Err(Error::invalid(
-                "a task can wait only for tasks of its key, or for some that wait for each other, in the same group of workers",
-            ));
-        }
-        spec.after = before.into_iter().map(|task| task.id).collect();
-        Ok(Wanted::Tied(Box::new(Placed { id, spec, name, slot, is_named })))
-    }
-
-    /// What is asked for by these options.
-    pub(super) fn spec(&self, kind: &str, payload: Bytes, options: TaskOptions) -> Result<Spec> {
-        options.check()?;
+    /// Runs the middleware, and checks what it leaves.
+    pub(super) fn prepare(&self, kind: &str, payloads: Vec<Bytes>, mut options: TaskOptions) -> Result<NewTasks> {
         check_name("kind", kind)?;
-        if kind.is_empty() {
+        if options.tenant.is_empty() {
+            options.tenant = self.tenant.to_string();
+        }
+        let mut new = NewTasks { kind: kind.to_owned(), options, payloads };
+        self.middleware.0.iter().try_for_each(|hook| hook(&mut new))?;
+        new.options.check()?;
+        check_name("kind", &new.kind)?;
+        if new.kind.is_empty() {
             return Err(Error::invalid("the kind of a task must not be empty"));
         }
-        self.shared.check_size("the payload", &payload)?;
-        let now = self.shared.engine.now();
-        let due = now.saturating_add(time::whole_ms(options.delay)).max(options.not_before.unwrap_or(0));
-        Ok(Spec {
-            kind: Kind { name: kind.into(), version: options.version },
-            key: options.key,
-            at_once: options.at_once.unwrap_or(1),
-            tenant: if options.tenant.is_empty() {
-                self.tenant.as_ref().into()
-            } else {
-                options.tenant.into()
-            },
-            payload: payload.into(),
+        if new.options.after.len() > PARTS {
+            return Err(Error::invalid(format!("a task waits for at most {PARTS} others: use a batch, or several steps")));
+        }
+        new.options.after.iter().try_for_each(|id| self.task(id).map(drop))?;
+        new.payloads.iter().try_for_each(|payload| self.shared.check_size("the payload", payload))?;
+        Ok(new)
+    }
+
+    pub(super) fn template(&self, NewTasks { kind, options, .. }: &NewTasks, is_resident: bool) -> Template {
+        let key = options.key.as_deref();
+        let spec = Spec {
+            kind: kind.into(),
+            version: options.version,
+            tenant: options.tenant.as_str().into(),
             priority: options.priority,
-            due: if due > now { due } else { 0 },
-            deadline: options.expires.map(|time| now + time::whole_ms(time)),
-            time_limit: options.time_limit.map(time::whole_ms),
-            retry: options.retry,
-            unique: options.unique,
-            moves: options.moves,
+            crashes: options.retry.crashes,
+            parks: options.retry.used_up == UsedUp::Park,
+            routing: match key {
+                None => Routing::Shared,
+                Some(_) if is_resident => Routing::Resident,
+                Some(_) if options.any_worker => Routing::Ordered,
+                Some(_) => Routing::Keyed,
+            },
+            key: key.unwrap_or_default().into(),
+            slot: key.map_or(0, |key| slot_of(key, &(0..self.shared.options.slots))),
+            at_once: options.at_once.unwrap_or(1).max(1),
             ..Spec::default()
+        };
+        Template::new(spec, options.unique.as_ref())
+    }
+
+    /// The command that adds tasks with these ids.
+    pub(super) fn command(&self, new: &NewTasks, ids: &[TaskId], is_resident: bool) -> Add {
+        let (options, stored, now) = (&new.options, new.options.stored(), self.shared.engine.now());
+        let after = |time| now.saturating_add(time::whole_ms(time)).min(NEVER);
+        let delayed = if options.delay.is_zero() { 0 } else { after(options.delay) };
+        let tasks = ids.iter().cloned().zip(new.payloads.iter().map(|payload| stored.body(payload))).collect();
+        let add = self.template(new, is_resident).add(now, delayed.max(options.not_before.unwrap_or(0)), tasks);
+        let token = if add.on_taken == OnTaken::Refuse { Bytes::new() } else { self.shared.new_token() };
+        Add { deadline: options.expires.map_or(0, after), token, after: stored.after, ..add }
+    }
+
+    /// Adds one task or resident. With a `parent`, only while that run counts.
+    pub(super) async fn add_one(&self, new: NewTasks, is_resident: bool, parent: Claim) -> Result<Task> {
+        let name = new.options.id.as_deref().map_or_else(|| self.shared.new_name(), Into::into);
+        let id = task::id(&new.options.tenant, &name);
+        let add = Add { parent, ..self.command(&new, std::slice::from_ref(&id), is_resident) };
+        let explain = |error: Error| {
+            let (options, key) = (&new.options, new.options.key.as_deref().unwrap_or_default());
+            let message = match (error.kind(), &options.unique) {
+                (ErrorKind::Conflict, Some(unique)) => format!("another task has the unique name {:?}", unique.name),
+                (ErrorKind::Conflict, None) => format!("the key {key:?} has a resident already: notify it, or stop it first"),
+                (ErrorKind::NotFound, _) => "a task that it comes after is unknown, or not kept any more".to_owned(),
+                _ => return error,
+            };
+            Error::new(error.kind(), message).with_maybe_applied(error.maybe_applied())
+        };
+        Ok(match self.add(&new, Command::Add(add)).await.map_err(explain)? {
+            Reply::Existing(other) => self.handle(other),
+            _ => self.handle(id),
         })
+    }
+
+    pub(super) async fn add(&self, new: &NewTasks, command: Command) -> Result<Reply> {
+        let command = Arc::new(command);
+        with_room(new.options.wait_for_room, || self.shared.apply(command.clone())).await
     }
 }

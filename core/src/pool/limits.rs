@@ -1,16 +1,16 @@
 //! What tenants, kinds of tasks, keys and the pool may have: limits, pauses and weights, and how much there is of each.
 
-use smol_str::SmolStr;
+use bytes::Bytes;
 
 use super::Pool;
-use super::board::{self, Nodes};
-use super::options::check_name;
-use crate::error::{Error, ErrorKind, Result};
-use crate::model::pool::job::Kind;
-use crate::model::pool::limit::{self, Limit};
-
-/// How many limits of keys and of the pool there may be: every client has a copy of their names.
-const ON_DEMAND: usize = 1_000;
+use super::options::{check_group, check_name};
+use crate::error::{Error, Result};
+use crate::model::pool::command::Command;
+use crate::model::pool::keys::{self, Key};
+use crate::model::pool::limit::Limit;
+use crate::model::pool::records::Account;
+use crate::model::pool::store::Table;
+use crate::model::pool::wire::Wire;
 
 /// What a limit applies to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,22 +39,19 @@ pub struct Count {
 }
 
 impl Whose {
-    fn limit(&self) -> SmolStr {
+    fn key(&self) -> Key {
         match self {
-            Self::Tenant(name) => limit::tenant(name),
-            Self::Kind(name) => limit::kind(&Kind { name: name.into(), version: 0 }),
-            Self::Key(key) => limit::key(key),
-            Self::Pool => limit::POOL,
+            Self::Tenant(name) => keys::tenant_limit(name),
+            Self::Kind(name) => keys::kind_limit(name),
+            Self::Key(key) => keys::key_limit(key),
+            Self::Pool => keys::POOL.to_vec(),
         }
     }
 
-    fn read(limit: &str) -> Option<Self> {
-        let (kind, name) = limit.split_once('/')?;
-        match kind {
-            "tenant" => Some(Self::Tenant(name.to_owned())),
-            "kind" => Some(Self::Kind(name.to_owned())),
-            _ => None,
-        }
+    pub(super) fn of_key(key: &[u8]) -> Option<Self> {
+        let (letter, name) = key.split_first()?;
+        let name = String::from_utf8_lossy(name).into_owned();
+        [Self::Tenant(name.clone()), Self::Kind(name.clone()), Self::Key(name), Self::Pool].into_iter().find(|whose| whose.key()[0] == *letter)
     }
 }
 
@@ -63,10 +60,10 @@ impl Pool {
     /// starts, how many may wait, and whether any may start at all. The weight of a tenant is its share,
     /// relative to the others.
     ///
-    /// *Errors*: `Limited` if 1,000 keys have limits; `Invalid`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: workers hear of it within
-    /// milliseconds after this returns, and start nothing more that exceeds it; running tasks continue. A task
-    /// that waits because of a limit uses up no retries. If too many tasks wait already, a new one is refused
-    /// with `Limited`. *Cost*: two round trips.
+    /// *Errors*: `Invalid`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: when this returns, no worker starts
+    /// anything that exceeds it; running tasks continue. The same limit again changes nothing. A task that waits
+    /// because of a limit uses up no retries. If too many tasks wait already, a new one is refused with
+    /// `Limited`. *Cost*: one round trip.
     ///
     /// ```
     /// # let runtime = tokio::runtime::Runtime::new()?;
@@ -81,7 +78,6 @@ impl Pool {
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub async fn limit(&self, whose: &Whose, limit: Limit) -> Result<()> {
-        let name = whose.limit();
         let set = async {
             let _pass = self.shared.enter()?;
             match whose {
@@ -89,34 +85,42 @@ impl Pool {
                 Whose::Pool if limit == (Limit { waiting: limit.waiting, ..Limit::default() }) => {}
                 Whose::Pool => return Err(Error::invalid("a whole pool limits only how many tasks wait")),
             }
-            let nodes = Nodes::default();
-            let change = board::change(&*self.shared.link, None, &nodes, |store| {
-                store.set_limit(&name, limit);
-                if store.groups().limits_on_demand() > ON_DEMAND {
-                    let message =
-                        format!("the pool has {ON_DEMAND} limits of keys: remove some, or limit tenants");
-                    return Err(Error::new(ErrorKind::Limited, message));
-                }
-                Ok(())
-            });
-            self.shared.answer(change).await.map(drop)
+            self.shared.apply(Command::Limit((whose.key().into(), limit.bounds()))).await.map(drop)
         };
         set.await.map_err(|error| error.at("pool.limit", self.name()))
     }
 
-    /// How many jobs each tenant and each kind has that has any.
+    /// Assigns a tenant to a group of workers: from now on only workers with this
+    /// [group](super::WorkOptions::group) run its new tasks and residents, also those of its schedules.
+    ///
+    /// The tasks and residents that it has already stay with the group that it had. If the group has no workers,
+    /// tasks wait for one, and [`Pool::counts`] shows how many. The group `default` serves all tenants that were
+    /// never assigned.
+    ///
+    /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Consistency*: when this returns, no
+    /// program adds a task of the tenant to another group. *Cost*: one round trip.
+    pub async fn assign_tenant(&self, tenant: &str, group: &str) -> Result<()> {
+        let assigned = async {
+            let _pass = self.shared.enter()?;
+            check_name("tenant", tenant)?;
+            check_group(group)?;
+            self.shared.apply(Command::Assign((tenant.into(), group.into()))).await.map(drop)
+        };
+        assigned.await.map_err(|error: Error| error.at("pool.assign_tenant", self.name()))
+    }
+
+    /// How many tasks each tenant and each kind has that has any.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
     pub async fn counts(&self) -> Result<Vec<Count>> {
         let counts = async {
             let _pass = self.shared.enter()?;
-            let meters = self.shared.link.meters();
-            let meters = self.shared.answer(meters).await?;
-            let count = |(name, meter): (SmolStr, limit::Meter)| {
-                let (waiting, running) = (meter.waiting, meter.running);
-                Some(Count { whose: Whose::read(&name)?, waiting, running }).filter(|_| waiting + running > 0)
+            let count = |(key, account): (Bytes, Bytes)| {
+                let whose = Whose::of_key(&key).filter(|whose| matches!(whose, Whose::Tenant(_) | Whose::Kind(_)))?;
+                let Account { waiting, running, .. } = Account::decode(account)?;
+                (waiting + running > 0).then_some(Count { whose, waiting, running })
             };
-            let mut counts: Vec<Count> = meters.into_iter().filter_map(count).collect();
+            let mut counts: Vec<Count> = self.shared.table(Table::Accounts).await?.into_iter().filter_map(count).collect();
             counts.sort_by(|one, other| one.whose.cmp(&other.whose));
             Ok(counts)
         };

@@ -14,12 +14,9 @@
 //! the death of its worker (*at least once*), but only the result of one run counts. If a worker dies or
 //! leaves, that does not count as a retry.
 //!
-//! Each key belongs to one of the pool's slots, and each slot to one worker. When a worker joins or leaves,
-//! only the slots that it gets or had are moved.
-//!
-//! Workers of one pool can have handlers for different kinds. If the slot of a task belongs to a worker that has
-//! no handler for it, the slot moves to one that has, as soon as nothing runs in it. So if some tasks take
-//! minutes and others must start at once, use two pools.
+//! A task without a key waits in a shared queue, and the next worker with room claims it. The tasks and the
+//! resident of a key go to the key's worker, among those that have a handler for their kind. When a worker joins
+//! or leaves, only its share of the keys moves, and no running task is cancelled for that.
 //!
 //! **Groups of workers.** A worker works for one [group](WorkOptions::group), and each tenant is served by one:
 //! `default`, unless it was [assigned](Pool::assign_tenant) to another. So a large customer can have workers of
@@ -27,35 +24,37 @@
 
 mod backlog;
 mod batch;
-mod board;
 mod enqueue;
+mod info;
 mod limits;
 mod options;
 mod patience;
-mod place;
+mod reads;
 mod reconcile;
 mod resident;
 mod schedule;
 mod shared;
 mod task;
-mod unreadable;
+mod waiters;
 pub(crate) mod worker;
 mod workers;
 mod zones;
 
 pub use crate::model::pool::cron::ClockChanges;
-pub use crate::model::pool::job::{Moves, Taken, Unique, While};
 pub use crate::model::pool::limit::{Limit, Rate};
 pub use crate::model::pool::retry::{Retry, UsedUp};
 pub use crate::model::pool::schedule::{CatchUp, Overlap};
+pub use crate::model::pool::task::{Moves, Taken, Unique, While};
 pub use backlog::Backlog;
 pub use batch::{Batch, BatchCounts, BatchOptions};
 pub use limits::{Count, Whose};
-pub use options::{PoolOptions, TaskOptions, WorkOptions};
+pub use options::{KindOptions, PoolOptions, TaskOptions, WorkOptions};
 pub use reconcile::Reconciled;
 pub use schedule::{ScheduleInfo, ScheduleOptions, When};
-pub use task::{Task, TaskInfo, TaskState};
-pub use worker::{Done, Handlers, Job, Letter, Resident, Turn, Worker};
+pub use task::Task;
+pub use info::{TaskInfo, TaskState};
+pub use enqueue::NewTasks;
+pub use worker::{Done, Handlers, Job, Letter, Next, Resident, Turn, Worker};
 pub use workers::WorkerInfo;
 
 pub(crate) use shared::Shared;
@@ -68,6 +67,7 @@ pub struct Pool {
     pub(crate) shared: Arc<Shared>,
     /// Whose tasks, residents and schedules its calls are about, unless they say it.
     pub(crate) tenant: Arc<str>,
+    pub(crate) middleware: enqueue::Middleware,
 }
 
 impl Pool {
@@ -75,6 +75,24 @@ impl Pool {
     #[must_use]
     pub fn name(&self) -> &str {
         &self.shared.id.name
+    }
+
+    /// The pool as a tenant uses it: tasks, residents and schedules are those of this tenant. Each tenant has its
+    /// own ids, keys and names. *Cost*: none.
+    ///
+    /// ```
+    /// # let runtime = tokio::runtime::Runtime::new()?;
+    /// # runtime.block_on(async {
+    /// let client = ponos::Ponos::open("memory://").await?;
+    /// let acme = client.pool("feeds").await?.for_tenant("acme");
+    /// acme.dispatch("feed", "prices", "").await?;
+    /// acme.notify("prices", "refresh").await?;
+    /// client.close().await;
+    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    #[must_use]
+    pub fn for_tenant(&self, tenant: &str) -> Self {
+        Self { tenant: tenant.into(), ..self.clone() }
     }
 
     /// Closes the pool in this client. Its workers take no new tasks; running tasks may finish within the

@@ -2,21 +2,25 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
+
 use crate::error::{Error, Result};
 use crate::model::name;
-use crate::model::pool::SlotId;
 use crate::model::pool::assign::SLOTS;
-use crate::model::pool::backlog::{Keep, Retention};
-use crate::model::pool::holding::Moving;
-use crate::model::pool::job::{Moves, Taken, Unique, While};
+use crate::model::pool::command::Keep;
+use crate::model::pool::records::Settings;
 use crate::model::pool::retry::{Retry, UsedUp};
+use crate::model::pool::task::{DEFAULT_GROUP, Moves, Options, Taken, Unique, While};
+use crate::model::pool::{NEVER, SlotId};
 use crate::time;
 
 /// The longest name of a kind, key, tenant or id, in bytes.
 const MAX_NAME: usize = 200;
 
-/// The group of workers that a pool has from the beginning. It serves tenants that nobody has assigned.
-pub(super) const GROUP: &str = "default";
+/// How many bytes the headers of a task may have, with their names.
+const MAX_HEADERS: usize = 16 << 10;
+
+const DAY: Duration = Duration::from_secs(86_400);
 
 /// The shortest and the longest lease.
 const LEASES: std::ops::RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(300);
@@ -25,7 +29,7 @@ const LEASES: std::ops::RangeInclusive<Duration> = Duration::from_secs(1)..=Dura
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PoolOptions {
-    /// Into how many slots its keys are divided. A power of two; more workers than slots have nothing to do.
+    /// Into how many slots its keys are divided. A power of two; each slot has one worker for each kind.
     /// Default: 1,024.
     pub slots: SlotId,
     /// How long a worker keeps its tasks without a heartbeat. Default: 5 s.
@@ -63,6 +67,10 @@ impl PoolOptions {
         self
     }
 
+    pub(super) fn settings(&self) -> Settings {
+        Settings { slots: self.slots, lease: time::whole_ms(self.lease), codec: self.codec.as_str().into() }
+    }
+
     /// Each with its value, as an error says them.
     pub(crate) fn listed(&self) -> [(&'static str, String); 3] {
         let lease = format!("{:?}", self.lease);
@@ -84,10 +92,12 @@ impl PoolOptions {
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub struct TaskOptions {
-    /// Its id. Enqueued again with the same id, it is the same task. Default: a random one.
+    /// Its id. Enqueued again by its tenant with the same id, it is the same task. Default: a random one.
     pub id: Option<String>,
     /// Tasks with the same key run one after the other, in the order in which they were enqueued, whatever their priority.
     pub key: Option<String>,
+    /// Whether its key only orders it, so that any worker may run it. Default: it runs on the key's worker.
+    pub any_worker: bool,
     /// How many tasks of its key may run at the same time. Default: 1.
     pub at_once: Option<u32>,
     /// Its tenant. Tenants share the workers fairly.
@@ -108,13 +118,18 @@ pub struct TaskOptions {
     pub retry: Retry,
     /// A name that only one task may have at a time.
     pub unique: Option<Unique>,
-    /// Ids of tasks that have to be done first. They must have the same key, or wait for the first of them
-    /// themselves.
+    /// Ids of tasks that have to be done first. Its handler gets their [results](super::Job::results).
     pub after: Vec<String>,
-    /// When it may move to another worker while it runs, because workers have come or gone. Default: always.
+    /// When a running resident may move to another worker, because workers have come or gone. Default: always.
     pub moves: Moves,
     /// How long the call waits if too many tasks wait already, before it fails with `Limited`. Default: not at all.
     pub wait_for_room: Duration,
+    /// Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+    pub headers: Vec<(String, Bytes)>,
+    /// Whether its result is kept for [`Task::result`](super::Task::result). Default: as its kind says, or yes.
+    pub keep_result: Option<bool>,
+    /// Whether the retries and the backoff were set, even if to their usual values. Then the defaults of its kind do not apply.
+    is_set: (bool, bool),
 }
 
 impl TaskOptions {
@@ -192,15 +207,16 @@ impl TaskOptions {
     /// Sets how often it is retried after a failure (default 5).
     #[must_use]
     pub const fn retries(mut self, failures: u32) -> Self {
-        self.retry.limit = failures;
+        (self.retry.limit, self.is_set.0) = (failures, true);
         self
     }
 
     /// Sets the pause after the first failure and the longest pause. Pauses double in between (default 1 s to
-    /// 5 min).
+    /// 5 min). Jitter shortens each by up to half, but none is shorter than the first.
     #[must_use]
     pub fn backoff(mut self, first: Duration, longest: Duration) -> Self {
         (self.retry.first, self.retry.longest) = (time::whole_ms(first), time::whole_ms(longest));
+        self.is_set.1 = true;
         self
     }
 
@@ -220,10 +236,8 @@ impl TaskOptions {
         self
     }
 
-    /// Sets when it may move to another worker while it runs.
-    ///
-    /// A task that does not move also keeps the tasks with which it shares a slot on its worker. When its worker closes, it
-    /// moves in any case.
+    /// Sets when a running resident may move to another worker. When its worker closes, it moves in any case. A
+    /// running task never moves.
     #[must_use]
     pub const fn moves(mut self, when: Moves) -> Self {
         self.moves = when;
@@ -244,15 +258,116 @@ impl TaskOptions {
         self
     }
 
+    /// Lets any worker run it, still in the order of its key.
+    #[must_use]
+    pub const fn any_worker(mut self) -> Self {
+        self.any_worker = true;
+        self
+    }
+
+    /// Adds a header. It replaces one of the same name.
+    #[must_use]
+    pub fn header(mut self, name: &str, value: impl Into<Bytes>) -> Self {
+        self.headers.push((name.to_owned(), value.into()));
+        self
+    }
+
+    /// Sets whether its result is kept.
+    #[must_use]
+    pub const fn keep_result(mut self, keep: bool) -> Self {
+        self.keep_result = Some(keep);
+        self
+    }
+
+    /// What its worker needs of these options.
+    pub(super) fn stored(&self) -> Options {
+        let (retry, usual) = (self.retry, Retry::default());
+        let backoff = (retry.first, retry.longest);
+        Options {
+            retries: (self.is_set.0 || retry.limit != usual.limit).then_some(retry.limit),
+            backoff: (self.is_set.1 || backoff != (usual.first, usual.longest)).then_some(backoff),
+            time_limit: self.time_limit.map(time::whole_ms),
+            headers: self.headers.iter().map(|(name, value)| (name.clone(), value.to_vec())).collect(),
+            keep_result: self.keep_result,
+            moves: self.moves,
+            after: self.after.iter().map(Into::into).collect(),
+            batch: 0,
+        }
+    }
+
     pub(super) fn check(&self) -> Result<()> {
-        if let Some(time) = self.time_limit.filter(|time| *time < Duration::from_millis(1)) {
-            return Err(Error::invalid(format!("time_limit={time:?} must be 1ms or longer")));
+        check_time_limit(self.time_limit)?;
+        let bytes: usize = self.headers.iter().map(|(name, value)| name.len() + value.len()).sum();
+        if bytes > MAX_HEADERS {
+            return Err(Error::invalid(format!("the headers have {bytes} bytes and the limit is {MAX_HEADERS}")));
         }
         let unique = self.unique.as_ref().map(|unique| ("unique", unique.name.as_str()));
         let names =
             [("id", self.id.as_deref()), ("key", self.key.as_deref()), ("tenant", Some(&*self.tenant))];
         let names = names.into_iter().filter_map(|(what, name)| Some((what, name?)));
         names.chain(unique).try_for_each(|(what, name)| check_name(what, name))
+    }
+}
+
+fn check_time_limit(limit: Option<Duration>) -> Result<()> {
+    match limit.filter(|time| *time < Duration::from_millis(1)) {
+        Some(time) => Err(Error::invalid(format!("time_limit={time:?} must be 1ms or longer"))),
+        None => Ok(()),
+    }
+}
+
+/// Defaults for the tasks of a kind, given with its [handler](super::Handlers::defaults). A task's own options come first.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub struct KindOptions {
+    /// How often a task is retried.
+    pub retries: Option<u32>,
+    /// The pause after the first failure, and the longest pause.
+    pub backoff: Option<(Duration, Duration)>,
+    /// How long one attempt may run.
+    pub time_limit: Option<Duration>,
+    /// Whether results are kept.
+    pub keep_result: Option<bool>,
+}
+
+impl KindOptions {
+    /// Sets how often a task is retried.
+    #[must_use]
+    pub const fn retries(mut self, failures: u32) -> Self {
+        self.retries = Some(failures);
+        self
+    }
+
+    /// Sets the pause after the first failure and the longest pause.
+    #[must_use]
+    pub const fn backoff(mut self, first: Duration, longest: Duration) -> Self {
+        self.backoff = Some((first, longest));
+        self
+    }
+
+    /// Sets how long one attempt may run.
+    #[must_use]
+    pub const fn time_limit(mut self, time: Duration) -> Self {
+        self.time_limit = Some(time);
+        self
+    }
+
+    /// Sets whether results are kept.
+    #[must_use]
+    pub const fn keep_result(mut self, keep: bool) -> Self {
+        self.keep_result = Some(keep);
+        self
+    }
+
+    pub(super) fn stored(&self) -> Result<Options> {
+        check_time_limit(self.time_limit)?;
+        Ok(Options {
+            retries: self.retries,
+            backoff: self.backoff.map(|(first, longest)| (time::whole_ms(first), time::whole_ms(longest))),
+            time_limit: self.time_limit.map(time::whole_ms),
+            keep_result: self.keep_result,
+            ..Options::default()
+        })
     }
 }
 
@@ -278,19 +393,20 @@ pub(super) fn check_group(group: &str) -> Result<()> {
 pub struct WorkOptions {
     /// How many tasks it runs at the same time. Default: 64.
     pub concurrency: usize,
-    /// Its share of the pool, relative to the other workers. Default: 1.
+    /// Its share of the keys, and of the tasks while several workers have room. Default: 1.
     pub weight: u32,
-    /// How long running tasks may continue when they should move to another worker, before they are stopped.
+    /// How long handlers may continue when the worker closes, or a resident has to move or stop.
     /// Default: 30 s.
     pub grace: Duration,
     /// The group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see
     /// [`Pool::assign_tenant`](super::Pool::assign_tenant). Default: `default`.
     pub group: String,
-    /// How many tasks that are done or cancelled it keeps in each slot, with their results: the newest ones. Default: 100.
+    /// How many tasks that are done or cancelled the pool keeps for each of its slots, with their results: the newest ones.
+    /// Default: 100, which is 102,400 in all.
     pub keep_done: usize,
     /// How long it keeps them. Default: one day.
     pub keep_done_for: Duration,
-    /// How many dead letters it keeps in each slot: the newest ones. Default: 1,000.
+    /// How many dead letters it keeps for each slot: the newest ones. Default: 1,000.
     pub keep_dead: usize,
     /// How long it keeps them. Default: 14 days.
     pub keep_dead_for: Duration,
@@ -301,17 +417,15 @@ pub struct WorkOptions {
 
 impl Default for WorkOptions {
     fn default() -> Self {
-        let grace = Duration::from_millis(Moving::default().drain_time);
-        let Retention { done, dead } = Retention::default();
         Self {
             concurrency: 64,
             weight: 1,
-            grace,
-            group: GROUP.to_owned(),
-            keep_done: done.count,
-            keep_done_for: Duration::from_millis(done.age),
-            keep_dead: dead.count,
-            keep_dead_for: Duration::from_millis(dead.age),
+            grace: Duration::from_secs(30),
+            group: DEFAULT_GROUP.to_owned(),
+            keep_done: 100,
+            keep_done_for: DAY,
+            keep_dead: 1_000,
+            keep_dead_for: 14 * DAY,
             max_blocked: Duration::from_secs(600),
         }
     }
@@ -332,8 +446,7 @@ impl WorkOptions {
         self
     }
 
-    /// Sets how long running tasks may continue when they should move to another worker, before they are
-    /// stopped.
+    /// Sets how long handlers may continue when the worker closes, or a resident has to move or stop.
     #[must_use]
     pub const fn grace(mut self, time: Duration) -> Self {
         self.grace = time;
@@ -347,26 +460,27 @@ impl WorkOptions {
         self
     }
 
-    /// Sets how many tasks that are done or cancelled it keeps in each slot, and how long.
+    /// Sets how many tasks that are done or cancelled it keeps for each slot, and how long.
     #[must_use]
     pub const fn keep_done(mut self, tasks: usize, time: Duration) -> Self {
         (self.keep_done, self.keep_done_for) = (tasks, time);
         self
     }
 
-    /// Sets how many dead letters it keeps in each slot, and how long.
+    /// Sets how many dead letters it keeps for each slot, and how long.
     #[must_use]
     pub const fn keep_dead(mut self, tasks: usize, time: Duration) -> Self {
         (self.keep_dead, self.keep_dead_for) = (tasks, time);
         self
     }
 
-    pub(super) fn retention(&self) -> Retention {
-        let keep = |count, time| Keep { count, age: time::whole_ms(time) };
-        Retention {
-            done: keep(self.keep_done, self.keep_done_for),
-            dead: keep(self.keep_dead, self.keep_dead_for),
-        }
+    /// What a pool with so many slots keeps of tasks that are done, and of dead letters.
+    pub(super) fn retention(&self, slots: SlotId) -> (Keep, Keep) {
+        let keep = |count: usize, time| Keep {
+            count: (count as u64).saturating_mul(slots.into()).min(NEVER),
+            age: time::whole_ms(time).min(NEVER),
+        };
+        (keep(self.keep_done, self.keep_done_for), keep(self.keep_dead, self.keep_dead_for))
     }
 
     pub(super) fn check(&self) -> Result<()> {

@@ -7,9 +7,10 @@ use bytes::Bytes;
 use super::Pool;
 use super::options::TaskOptions;
 use super::resident::check_key;
+use super::reads::PAGE;
 use super::shared::after;
 use crate::error::{ErrorKind, Result};
-use crate::model::pool::job::{Phase, Record, Work};
+use crate::model::pool::keys;
 
 /// What [`Pool::reconcile`] has changed.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
@@ -26,10 +27,10 @@ impl Pool {
     /// others of this [tenant](Pool::for_tenant). Without keys it stops all.
     ///
     /// Call it from the handler of a [schedule](Pool::schedule) to follow a list that changes. A key is skipped
-    /// while its resident is still stopping, or is of another kind or tenant.
+    /// while its resident is still stopping, or is of another kind.
     ///
     /// *Errors*: as [`Pool::dispatch`]. *Consistency*: not atomic; after an error, call it again. *Cost*: it reads
-    /// all tasks of the pool, and then calls [`Pool::stop`] or [`Pool::dispatch`] for each difference.
+    /// all residents of the pool, and then calls [`Pool::stop`] or [`Pool::dispatch`] for each difference.
     pub async fn reconcile(
         &self,
         kind: &str,
@@ -37,17 +38,12 @@ impl Pool {
         payload: impl Into<Bytes>,
     ) -> Result<Reconciled> {
         let (payload, mut done): (Bytes, _) = (payload.into(), Reconciled::default());
-        let key_of = |_, Record { spec, state, .. }| {
-            let is_ours =
-                spec.work == Work::Resident && spec.kind.name == kind && spec.tenant == *self.tenant;
-            spec.key.filter(|_| is_ours && state.phase() != Phase::Ended)
-        };
         let applied = async {
             // Nothing is stopped for a call that cannot succeed.
             keys.iter().try_for_each(|key| check_key(key))?;
-            self.spec(kind, payload.clone(), TaskOptions::default())?;
+            self.prepare(kind, vec![payload.clone()], TaskOptions::default())?;
             let wanted: BTreeSet<String> = keys.iter().cloned().collect();
-            let present: BTreeSet<String> = self.search(usize::MAX, key_of).await?.into_iter().collect();
+            let present = self.resident_keys(kind).await?;
             for key in present.difference(&wanted) {
                 match self.stop(key).await {
                     Ok(()) => done.stopped.push(key.clone()),
@@ -67,5 +63,19 @@ impl Pool {
         let applied = applied.await;
         let changes = done.started.len() + done.stopped.len();
         applied.map(|()| done).map_err(|error| after(changes, error).at("pool.reconcile", self.name()))
+    }
+
+    /// The keys of this tenant's residents of a kind.
+    async fn resident_keys(&self, kind: &str) -> Result<BTreeSet<String>> {
+        let _pass = self.shared.enter()?;
+        let mut entries = self.shared.entries(keys::RESIDENTS).await?;
+        entries.retain(|entry| keys::name_and_tenant(entry).is_some_and(|(_, tenant)| tenant == *self.tenant));
+        let mut found = BTreeSet::new();
+        for entries in entries.chunks(PAGE) {
+            let ids: Vec<_> = self.shared.get(entries).await?.iter().flatten().map(|id| keys::text(id)).collect();
+            let residents = self.shared.tasks(&ids).await?.into_iter().filter(|task| task.spec.kind == kind);
+            found.extend(residents.map(|task| task.spec.key.to_string()));
+        }
+        Ok(found)
     }
 }

@@ -7,16 +7,17 @@ use tokio::sync::oneshot;
 
 use super::Pool;
 use super::options::{TaskOptions, check_name};
-use super::patience::with_room;
-use super::place::Placed;
 use super::task::Task;
 use crate::engine::Engine;
 use crate::error::{Error, ErrorKind, Result};
-use crate::model::pool::job::{Phase, Spec, Work};
-use crate::model::pool::resident::Letter;
-use crate::model::pool::store::{Store, inbox_cell, job_cell, resident_cell};
-use crate::model::pool::{JobId, Refused};
+use crate::model::pool::command::{Claim, Command, Post, Reply};
+use crate::model::pool::task::Message;
+use crate::model::pool::wire::Wire;
+use crate::model::pool::{TaskId, keys};
 use crate::time;
+
+/// How often a caller that waits for an answer looks whether the resident has ended.
+const LOOK: Duration = Duration::from_millis(500);
 
 /// With what an answer begins, and what is sent if there is none.
 const GIVEN: u8 = 1;
@@ -45,7 +46,7 @@ impl Pool {
     /// *Errors*: `Conflict` if there is one for this key; `Invalid`, `Closed`, `Timeout`, `Unavailable`. If
     /// the error says `maybe_applied`, call it again with the same [id](TaskOptions::id). *Consistency*: as
     /// with [`Pool::enqueue`]; if no worker has a handler for its kind, it waits for one. *Cost*: one round
-    /// trip if the key is free.
+    /// trip.
     ///
     /// ```
     /// # let runtime = tokio::runtime::Runtime::new()?;
@@ -89,35 +90,28 @@ impl Pool {
         payload: impl Into<Bytes>,
         options: TaskOptions,
     ) -> Result<Task> {
-        let payload: Bytes = payload.into();
-        let add = || async {
+        let added = async {
             let _pass = self.shared.enter()?;
             check_key(key)?;
-            if options.unique.is_some() {
+            let mut new = self.prepare(kind, vec![payload.into()], options.key(key))?;
+            if new.options.unique.is_some() {
                 return Err(Error::invalid("a resident is known by its key, and by nothing else"));
             }
-            let id = options.id.clone().map_or_else(|| self.shared.new_id(), JobId::from);
-            let spec = self.spec(kind, payload.clone(), options.clone().key(key))?;
-            let spec = Spec { work: Work::Resident, ..spec };
-            self.add(Placed { id, spec, name: key.into(), slot: None, is_named: true }).await
+            new.options.key = Some(key.to_owned());
+            self.add_one(new, true, Claim::default()).await
         };
-        with_room(options.wait_for_room, add).await.map_err(|error| error.at("pool.dispatch", self.name()))
+        added.await.map_err(|error| error.at("pool.dispatch", self.name()))
     }
 
     /// Returns the resident of a key, whether it runs or waits for a worker.
     ///
-    /// *Errors*: `NotFound` if there is none; `Invalid`, `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    /// *Errors*: `NotFound` if there is none; `Invalid`, `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
     pub async fn resident(&self, key: &str) -> Result<Task> {
-        let read = |store: &mut Store| {
-            let is_open = |id: &&JobId| store.job(0, id).is_some_and(|job| job.state.phase() != Phase::Ended);
-            let id = store.resident(0, key).filter(is_open).ok_or(Refused::NotFound)?;
-            Ok((id.clone(), Vec::new()))
-        };
         let found = async {
             let _pass = self.shared.enter()?;
             check_key(key)?;
-            let (slot, id) = self.find((key, vec![resident_cell(key)]), read).await?;
-            Ok(Task { shared: self.shared.clone(), slot, id })
+            let (_, id) = self.find_record(keys::RESIDENTS, key).await?;
+            Ok(self.handle(keys::text(&id)))
         };
         found.await.map_err(|error| self.no_resident(key, error).at("pool.resident", self.name()))
     }
@@ -126,13 +120,10 @@ impl Pool {
     ///
     /// *Errors*: `NotFound` if there is none; `Conflict` if it was stopped; `Limited` if too many messages
     /// wait for it; `Closed`, `Timeout`, `Unavailable`. *Consistency*: when this returns, the message is
-    /// stored until the resident has processed it. *Cost*: two round trips; one more for
-    /// the first message of a client to a key.
+    /// stored until the resident has processed it. *Cost*: one round trip, which concurrent calls share.
     pub async fn notify(&self, key: &str, payload: impl Into<Bytes>) -> Result<()> {
-        let letter = Letter::Notify(payload.into().to_vec());
-        self.post(key, self.shared.new_id().to_string(), letter)
-            .await
-            .map_err(|error| error.at("pool.notify", self.name()))
+        let message = Message { id: self.shared.new_name(), asks: false, payload: payload.into() };
+        self.post(key, Some(message)).await.map(drop).map_err(|error| error.at("pool.notify", self.name()))
     }
 
     /// Sends a request to the resident of a key, and waits for the answer, at most `timeout`.
@@ -145,8 +136,15 @@ impl Pool {
             let (deadline, (sender, reply)) = (time::now() + timeout, oneshot::channel());
             let listening = self.shared.engine.listen(sender);
             let address = time::within(deadline, "listening for the answer", listening).await?;
-            self.post(key, address.name().to_owned(), Letter::Ask(payload.into().to_vec())).await?;
-            let reply = async { reply.await.map_err(|_| self.shared.closed()) };
+            let message = Message { id: address.name().into(), asks: true, payload: payload.into() };
+            let resident = self.post(key, Some(message)).await?;
+            let reply = async {
+                tokio::select! {
+                    biased;
+                    said = reply => said.map_err(|_| self.shared.closed()),
+                    () = self.wait_for_end(&resident) => Ok(Bytes::from_static(&[MISSING])),
+                }
+            };
             let said = time::within(deadline, "the answer", reply).await;
             let said = said.map_err(|error| error.with_maybe_applied(true))?;
             if said.first() != Some(&GIVEN) {
@@ -157,13 +155,24 @@ impl Pool {
         asked.await.map_err(|error: Error| error.at("pool.ask", self.name()))
     }
 
-    /// Stops the resident of a key, after it has processed all earlier messages.
+    /// Stops the resident of a key, after it has processed all earlier messages. A handler that does not ask for
+    /// messages is told to finish, and cancelled after the [grace](super::WorkOptions::grace) of its worker.
     ///
     /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: as [`Pool::notify`].
     pub async fn stop(&self, key: &str) -> Result<()> {
-        self.post(key, self.shared.new_id().to_string(), Letter::Stop)
-            .await
-            .map_err(|error| error.at("pool.stop", self.name()))
+        self.post(key, None).await.map(drop).map_err(|error| error.at("pool.stop", self.name()))
+    }
+
+    /// Waits until a resident has ended, and for the answers that it may have sent just before.
+    async fn wait_for_end(&self, id: &TaskId) {
+        let mut has_ended = false;
+        loop {
+            time::sleep_awake(time::awake() + LOOK).await;
+            if has_ended {
+                return;
+            }
+            has_ended = self.shared.task(id).await.is_ok_and(|task| task.is_none_or(|task| task.head.state.has_ended()));
+        }
     }
 
     /// Says what was not found; other errors stay as they are.
@@ -172,34 +181,24 @@ impl Pool {
             return error;
         }
         let whose = if self.tenant.is_empty() { "" } else { " of this tenant" };
-        Error::not_found(format!("the key {key:?} has no resident{whose}; `dispatch` starts one"))
+        Error::not_found(format!("the key {key:?} has no resident{whose}; `dispatch` starts one")).with_maybe_applied(error.maybe_applied())
     }
 
-    async fn post(&self, key: &str, id: String, letter: Letter) -> Result<()> {
+    /// Sends a message to a resident, or the request to stop. Returns the resident's id.
+    async fn post(&self, key: &str, message: Option<Message>) -> Result<TaskId> {
         let _pass = self.shared.enter()?;
         check_name("key", key)?;
-        if let Letter::Notify(payload) | Letter::Ask(payload) = &letter {
-            self.shared.check_size("the payload", payload)?;
+        message.iter().try_for_each(|message| self.shared.check_size("the payload", &message.payload))?;
+        let (token, stop) = (self.shared.new_token(), message.is_none());
+        let post = Post { token, stop, message: message.as_ref().map(Wire::encode).unwrap_or_default(), ..Post::default() };
+        let send = |resident: keys::Key| self.shared.apply(Command::Post(Post { resident: resident.into(), ..post.clone() }));
+        match self.with_key(keys::RESIDENTS, key, send).await {
+            Ok(Reply::Existing(id)) => Ok(id),
+            Ok(_) => Err(Error::internal("the engine has not named the resident")),
+            Err(error) if error.kind() == ErrorKind::Conflict => {
+                Err(Error::conflict(format!("the resident of {key:?} was stopped, and takes no more messages")))
+            }
+            Err(error) => Err(self.no_resident(key, error)),
         }
-        let now = self.shared.engine.now();
-        let post = |store: &mut Store| {
-            let resident = store.resident(0, key).cloned();
-            let changes = store.post(now, (0, key), &id, letter.clone())?;
-            let unanswered: Vec<_> = changes.iter().flat_map(|change| change.unanswered.clone()).collect();
-            Ok(((resident, unanswered), changes))
-        };
-        // Who had the key last has it mostly still. So all that is needed is read at once.
-        let last = self.shared.residents.lock().get(key).cloned();
-        let cells = last.iter().flat_map(|id| [job_cell(id), inbox_cell(id)]);
-        let cells = [resident_cell(key)].into_iter().chain(cells).collect();
-        let posted = self.find((key, cells), post).await.map_err(|error| self.no_resident(key, error));
-        let (_, (resident, unanswered)) = posted?;
-        if resident != last {
-            self.shared.note_resident(key, resident);
-        }
-        for to in unanswered {
-            answer(&*self.shared.engine, to, None).await;
-        }
-        Ok(())
     }
 }

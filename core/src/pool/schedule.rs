@@ -6,18 +6,18 @@ use bytes::Bytes;
 
 use super::Pool;
 use super::options::{TaskOptions, check_name};
-use super::place::Placed;
+use super::reads::PAGE;
 use super::shared::after;
 use super::task::Task;
 use super::zones;
 use crate::error::{Error, ErrorKind, Result};
 use crate::limits::PARTS;
-use crate::model::pool::assign::slot_of;
-use crate::model::pool::cron::{ClockChanges, Cron, NotCron};
-use crate::model::pool::job::Spec;
-use crate::model::pool::schedule::{CatchUp, Overlap, Rule, Schedule, job_of};
-use crate::model::pool::store::{self, Store, schedule_cell};
-use crate::model::pool::{Refused, SlotId};
+use crate::model::pool::command::{Command, OnTaken, Reply};
+use crate::model::pool::cron::{self, ClockChanges, Cron, NotCron};
+use crate::model::pool::records::{self, Hold};
+use crate::model::pool::schedule::{CatchUp, Overlap, Rule, Schedule};
+use crate::model::pool::wire::Wire;
+use crate::model::pool::{FORMAT, keys};
 use crate::time;
 
 /// When a schedule creates a task.
@@ -25,7 +25,7 @@ use crate::time;
 #[non_exhaustive]
 pub enum When {
     /// At the moments of a cron expression, `minute hour day month weekday`, in the [zone](ScheduleOptions::zone) of the
-    /// schedule; with six fields the first is for seconds.
+    /// schedule; with six fields the first is for seconds. `@daily` and `@every 90s` are known too.
     Cron(String),
     /// Each time that so long has passed.
     Every(Duration),
@@ -123,29 +123,35 @@ pub struct ScheduleInfo {
 }
 
 impl ScheduleInfo {
-    fn new(slot: SlotId, name: &str, schedule: Schedule) -> Self {
-        let Schedule { job, next, last, missed, paused, .. } = schedule;
-        let (kind, tenant) = (job.kind.name.into(), job.tenant.into());
-        Self {
-            name: name.to_owned(),
-            kind,
-            tenant,
-            next,
-            last: last.map(|last| format!("{slot}.{last}")),
-            missed,
-            paused,
-        }
+    fn new((record, schedule): (records::Schedule, Schedule)) -> Self {
+        let Schedule { name, template, next, paused, .. } = schedule;
+        let (kind, tenant) = (template.spec.kind.into(), template.spec.tenant.into());
+        let last = Some(record.last.to_string()).filter(|last| !last.is_empty());
+        Self { name, kind, tenant, next, last, missed: record.missed, paused }
     }
+}
+
+/// Decodes the record of the schedule with this key.
+pub(super) fn decode(key: &[u8], stored: Bytes) -> Result<(records::Schedule, Schedule)> {
+    let (name, _) = keys::name_and_tenant(key).unwrap_or_default();
+    let record = records::Schedule::decode(stored);
+    record.and_then(|record| Schedule::decode(&name, &record).map(|schedule| (record, schedule))).ok_or_else(|| {
+        let release = env!("CARGO_PKG_VERSION");
+        Error::internal(format!(
+            "the schedule {name:?} is damaged, or newer than format {FORMAT} of ponos {release}: upgrade ponos, or unschedule it"
+        ))
+    })
 }
 
 impl Pool {
     /// Creates a schedule, or changes the one with this name. Each time that it is due, one task of this kind
-    /// is enqueued, however many workers there are.
+    /// is enqueued, however many workers there are. The same call again changes nothing, so a program can make it
+    /// at each start.
     ///
     /// *Errors*: `Invalid` for an expression that is wrong or never matches, or an unknown time zone; `Conflict` if a program with a
     /// newer [version](ScheduleOptions::version) has set it; `Closed`, `Timeout`, `Unavailable`.
     /// *Consistency*: it runs as long as there is a worker; [`CatchUp`] says what happens to missed runs.
-    /// *Cost*: three round trips, and one for each run.
+    /// *Cost*: one round trip, and four for each run.
     ///
     /// ```
     /// # let runtime = tokio::runtime::Runtime::new()?;
@@ -173,14 +179,13 @@ impl Pool {
             let _pass = self.shared.enter()?;
             check_name("name", name)?;
             let ScheduleOptions { task, catch_up, overlap, version, paused, zone, clock_changes } = options;
-            if task.id.is_some()
-                || !task.delay.is_zero()
-                || task.not_before.is_some()
-                || task.expires.is_some()
-            {
-                return Err(Error::invalid("a task of a schedule has no id, delay or end of its own"));
+            let new = self.prepare(kind, vec![payload], task)?;
+            let task = &new.options;
+            let has_time = !task.delay.is_zero() || task.not_before.is_some() || task.expires.is_some();
+            if task.id.is_some() || has_time || !task.after.is_empty() {
+                return Err(Error::invalid("a task of a schedule has no id, delay, end or predecessors of its own"));
             }
-            let (job, now) = (self.spec(kind, payload, task)?, self.shared.engine.now());
+            let now = self.shared.engine.now();
             if !zone.is_empty() && matches!(when, When::Every(_)) {
                 return Err(Error::invalid(format!(
                     "zone={zone:?} is for a cron expression, not for a period"
@@ -191,26 +196,13 @@ impl Pool {
                     "skip_missing_hour and repeat_double_hour need a zone: UTC has neither",
                 ));
             }
-            let schedule =
-                Schedule::new(now, rule(when, clock_changes, now)?, &zones::zone(&zone, now)?, job);
-            let schedule = Schedule { catch_up, overlap, version, paused, zone, ..schedule };
-            self.shared.look().await?;
-            let places = self.shared.groups().places(&schedule.job.tenant);
-            let mut slots = places.iter().map(|place| slot_of(name, place));
-            let slot = slots.next().unwrap_or_default();
-            for before in slots {
-                // A group that served the tenant before does not add its tasks any more.
-                let remove = |store: &mut Store| store.remove_schedule(now, 0, name);
-                match self.shared.change(before, schedule_cell(name), remove).await {
-                    Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
-                    _ => {}
-                }
-            }
-            let set = |store: &mut Store| store.set_schedule(0, name, schedule.clone()).map(|()| Vec::new());
-            self.shared.change(slot, schedule_cell(name), set).await.map_err(|error| match error.kind() {
-                ErrorKind::Conflict => {
-                    Error::conflict(format!("the schedule has a newer version than {version}"))
-                }
+            let (rule, rules) = (rule(when, clock_changes, now)?, zones::zone(&zone, now)?);
+            let (name, template, body) = (name.to_owned(), self.template(&new, false), task.stored().body(&new.payloads[0]));
+            let mut schedule = Schedule { name, rule, zone, template, body, catch_up, overlap, paused, next: None, shown: 0 };
+            schedule.plan(rule.next(now, &rules), &rules);
+            let declared = self.shared.apply(Command::Declare(schedule.declare(version))).await;
+            declared.map(drop).map_err(|error| match error.kind() {
+                ErrorKind::Conflict => Error::conflict(format!("the schedule has a newer version than {version}")),
                 _ => error,
             })
         };
@@ -219,45 +211,48 @@ impl Pool {
 
     /// Removes a schedule, and its task if that has not started.
     ///
-    /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips.
+    /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
     pub async fn unschedule(&self, name: &str) -> Result<()> {
         let removed = async {
             let _pass = self.shared.enter()?;
-            let now = self.shared.engine.now();
-            let remove = |store: &mut Store| Ok(((), store.remove_schedule(now, 0, name)?));
-            let find = || self.find((name, vec![schedule_cell(name)]), remove);
-            self.shared.deleting_unreadable(find).await.map_err(missing)
+            check_name("name", name)?;
+            let remove = |key: keys::Key| self.shared.apply(Command::Unschedule(key.into()));
+            self.with_key(keys::SCHEDULES, name, remove).await.map(drop).map_err(missing)
         };
         removed.await.map_err(|error| error.at("pool.unschedule", self.name()))
     }
 
     /// Returns information about a schedule.
     ///
-    /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
     pub async fn schedule_info(&self, name: &str) -> Result<ScheduleInfo> {
         let info = async {
             let _pass = self.shared.enter()?;
             self.read_schedule(name).await
         };
-        let (slot, info) = info.await.map_err(|error: Error| error.at("pool.schedule_info", self.name()))?;
-        Ok(ScheduleInfo::new(slot, name, info))
+        info.await.map(ScheduleInfo::new).map_err(|error: Error| error.at("pool.schedule_info", self.name()))
     }
 
     /// Returns the schedules of all tenants, sorted by name.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each as it was at some moment of the search.
-    /// *Cost*: it reads all tasks of the pool, some hundreds at a time.
+    /// *Cost*: two round trips for some hundreds.
     pub async fn schedules(&self) -> Result<Vec<ScheduleInfo>> {
-        let info = |slot, name: &str, cell: &[u8]| {
-            name.strip_prefix('s')?;
-            let (name, schedule) = store::schedule(name, cell).or_else(|| self.left_out(slot, name))?;
-            Some(ScheduleInfo::new(slot, name, schedule))
+        let all = async {
+            let (_pass, mut all) = (self.shared.enter()?, Vec::new());
+            for keys in self.shared.entries(keys::SCHEDULES).await?.chunks(PAGE) {
+                for (key, stored) in keys.iter().zip(self.shared.get(keys).await?) {
+                    match stored.map(|stored| decode(key, stored)) {
+                        Some(Ok(schedule)) => all.push(ScheduleInfo::new(schedule)),
+                        Some(Err(error)) => tracing::warn!(pool = self.name(), %error, "an unreadable record is left out"),
+                        None => {}
+                    }
+                }
+            }
+            all.sort_by(|one, other| (&one.name, &one.tenant).cmp(&(&other.name, &other.tenant)));
+            Ok(all)
         };
-        let mut all =
-            self.scan(usize::MAX, info).await.map_err(|error| error.at("pool.schedules", self.name()))?;
-        all.sort_by(|one, other| (&one.name, &one.tenant).cmp(&(&other.name, &other.tenant)));
-        all.dedup_by(|one, other| (&one.name, &one.tenant) == (&other.name, &other.tenant)); // it may have changed groups meanwhile
-        Ok(all)
+        all.await.map_err(|error: Error| error.at("pool.schedules", self.name()))
     }
 
     /// Adds the tasks of a schedule for past times, from `start` to before `end`, in milliseconds since 1970. The id of
@@ -266,47 +261,43 @@ impl Pool {
     ///
     /// *Errors*: `NotFound` if there is none; `Invalid` for more than 1,000 times; those of [`Pool::enqueue`].
     /// *Consistency*: not atomic; a time whose task is still kept gets no second one; see [`keep_done`](super::WorkOptions::keep_done).
-    /// *Cost*: two round trips, and one for each task.
+    /// *Cost*: one round trip, and one for each task.
     pub async fn backfill(&self, name: &str, start: u64, end: u64) -> Result<Vec<Task>> {
         let added = async {
             let _pass = self.shared.enter()?;
             if end < start {
                 return Err(Error::invalid("the end of a backfill is before its start"));
             }
-            let (slot, schedule) = self.read_schedule(name).await?;
+            let (_, mut schedule) = self.read_schedule(name).await?;
             let (zone, end) = (zones::zone(&schedule.zone, start)?, end.min(self.shared.engine.now()));
             let ticks = schedule.backfill(start, end, &zone, PARTS + 1);
             if ticks.len() > PARTS {
                 return Err(Error::invalid(format!("a backfill adds at most {PARTS} tasks: make several")));
             }
-            let mut spec = Spec { unique: None, ..schedule.job };
-            if schedule.overlap != Overlap::Allow {
-                spec.key.get_or_insert_with(|| name.to_owned());
-            }
+            let template = &mut schedule.template;
+            (template.spec.hold, template.on_taken, template.debounce) = (Hold::None, OnTaken::Refuse, 0);
             let mut tasks = Vec::new();
             for tick in ticks {
-                let (id, spec) = (job_of(name, tick), spec.clone());
-                let task =
-                    self.add(Placed { id, spec, name: name.into(), slot: Some(slot), is_named: true }).await;
-                tasks.push(task.map_err(|error| after(tasks.len(), error))?);
+                let add = schedule.add(self.shared.engine.now(), tick, true);
+                let id = add.tasks[0].0.clone();
+                let reply = self.shared.apply(Command::Add(add)).await.map_err(|error| after(tasks.len(), error))?;
+                tasks.push(self.handle(if let Reply::Existing(old) = reply { old } else { id }));
             }
             Ok(tasks)
         };
         added.await.map_err(|error| error.at("pool.backfill", self.name()))
     }
 
-    async fn read_schedule(&self, name: &str) -> Result<(SlotId, Schedule)> {
-        let read = |store: &mut Store| {
-            let schedule = store.part(0).and_then(|part| part.schedules.get(name)).cloned();
-            schedule.map(|schedule| (schedule, Vec::new())).ok_or(Refused::NotFound)
-        };
-        self.find((name, vec![schedule_cell(name)]), read).await.map_err(missing)
+    async fn read_schedule(&self, name: &str) -> Result<(records::Schedule, Schedule)> {
+        check_name("name", name)?;
+        let (key, stored) = self.find_record(keys::SCHEDULES, name).await.map_err(missing)?;
+        decode(&key, stored)
     }
 }
 
 fn missing(error: Error) -> Error {
     match error.kind() {
-        ErrorKind::NotFound => Error::not_found("there is no schedule of this name"),
+        ErrorKind::NotFound => Error::not_found("there is no schedule of this name").with_maybe_applied(error.maybe_applied()),
         _ => error,
     }
 }
@@ -314,13 +305,16 @@ fn missing(error: Error) -> Error {
 fn rule(when: When, changes: ClockChanges, now: u64) -> Result<Rule> {
     match when {
         When::Cron(expression) => {
-            let wrong =
-                |why: NotCron| Error::invalid(format!("{expression:?} is no cron expression: {}", why.0));
-            expression.parse().map(|cron: Cron| Rule::Cron(cron.with(changes))).map_err(wrong)
+            let shown = &expression[..expression.floor_char_boundary(100)];
+            let wrong = |why: NotCron| Error::invalid(format!("{shown:?} is no cron expression: {}", why.0));
+            match cron::every(&expression).transpose().map_err(wrong)? {
+                Some(period) => rule(When::Every(Duration::from_millis(period)), changes, now),
+                None => expression.parse().map(|cron: Cron| Rule::Cron(cron.with(changes))).map_err(wrong),
+            }
         }
         When::Every(time) if time >= Duration::from_millis(1) => {
             let period = time::whole_ms(time);
-            Ok(Rule::Every { period, from: now + period })
+            Ok(Rule::Every { period, from: now.saturating_add(period) })
         }
         When::Every(time) => Err(Error::invalid(format!("every={time:?} must be 1ms or longer"))),
     }

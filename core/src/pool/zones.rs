@@ -24,6 +24,7 @@ pub(super) fn zone(name: &str, from: u64) -> Result<Zone> {
     if name.is_empty() {
         return Ok(Zone::UTC);
     }
+    super::options::check_name("zone", name)?;
     let found = TimeZone::get(name).map_err(|_| unknown(name))?;
     let start = i64::try_from(from / 1_000).ok().and_then(|from| Timestamp::from_second(from).ok());
     let start = start.ok_or_else(|| Error::invalid(format!("no time zone is known for the time {from}")))?;

@@ -1,13 +1,12 @@
 //! A step that ends a task, or a turn of a resident.
 
-use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 
 use super::StepBuilder;
 use crate::engine::Verdict as MapVerdict;
 use crate::engine::step::{Home, Outcome, Step};
-use crate::error::{ErrorKind, Result};
-use crate::model::pool::cells::{Verdict, Write};
+use crate::error::{Error, ErrorKind, Result};
+use crate::model::pool::command::{Command, Reply};
 use crate::retry::Attempts;
 use crate::rt::Pass;
 use crate::time;
@@ -19,7 +18,6 @@ pub(crate) struct Companion {
     pool: String,
     /// Its maps and streams stay open until it is done.
     _passes: Vec<Pass>,
-    tried: AtomicBool,
     /// What came of it, once that is known: how far the maps have to be to show it, or why it was refused.
     known: OnceLock<Result<Vec<MapVerdict>>>,
 }
@@ -38,7 +36,6 @@ impl StepBuilder {
             home,
             pool,
             _passes,
-            tried: AtomicBool::new(false),
             known: OnceLock::new(),
         })
     }
@@ -47,9 +44,8 @@ impl StepBuilder {
 impl Companion {
     /// Does both, or nothing: what the pool says. Nothing is said if that is not known, or if the step was
     /// [refused](Companion::is_refused).
-    pub(crate) async fn write(&self, write: Write) -> Option<Verdict> {
-        self.tried.store(true, Ordering::Relaxed);
-        let step = Step { pool: Some((self.pool.clone(), write)), ..self.step.step(&self.home, None, None) };
+    pub(crate) async fn write(&self, command: Arc<Command>) -> Option<Reply> {
+        let step = Step { pool: Some((self.pool.clone(), command)), ..self.step.step(&self.home, None, None) };
         let known = match self.home.engine.step(step).await {
             Ok(Outcome::PoolRefuses(verdict)) => return Some(verdict),
             Ok(Outcome::Done { maps, .. }) => Ok(maps),
@@ -58,12 +54,7 @@ impl Companion {
             Err(error) if error.maybe_applied() || error.kind() == ErrorKind::Unavailable => return None,
             Err(error) => Err(error),
         };
-        self.known.get_or_init(|| known).is_ok().then_some(Verdict::Done(0))
-    }
-
-    /// Whether it may have been done.
-    pub(crate) fn was_tried(&self) -> bool {
-        self.tried.load(Ordering::Relaxed)
+        self.known.get_or_init(|| known).is_ok().then_some(Reply::Done(()))
     }
 
     /// Whether the step cannot be done.
@@ -71,14 +62,16 @@ impl Companion {
         self.known.get().is_some_and(Result::is_err)
     }
 
-    /// Waits until the local copies of the maps show what was done.
-    ///
-    /// # Errors
-    /// Why the step cannot be done.
+    /// Why the step cannot be done, if it was refused.
+    pub(crate) fn refusal(self) -> Option<Error> {
+        self.known.into_inner()?.err()
+    }
+
+    /// Waits until the local copies of the maps show a step that was done.
     pub(crate) async fn shown(self) -> Result<()> {
         let deadline = time::now() + self.home.timeout;
-        match self.known.into_inner() {
-            Some(known) => self.step.shown(known?, deadline).await,
+        match self.known.into_inner().and_then(Result::ok) {
+            Some(maps) => self.step.shown(maps, deadline).await,
             None => {
                 let mut attempts = Attempts::until(deadline);
                 attempts.repeats = true; // it is done, and what came back from the engine was lost

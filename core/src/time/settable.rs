@@ -1,4 +1,4 @@
-//! A clock that a test can set forward: how far the time of this process is ahead of the machine's, and what waits.
+//! A clock that a test can set forward: how far the time of this process is ahead of the machine's, and its timers.
 //!
 //! While no client has asked for it, each reading costs one look at a flag, and tokio does all the waiting. From then on
 //! timers are woken from here: by a thread when the time has passed, or at once when the clock is set.
@@ -17,28 +17,45 @@ use super::Instant;
 static ON: AtomicBool = AtomicBool::new(false);
 /// In nanoseconds. It only grows.
 static AHEAD: AtomicU64 = AtomicU64::new(0);
-static WAITING: Mutex<Waiting> = Mutex::new(Waiting { wakers: BTreeMap::new(), last: 0 });
+/// The same without the time that was skipped.
+static AHEAD_AWAKE: AtomicU64 = AtomicU64::new(0);
+static WAITING: Mutex<Waiting> = Mutex::new(Waiting { timers: [BTreeMap::new(), BTreeMap::new()], last: 0 });
 static SOONER: Condvar = Condvar::new();
+/// When each handler began that is running, by the machine's clock.
+static BUSY: Mutex<Vec<Instant>> = Mutex::new(Vec::new());
+
+/// The clocks that a timer can go by: [`now`](super::now) and [`awake`](super::awake).
+const CLOCKS: [fn() -> Instant; 2] = [super::now, super::awake];
 
 struct Waiting {
-    wakers: BTreeMap<(Instant, u64), Waker>,
+    /// For each of the clocks.
+    timers: [BTreeMap<(Instant, u64), Waker>; 2],
     last: u64,
 }
 
 impl Waiting {
-    fn wake(&mut self, now: Instant) -> Vec<Waker> {
-        let later = self.wakers.split_off(&(now, u64::MAX));
-        std::mem::replace(&mut self.wakers, later).into_values().collect()
+    fn wake(&mut self) -> Vec<Waker> {
+        let due = |(timers, now): (&mut BTreeMap<_, _>, fn() -> Instant)| {
+            let later = timers.split_off(&(now(), u64::MAX));
+            std::mem::replace(timers, later).into_values()
+        };
+        self.timers.iter_mut().zip(CLOCKS).flat_map(due).collect()
     }
 
-    fn next(&self) -> Option<Instant> {
-        self.wakers.first_key_value().map(|((when, _), _)| *when)
+    /// The time until the next timer of one of the first `clocks` clocks.
+    fn next(&self, clocks: usize) -> Option<Duration> {
+        let firsts = self.timers.iter().zip(CLOCKS).take(clocks);
+        firsts.filter_map(|(timers, now)| Some(timers.keys().next()?.0.saturating_duration_since(now()))).min()
     }
 }
 
 /// How far this process is ahead of its machine.
-pub(super) fn ahead() -> Duration {
+pub(crate) fn ahead() -> Duration {
     if is_on() { Duration::from_nanos(AHEAD.load(Ordering::SeqCst)) } else { Duration::ZERO }
+}
+
+pub(super) fn ahead_awake() -> Duration {
+    if is_on() { Duration::from_nanos(AHEAD_AWAKE.load(Ordering::SeqCst)) } else { Duration::ZERO }
 }
 
 pub(super) fn is_on() -> bool {
@@ -47,6 +64,7 @@ pub(super) fn is_on() -> bool {
 
 /// The clock can be set from now on.
 pub(crate) fn turn_on() {
+    super::steady_ms(); // its start is read while the clock is still true
     if !ON.swap(true, Ordering::SeqCst) {
         // Without it the clock still can be set; what is waited for otherwise comes with the next setting.
         drop(thread::Builder::new().name("ponos-clock".into()).spawn(wake_in_time));
@@ -56,10 +74,9 @@ pub(crate) fn turn_on() {
 fn wake_in_time() {
     let mut waiting = WAITING.lock();
     loop {
-        let now = super::now();
-        let due = waiting.wake(now);
+        let due = waiting.wake();
         if due.is_empty() {
-            let pause = waiting.next().map_or(Duration::from_secs(3_600), |next| next - now);
+            let pause = waiting.next(2).unwrap_or(Duration::from_secs(3_600));
             let _ = SOONER.wait_for(&mut waiting, pause);
         } else {
             parking_lot::MutexGuard::unlocked(&mut waiting, || due.into_iter().for_each(Waker::wake));
@@ -71,13 +88,19 @@ fn wake_in_time() {
 #[derive(Debug)]
 pub(super) struct Until {
     when: Instant,
+    /// Which of the clocks it goes by.
+    clock: usize,
     /// Under which number it waits here; 0: tokio does.
     number: u64,
 }
 
 impl Until {
     pub(super) const fn new(when: Instant) -> Self {
-        Self { when, number: 0 }
+        Self { when, clock: 0, number: 0 }
+    }
+
+    pub(super) const fn awake(when: Instant) -> Self {
+        Self { when, clock: 1, number: 0 }
     }
 
     /// Whether the clock can be set and the moment has come; if it has not, `waker` is woken then.
@@ -88,18 +111,18 @@ impl Until {
     fn look(&mut self, waker: &Waker) -> bool {
         let mut waiting = WAITING.lock();
         // Under the lock: the call that sets the clock wakes the timers that are there.
-        if super::now() >= self.when {
+        if CLOCKS[self.clock]() >= self.when {
             return true;
         }
-        let first = waiting.next().is_none_or(|next| self.when < next);
         if self.number == 0 {
             waiting.last += 1;
             self.number = waiting.last;
         }
-        let before = waiting.wakers.insert((self.when, self.number), waker.clone());
-        if first {
+        let timers = &mut waiting.timers[self.clock];
+        if timers.keys().next().is_none_or(|(next, _)| self.when < *next) {
             SOONER.notify_one();
         }
+        let before = timers.insert((self.when, self.number), waker.clone());
         drop(waiting);
         drop(before);
         false
@@ -109,8 +132,27 @@ impl Until {
 impl Drop for Until {
     fn drop(&mut self) {
         if self.number != 0 {
-            let waker = WAITING.lock().wakers.remove(&(self.when, self.number));
+            let waker = WAITING.lock().timers[self.clock].remove(&(self.when, self.number));
             drop(waker); // without the lock: it may hold another one
+        }
+    }
+}
+
+/// A handler that is running. The clock waits a little for it, so that a quick task does not seem to take a day.
+pub(crate) struct Busy(Option<Instant>);
+
+impl Busy {
+    pub(crate) fn new() -> Self {
+        Self(is_on().then(super::machine).inspect(|began| BUSY.lock().push(*began)))
+    }
+}
+
+impl Drop for Busy {
+    fn drop(&mut self) {
+        let Some(began) = self.0 else { return };
+        let mut busy = BUSY.lock();
+        if let Some(at) = busy.iter().position(|other| *other == began) {
+            busy.remove(at);
         }
     }
 }
@@ -118,28 +160,52 @@ impl Drop for Until {
 /// How often all other tasks may run before the clock is set further.
 const TURNS: usize = 64;
 
+/// How long the clock waits for a handler, in real time.
+const PATIENCE: Duration = Duration::from_millis(200);
+
+/// How much of the start and of the end of an advance leases see: enough to notice a dead worker, and to show the living ones.
+const SEEN: (Duration, Duration) = (Duration::from_secs(12), Duration::from_secs(2));
+
 /// Sets the clock forward: what is due by then happens in its order, each thing at its time.
 pub(crate) async fn advance(by: Duration) {
-    let end = super::now() + by;
-    let mut is_over = false;
+    let (start, mut is_over) = (super::now(), false);
+    loop {
+        settle().await;
+        if is_over {
+            return;
+        }
+        let passed = super::since(start);
+        let left = by.saturating_sub(passed);
+        let skips = passed >= SEEN.0 && left > SEEN.1;
+        let most = if skips { left - SEEN.1 } else { left };
+        let most = if passed < SEEN.0 { most.min(SEEN.0 - passed) } else { most };
+        let step = WAITING.lock().next(if skips { 1 } else { 2 }).map_or(most, |next| next.min(most));
+        set(step, skips);
+        is_over = step == left;
+    }
+}
+
+/// Lets other tasks do what the last setting has brought.
+async fn settle() {
     loop {
         for _ in 0..TURNS {
             yield_now().await;
         }
-        if is_over {
+        let is_busy = || BUSY.lock().last().is_some_and(|began| super::machine() - *began < PATIENCE);
+        if !is_busy() {
             return;
         }
-        let next = WAITING.lock().next().filter(|next| *next < end);
-        set(next.unwrap_or(end));
-        is_over = next.is_none();
+        while is_busy() {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
     }
 }
 
-fn set(now: Instant) {
-    let mut waiting = WAITING.lock();
-    let by = now.saturating_duration_since(super::now());
-    AHEAD.fetch_add(u64::try_from(by.as_nanos()).unwrap_or(u64::MAX), Ordering::SeqCst);
-    let due = waiting.wake(super::now());
+fn set(by: Duration, skips: bool) {
+    let (mut waiting, by) = (WAITING.lock(), u64::try_from(by.as_nanos()).unwrap_or(u64::MAX));
+    AHEAD_AWAKE.fetch_add(if skips { 0 } else { by }, Ordering::SeqCst);
+    AHEAD.fetch_add(by, Ordering::SeqCst);
+    let due = waiting.wake();
     drop(waiting);
     // What comes next comes sooner.
     SOONER.notify_one();

@@ -1,40 +1,29 @@
-//! The worker pool as plain values: who owns which keys, and what becomes of each job.
+//! The rules of a worker pool.
 //!
-//! A key belongs to a [*slot*](assign::slot_of), a slot to one *node* at a time, a job to a slot. What the engine keeps is in
-//! [`store`] and below: plain data, changed by one atomic step at a time. What a node keeps for itself can be lost at any
-//! moment: [`life`] tells it whether it may still act, [`holding`] which slots it works on, [`queue`] which job is next.
+//! An engine keeps a pool in an ordered [`store`], and changes it only by [`machine::apply`]: one atomic step for a list of
+//! [commands](command). [`keys`] and [`records`] are the stored format. The scripts in `lua/pool` are a copy of the machine.
 //!
-//! Two kinds of time come in as arguments, both in milliseconds. What is stored is measured by the engine's clock, which
-//! never goes back. Who is alive is judged by each node's own monotonic clock, and no two clocks are compared.
+//! The machine decides what has to be atomic: which task starts next, and where. Clients decide the rest and send the result:
+//! the pause before a [`retry`], the ticks of a [`schedule`], the [`routes`] of keys, and whose [`lease`] has ended.
 //!
-//! An engine needs to know nothing of this: it keeps [`cells`], and a client takes steps on a [copy](store::Store::copy).
-//!
-//! Every step can be repeated when its answer was lost: it is recognised by what it names, and done once.
+//! Times are milliseconds by the engine's clock. Only leases are measured by each worker's own monotonic clock.
 
 pub mod assign;
-pub mod backlog;
-pub mod cells;
+pub mod command;
 pub mod cron;
-pub mod fair;
-pub mod fence;
-pub mod groups;
-pub mod holding;
-pub mod job;
-pub mod life;
+pub mod format2;
+pub mod keys;
+pub mod lease;
 pub mod limit;
-pub mod member;
+pub mod machine;
 mod pack;
-pub mod pause;
-pub mod permits;
-pub mod probes;
-pub mod queue;
-pub mod replica;
-pub mod resident;
+pub mod records;
 pub mod retry;
+pub mod routes;
 pub mod schedule;
-pub mod slot;
 pub mod store;
-pub mod visit;
+pub mod task;
+pub mod wire;
 pub mod zone;
 
 #[cfg(test)]
@@ -42,33 +31,17 @@ mod tests;
 
 use smol_str::SmolStr;
 
-/// Names one life of a node: drawn by chance at each start, so one with the name of a dead one is another.
-pub type NodeId = u64;
+/// A worker, from joining to leaving: a random number. 0 means no worker.
+pub type WorkerId = u64;
 
-/// The number of a slot, over all groups of workers.
+/// A partition of the keys.
 pub type SlotId = u32;
 
-/// Names a job inside its slot: by who dispatches it, so that a repeat is recognised.
-pub type JobId = SmolStr;
+/// The id of a task, as users see it.
+pub type TaskId = SmolStr;
 
-/// Why a step changed nothing.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Refused {
-    /// Who asks is taken for dead, or does not own the slot or the job (any more).
-    Fenced,
-    /// It is not as the step takes it to be: others were faster.
-    Conflict,
-    /// There is no such job.
-    NotFound,
-    /// Tenants were assigned to other groups since whoever asks has looked: where the job belongs is to be found again.
-    Moved,
-    /// A limit does not allow it now. This is no failure of the job.
-    Limited {
-        /// Which limit: see [`limit::tenant`] and [`limit::kind`].
-        name: SmolStr,
-        /// When it allows it, if time alone brings that.
-        until: Option<u64>,
-        /// [`limit::Meter::freed`] at that moment.
-        freed: u64,
-    },
-}
+/// No limit, or no time. The sum of two such numbers is still exact in a script.
+pub const NEVER: u64 = 1 << 51;
+
+/// The format in which this release stores pools.
+pub const FORMAT: u8 = 3;

@@ -7,6 +7,7 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 use smallvec::smallvec;
 
+use super::Clock;
 use crate::engine::{Log, MapEngine, MapId, Page, Reply, Request, Sink, Source, Tip, Verdict};
 use crate::error::Result;
 use crate::model::format;
@@ -44,6 +45,7 @@ pub(super) struct Attached {
     state: Arc<Mutex<MapState>>,
     id: MapId,
     number: u64,
+    clock: Clock,
     max_value: usize,
     log_len: usize,
 }
@@ -53,6 +55,7 @@ impl Attached {
         state: Arc<Mutex<MapState>>,
         id: MapId,
         sink: Weak<dyn Sink>,
+        clock: Clock,
         max_value: usize,
         log_len: usize,
     ) -> Self {
@@ -63,12 +66,12 @@ impl Attached {
             state.sinks.push((number, sink));
             number
         };
-        Self { state, id, number, max_value, log_len }
+        Self { state, id, number, clock, max_value, log_len }
     }
 
     fn decide(&self, request: &Request) -> Result<Verdict> {
         let mut state = self.state.lock();
-        let now = time::steady_ms();
+        let now = self.clock.now();
         Ok(match state.prepare(&self.id, request, Context { now, max_value: self.max_value })? {
             Prepared::Known(verdict) => verdict,
             Prepared::Change(decision) => state.commit(&self.id, request, decision, now, self.log_len),
@@ -196,7 +199,7 @@ impl MapEngine for Attached {
 
     fn read(&self, key: Key) -> Reply<'_, Option<Entry>> {
         let state = self.state.lock();
-        let live = state.entries.get(&key).filter(|entry| entry.alive(time::steady_ms())).cloned();
+        let live = state.entries.get(&key).filter(|entry| entry.alive(self.clock.now())).cloned();
         Box::pin(ready(Ok(live)))
     }
 

@@ -71,6 +71,25 @@ struct Store {
     streams: Objects<StreamState>,
     pools: Objects<PoolState>,
     replies: Arc<Mailbox>,
+    clock: Clock,
+}
+
+/// The clock of a store. It begins with the true time, however far earlier tests have moved the clock of the process.
+#[derive(Clone, Copy, Debug)]
+struct Clock {
+    behind: u64,
+}
+
+impl Default for Clock {
+    fn default() -> Self {
+        Self { behind: time::whole_ms(time::settable::ahead()) }
+    }
+}
+
+impl Clock {
+    fn now(self) -> u64 {
+        time::steady_ms().saturating_sub(self.behind)
+    }
 }
 
 /// The embedded engine.
@@ -78,6 +97,7 @@ struct Store {
 pub struct Memory {
     /// Nothing once it is closed: handles that are still held keep no data for others.
     store: Mutex<Option<Arc<Store>>>,
+    clock: Clock,
     max_value: usize,
     log_len: usize,
 }
@@ -95,6 +115,7 @@ impl Memory {
             store
         });
         Self {
+            clock: store.clock,
             store: Mutex::new(Some(store)),
             max_value,
             log_len: usize::try_from(log_len).unwrap_or(usize::MAX),
@@ -110,27 +131,27 @@ impl Memory {
 
 impl Engine for Memory {
     fn now(&self) -> u64 {
-        time::steady_ms()
+        self.clock.now()
     }
 
     fn map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>> {
         Box::pin(ready(self.store().map(|store| {
             let state = store.maps.lock().entry((id.scope.clone(), id.name.clone())).or_default().clone();
-            Arc::new(map::Attached::new(state, id, sink, self.max_value, self.log_len)) as Arc<dyn MapEngine>
+            Arc::new(map::Attached::new(state, id, sink, self.clock, self.max_value, self.log_len)) as Arc<dyn MapEngine>
         })))
     }
 
     fn stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {
         Box::pin(ready(self.store().map(|store| {
             let state = store.streams.lock().entry((id.scope.clone(), id.name.clone())).or_default().clone();
-            Arc::new(stream::Attached::new(state, id, sink)) as Arc<dyn StreamEngine>
+            Arc::new(stream::Attached::new(state, id, sink, self.clock)) as Arc<dyn StreamEngine>
         })))
     }
 
     fn pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
         Box::pin(ready(self.store().map(|store| {
             let state = store.pools.lock().entry((id.scope, id.name)).or_default().clone();
-            Arc::new(pool::Attached::new(state, sink)) as Arc<dyn PoolEngine>
+            Arc::new(pool::Attached::new(state, sink, self.clock)) as Arc<dyn PoolEngine>
         })))
     }
 

@@ -1,66 +1,50 @@
-//! A pool in memory: the model's cells under a lock, and who hears of them.
+//! A pool in memory: the model's store under a lock, and its subscribers.
 
 use std::collections::BTreeSet;
 use std::future::ready;
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
+use bytes::Bytes;
 use parking_lot::Mutex;
-use smol_str::SmolStr;
 
+use super::Clock;
 use crate::engine::Reply;
-use crate::engine::pool::{Page, PoolEngine, PoolSink, Topic};
-use crate::model::pool::cells::Board;
-use crate::model::pool::cells::{Cells, Redraw, Verdict, Write};
-use crate::model::pool::limit::Meter;
-use crate::model::pool::permits::Ask;
-use crate::model::pool::{NodeId, SlotId};
+use crate::engine::pool::{PoolEngine, PoolSink, Topic, opened};
+use crate::model::pool::command::{self, Command, Open};
+use crate::model::pool::keys::Key;
+use crate::model::pool::records::Settings;
+use crate::model::pool::store::{MemoryStore, Store, Table};
+use crate::model::pool::{WorkerId, machine};
 
 /// A pool as all who have it open share it.
 #[derive(Default)]
 pub(super) struct PoolState {
-    cells: Cells,
-    ears: Vec<Ear>,
+    store: MemoryStore,
+    subscribers: Vec<Subscriber>,
     opened: u64,
 }
 
 impl std::fmt::Debug for PoolState {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "PoolState(version {})", self.cells.board().0)
+        write!(out, "PoolState({} entries)", self.store.index.len())
     }
 }
 
-/// Who hears, and of what.
-struct Ear {
+struct Subscriber {
     number: u64,
     sink: Weak<dyn PoolSink>,
     topics: BTreeSet<Topic>,
 }
 
 impl PoolState {
-    fn tell(&self, topic: Topic, tell: impl Fn(&dyn PoolSink)) {
-        let ears = self.ears.iter().filter(|ear| ear.topics.contains(&topic));
-        ears.filter_map(|ear| ear.sink.upgrade()).for_each(|sink| tell(&*sink));
-    }
-
-    fn tell_freed(&self, limits: &[(SmolStr, u64)]) {
-        for (limit, freed) in limits {
-            self.tell(Topic::Board, |sink| sink.freed(limit, *freed));
+    pub(super) fn apply(&mut self, now: u64, command: &Command) -> command::Reply {
+        let mut applied = machine::apply(&mut self.store, now, &[command]);
+        for notice in &applied.notices {
+            let listening = self.subscribers.iter().filter(|each| each.topics.contains(&Topic::of(notice)));
+            listening.filter_map(|each| each.sink.upgrade()).for_each(|sink| sink.notice(notice));
         }
-    }
-
-    /// Changes cells of a slot, and tells those whom it concerns.
-    pub(super) fn write(&mut self, write: &Write) -> Verdict {
-        let (verdict, told) = self.cells.write(write);
-        self.tell_freed(&told.freed);
-        for (node, news) in told.news {
-            self.tell(Topic::Node(node), |sink| sink.news(news.clone()));
-        }
-        if matches!(verdict, Verdict::Done(_)) {
-            for job in &write.ended {
-                self.tell(Topic::Ends, |sink| sink.ended(write.slot, job));
-            }
-        }
-        verdict
+        applied.replies.pop().expect("each command has a reply")
     }
 }
 
@@ -68,33 +52,43 @@ impl PoolState {
 pub(super) struct Attached {
     state: Arc<Mutex<PoolState>>,
     number: u64,
+    clock: Clock,
 }
 
 impl Attached {
-    pub(super) fn new(state: Arc<Mutex<PoolState>>, sink: Weak<dyn PoolSink>) -> Self {
+    pub(super) fn new(state: Arc<Mutex<PoolState>>, sink: Weak<dyn PoolSink>, clock: Clock) -> Self {
         let mut open = state.lock();
         open.opened += 1;
         let number = open.opened;
-        open.ears.push(Ear { number, sink, topics: BTreeSet::new() });
+        open.subscribers.push(Subscriber { number, sink, topics: BTreeSet::new() });
         drop(open);
-        Self { state, number }
+        Self { state, number, clock }
     }
 
     fn topics(&self, change: impl FnOnce(&mut BTreeSet<Topic>)) {
         let mut state = self.state.lock();
-        if let Some(ear) = state.ears.iter_mut().find(|ear| ear.number == self.number) {
-            change(&mut ear.topics);
+        if let Some(subscriber) = state.subscribers.iter_mut().find(|each| each.number == self.number) {
+            change(&mut subscriber.topics);
         }
+    }
+
+    fn with_store<T: Send + 'static>(&self, call: impl FnOnce(&mut MemoryStore) -> T) -> Reply<'_, T> {
+        Box::pin(ready(Ok(call(&mut self.state.lock().store))))
     }
 }
 
 impl Drop for Attached {
     fn drop(&mut self) {
-        self.state.lock().ears.retain(|ear| ear.number != self.number);
+        self.state.lock().subscribers.retain(|each| each.number != self.number);
     }
 }
 
 impl PoolEngine for Attached {
+    fn open(&self, settings: Settings, _timeout: Duration) -> Reply<'_, Settings> {
+        let reply = self.state.lock().apply(self.clock.now(), &Command::Open(Open { migrating: false, settings }));
+        Box::pin(ready(opened(reply).map(|open| open.settings)))
+    }
+
     fn listen(&self, topic: Topic) -> Reply<'_, ()> {
         self.topics(|topics| _ = topics.insert(topic));
         Box::pin(ready(Ok(())))
@@ -104,66 +98,35 @@ impl PoolEngine for Attached {
         self.topics(|topics| _ = topics.remove(&topic));
     }
 
-    fn board(&self) -> Reply<'_, (u64, Board)> {
-        let state = self.state.lock();
-        let (version, board) = state.cells.board();
-        Box::pin(ready(Ok((version, board.clone()))))
+    fn apply(&self, command: Arc<Command>) -> Reply<'_, command::Reply> {
+        Box::pin(ready(Ok(self.state.lock().apply(self.clock.now(), &command))))
     }
 
-    fn redraw(&self, redraw: Redraw) -> Reply<'_, bool> {
-        let mut state = self.state.lock();
-        let done = state.cells.redraw(&redraw);
-        if done {
-            let Redraw { from, to, cells, .. } = &redraw;
-            state.tell(Topic::Board, |sink| sink.redrawn(*from, *to, cells.clone()));
-        }
-        Box::pin(ready(Ok(done)))
+    fn get(&self, keys: &[Key]) -> Reply<'_, Vec<Option<Bytes>>> {
+        self.with_store(|store| keys.iter().map(|key| store.get(Table::Records, key)).collect())
     }
 
-    fn renew(&self, node: NodeId, beat: u64) -> Reply<'_, bool> {
-        Box::pin(ready(Ok(self.state.lock().cells.renew(node, beat))))
+    fn table(&self, table: Table) -> Reply<'_, Vec<(Bytes, Bytes)>> {
+        let row = |(key, value): (&Key, &Bytes)| (key.clone().into(), value.clone());
+        self.with_store(|store| store.tables[table as usize].iter().map(row).collect())
     }
 
-    fn beats(&self) -> Reply<'_, Vec<(NodeId, u64)>> {
-        Box::pin(ready(Ok(self.state.lock().cells.beats())))
+    fn range(&self, prefix: &[u8], from: &[u8], limit: usize) -> Reply<'_, Vec<Key>> {
+        self.with_store(|store| store.range(prefix, from, limit))
     }
 
-    fn write(&self, write: Write) -> Reply<'_, Verdict> {
-        Box::pin(ready(Ok(self.state.lock().write(&write))))
+    fn renew(&self, worker: WorkerId, beat: u64) -> Reply<'_, bool> {
+        self.with_store(|store| {
+            let last = store.heartbeats.get_mut(&worker).filter(|last| **last < beat);
+            last.map(|last| *last = beat).is_some()
+        })
     }
 
-    fn news(&self, slots: Vec<SlotId>) -> Reply<'_, (u64, Vec<u64>)> {
-        let cells = &self.state.lock().cells;
-        Box::pin(ready(Ok((cells.board().0, cells.news(&slots)))))
-    }
-
-    fn meter(&self, name: SmolStr) -> Reply<'_, Meter> {
-        Box::pin(ready(Ok(self.state.lock().cells.meter(&name))))
-    }
-
-    fn permit(&self, node: NodeId, asks: Vec<Ask>) -> Reply<'_, Vec<u64>> {
-        let mut state = self.state.lock();
-        let (given, freed) = state.cells.permit(node, &asks);
-        state.tell_freed(&freed);
-        Box::pin(ready(Ok(given)))
-    }
-
-    fn meters(&self) -> Reply<'_, Vec<(SmolStr, Meter)>> {
-        Box::pin(ready(Ok(self.state.lock().cells.meters().into_iter().collect())))
-    }
-
-    fn read(&self, slot: SlotId, names: Vec<String>) -> Reply<'_, Vec<Option<Vec<u8>>>> {
-        Box::pin(ready(Ok(self.state.lock().cells.read(slot, &names))))
+    fn heartbeats(&self) -> Reply<'_, Vec<(WorkerId, u64)>> {
+        self.with_store(|store| store.heartbeats.clone().into_iter().collect())
     }
 
     fn destroy(&self) -> Reply<'_, bool> {
-        let cells = std::mem::take(&mut self.state.lock().cells);
-        Box::pin(ready(Ok(cells != Cells::default())))
-    }
-
-    fn scan(&self, slot: SlotId, _cursor: u64) -> Reply<'_, Page> {
-        let state = self.state.lock();
-        let cells = state.cells.all(slot).map(|(name, value)| (name.clone(), value.clone())).collect();
-        Box::pin(ready(Ok(Page { cells, cursor: 0 })))
+        self.with_store(|store| std::mem::take(store) != MemoryStore::default())
     }
 }

@@ -11,10 +11,9 @@ use crate::engine::Verdict;
 use crate::engine::step::{Outcome, Step};
 use crate::error::Result;
 use crate::model::map::op::Context;
-use crate::model::pool::cells;
+use crate::model::pool::command::Reply;
 use crate::model::stream::group::Answer;
 use crate::model::stream::log;
-use crate::time;
 
 /// The objects of a step by their names, locked.
 struct Locked<'a> {
@@ -39,18 +38,17 @@ impl Memory {
             maps: maps.iter().map(|(name, state)| (*name, state.lock())).collect(),
             streams: streams.iter().map(|(name, state)| (*name, state.lock())).collect(),
         };
-        let now = time::steady_ms();
+        let now = self.clock.now();
         let context = Context { now, max_value: self.max_value };
         let plan = match locked.plan(step, context)? {
             Ok(plan) => plan,
             Err(refusal) => return Ok(refusal),
         };
         // The pool is last: it decides and writes at once.
-        if let Some((name, write)) = &step.pool {
-            let pool = find(&store.pools, &step.scope, name);
-            let verdict = pool.lock().write(write);
-            if !matches!(verdict, cells::Verdict::Done(_)) {
-                return Ok(Outcome::PoolRefuses(verdict));
+        if let Some((name, command)) = &step.pool {
+            let reply = find(&store.pools, &step.scope, name).lock().apply(now, command);
+            if reply != Reply::Done(()) {
+                return Ok(Outcome::PoolRefuses(reply));
             }
         }
         Ok(locked.carry_out(step, plan, now, self.log_len))
@@ -67,7 +65,7 @@ impl Locked<'_> {
         if let Some(settle) = &step.settle
             && let Some(state) = self.streams.get(settle.stream.as_str())
         {
-            match state.would(&settle.group, settle.consumer, &settle.request) {
+            match state.would(&settle.group, settle.consumer, &settle.request, context.now) {
                 Answer::Done => {}
                 refusal => return Ok(Err(Outcome::GroupRefuses(refusal))),
             }
@@ -98,7 +96,7 @@ impl Locked<'_> {
         if let Some(settle) = &step.settle
             && let Some(state) = self.streams.get_mut(settle.stream.as_str())
         {
-            state.apply(&settle.group, settle.consumer, &settle.request);
+            state.apply(&settle.group, settle.consumer, &settle.request, now);
         }
         let (mut maps, mut publishes) = (Vec::new(), Vec::new());
         for ((id, request), prepared) in step.maps.iter().zip(plan) {

@@ -6,6 +6,7 @@ use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
 
+use super::Clock;
 use crate::engine::Reply;
 use crate::engine::stream::{GroupEngine, Joined, StreamEngine, StreamId, StreamSink, Tail};
 use crate::error::{Error, Result};
@@ -114,9 +115,9 @@ impl StreamState {
     }
 
     /// Has a group decide a request, and notifies its consumers of changes.
-    pub(super) fn apply(&mut self, name: &str, consumer: ConsumerId, request: &Request) -> Answer {
+    pub(super) fn apply(&mut self, name: &str, consumer: ConsumerId, request: &Request, now: u64) -> Answer {
         let Some(founded) = self.groups.get_mut(name) else { return Answer::Fenced };
-        let answer = Arc::make_mut(&mut founded.group).apply(consumer, request, time::steady_ms());
+        let answer = Arc::make_mut(&mut founded.group).apply(consumer, request, now);
         if request.concerns_others() && answer != Answer::Fenced {
             self.tell(|sink| sink.group_changed(name));
         }
@@ -124,9 +125,9 @@ impl StreamState {
     }
 
     /// Whether a group would do all of a request, or why not.
-    pub(super) fn would(&self, name: &str, consumer: ConsumerId, request: &Request) -> Answer {
+    pub(super) fn would(&self, name: &str, consumer: ConsumerId, request: &Request, now: u64) -> Answer {
         let Some(founded) = self.groups.get(name) else { return Answer::Fenced };
-        Group::clone(&founded.group).apply(consumer, request, time::steady_ms())
+        Group::clone(&founded.group).apply(consumer, request, now)
     }
 }
 
@@ -135,10 +136,11 @@ pub(super) struct Attached {
     state: Arc<Mutex<StreamState>>,
     id: StreamId,
     number: u64,
+    clock: Clock,
 }
 
 impl Attached {
-    pub(super) fn new(state: Arc<Mutex<StreamState>>, id: StreamId, sink: Weak<dyn StreamSink>) -> Self {
+    pub(super) fn new(state: Arc<Mutex<StreamState>>, id: StreamId, sink: Weak<dyn StreamSink>, clock: Clock) -> Self {
         let number = {
             let mut state = state.lock();
             state.attached += 1;
@@ -146,7 +148,7 @@ impl Attached {
             state.sinks.push((number, sink));
             number
         };
-        Self { state, id, number }
+        Self { state, id, number, clock }
     }
 
     fn join(&self, name: String, settings: Settings, start: Start) -> Result<Joined> {
@@ -160,13 +162,13 @@ impl Attached {
             let after = state.start(start)?;
             if state.log.generation() == 0 {
                 state.codec.clone_from(&self.id.codec);
-                state.log.create(time::steady_ms());
+                state.log.create(self.clock.now());
             }
             let group = Arc::new(Group::new(after, settings.lanes()));
             state.groups.insert(name.clone(), Founded { settings, group });
         }
         let consumer = time::random_u64();
-        state.apply(&name, consumer, &Request::Join { beat: u64::MAX });
+        state.apply(&name, consumer, &Request::Join { beat: u64::MAX }, self.clock.now());
         let generation = state.log.generation();
         let member = Membership { state: self.state.clone(), name, consumer, generation };
         Ok(Joined::Member(Arc::new(member)))
@@ -183,7 +185,7 @@ impl StreamEngine for Attached {
     fn publish<'a>(&'a self, request: &'a Publish, keep: Retention) -> Reply<'a, Verdict> {
         let mut state = self.state.lock();
         let checked = state.check_codec(&self.id);
-        let verdict = checked.map(|()| state.publish(&self.id, request, &keep, time::steady_ms()));
+        let verdict = checked.map(|()| state.publish(&self.id, request, &keep, self.clock.now()));
         Box::pin(ready(verdict))
     }
 
@@ -225,7 +227,7 @@ impl StreamEngine for Attached {
     fn release(&self, keep: Retention) -> Reply<'_, ()> {
         let mut state = self.state.lock();
         let (floor, before) = (state.floor(), state.log.last());
-        state.log.release(&keep, floor, time::steady_ms(), RELEASE);
+        state.log.release(&keep, floor, self.clock.now(), RELEASE);
         state.tell_growth(before);
         if let Some(due) = state.log.due() {
             state.tell(|sink| sink.delayed(due));
@@ -300,7 +302,7 @@ impl GroupEngine for Membership {
 
     fn apply(&self, request: Request) -> Reply<'_, Answer> {
         let answer = match self.same_life() {
-            Some(mut state) => state.apply(&self.name, self.consumer, &request),
+            Some(mut state) => state.apply(&self.name, self.consumer, &request, self.clock.now()),
             None => Answer::Fenced,
         };
         Box::pin(ready(Ok(answer)))
@@ -310,7 +312,7 @@ impl GroupEngine for Membership {
 impl Drop for Membership {
     fn drop(&mut self) {
         if let Some(mut state) = self.same_life() {
-            state.apply(&self.name, self.consumer, &Request::Leave);
+            state.apply(&self.name, self.consumer, &Request::Leave, self.clock.now());
         }
     }
 }

@@ -8,6 +8,7 @@
 use crate::engine::MapId;
 use crate::engine::pool::PoolId;
 use crate::engine::stream::StreamId;
+use crate::model::pool::store::Table;
 
 /// Where this client's keys are.
 #[derive(Clone, Debug)]
@@ -49,40 +50,39 @@ pub(super) struct GroupKeys {
 /// The names of a pool.
 #[derive(Clone)]
 pub(super) struct PoolKeys {
-    pub(super) board: Vec<u8>,
-    /// How often slots were changed by others than their owners.
-    pub(super) counts: Vec<u8>,
-    /// The counts that nodes raise.
-    pub(super) beats: Vec<u8>,
-    /// What limits count.
-    pub(super) meters: Vec<u8>,
-    /// How many permits of limits each node has.
-    pub(super) permits: Vec<u8>,
-    /// With what the names of slots begin.
-    pub(super) slots: Vec<u8>,
-    /// The channel of the board.
+    /// The four tables in their order, the index, and the heartbeats.
+    pub(super) names: [Vec<u8>; 6],
+    /// The channel of all workers. Those of single workers and of callers begin with it.
     pub(super) channel: Vec<u8>,
-    /// With what the channels of nodes begin.
-    pub(super) nodes: Vec<u8>,
-    /// The channel of jobs that end.
-    pub(super) ends: Vec<u8>,
+    /// With what all its keys begin.
+    prefix: String,
+}
+
+impl PoolKeys {
+    pub(super) const fn table(&self, table: Table) -> &Vec<u8> {
+        &self.names[table as usize]
+    }
+
+    pub(super) const fn index(&self) -> &Vec<u8> {
+        &self.names[4]
+    }
+
+    pub(super) const fn heartbeats(&self) -> &Vec<u8> {
+        &self.names[5]
+    }
+
+    /// A key of format 2, or of its migration.
+    pub(super) fn in_format_2(&self, part: &str) -> Vec<u8> {
+        format!("{}{part}", self.prefix).into_bytes()
+    }
 }
 
 impl Place {
     pub(super) fn pool(&self, id: &PoolId) -> PoolKeys {
-        let key = |part: &str| format!("{}{{{}}}:w:{}:{part}", self.prefix, id.scope, id.name).into_bytes();
-        let channel = self.channel();
-        PoolKeys {
-            board: key("b"),
-            counts: key("n"),
-            beats: key("a"),
-            meters: key("q"),
-            permits: key("p"),
-            slots: key("j"),
-            nodes: key(&format!("{channel}-")),
-            ends: key(&format!("{channel}e")),
-            channel: key(&channel),
-        }
+        let prefix = format!("{}{{{}}}:w:{}:", self.prefix, id.scope, id.name);
+        let key = |part: &str| format!("{prefix}{part}").into_bytes();
+        let names = ["t", "m", "l", "r", "i", "h"].map(key);
+        PoolKeys { names, channel: key(&format!("e{}", self.database)), prefix }
     }
 
     pub(super) fn map(&self, id: &MapId) -> MapKeys {

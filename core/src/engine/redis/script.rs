@@ -71,16 +71,16 @@ scripts! {
     LEAVE = Always, include_str!("lua/stream/leave.lua");
     /// Changes parts of a group.
     GROUP = Always, streams("--GROUP\ncommit()\nreturn { 1 }\n");
-    /// Changes cells of a pool, of which some are new.
-    WRITE_CELLS = Roomy, whole(include_str!("lua/pool/write.lua"));
-    /// Changes cells of a pool that are there.
-    SETTLE_CELLS = Always, whole(include_str!("lua/pool/write.lua"));
-    /// Changes the board of a pool.
-    REDRAW = Always, include_str!("lua/pool/redraw.lua");
-    /// Renews the lease of a node of a pool.
+    /// Applies commands to a pool, of which some add data.
+    GROW_POOL = Roomy, pool();
+    /// Applies other commands to a pool.
+    APPLY_POOL = Always, pool();
+    /// Renews the lease of a worker.
     RENEW_LEASE = Always, include_str!("lua/pool/renew.lua");
-    /// Gives a node of a pool permits of limits.
-    PERMIT = Always, include_str!("lua/pool/permit.lua");
+    /// Shuts clients of format 2 out of a pool.
+    FENCE_POOL = Always, include_str!("lua/pool/fence.lua");
+    /// Hides slots of format 2 from their clients.
+    FREEZE_SLOTS = Always, include_str!("lua/pool/freeze.lua");
     /// Removes a pool.
     DESTROY_POOL = Always, include_str!("lua/pool/destroy.lua");
     /// Does several things to objects of a scope: each part is a function with keys and arguments of its own.
@@ -90,7 +90,28 @@ scripts! {
 fn step() -> String {
     let step = include_str!("lua/step.lua");
     let (groups, rest) = step.split_once("function kinds.map").unwrap_or((step, ""));
-    streams(groups) + "function kinds.map" + &whole(rest)
+    streams(groups) + "function kinds.map" + &whole(rest).replace("--POOL\n", &pool())
+}
+
+/// The machine of pools. Lua allows 200 local names, so the files that export none get a block of their own.
+fn pool() -> String {
+    let shared = [
+        include_str!("lua/pool/store.lua"),
+        include_str!("lua/pool/records.lua"),
+        include_str!("lua/pool/states.lua"),
+        include_str!("lua/pool/limits.lua"),
+        include_str!("lua/pool/add.lua"),
+        include_str!("lua/pool/ends.lua"),
+    ];
+    let blocks = [
+        include_str!("lua/pool/claim.lua"),
+        include_str!("lua/pool/timers.lua"),
+        include_str!("lua/pool/workers.lua"),
+        include_str!("lua/pool/residents.lua"),
+        include_str!("lua/pool/schedules.lua"),
+        include_str!("lua/pool/import.lua"),
+    ];
+    format!("{}do\n{}end\n{}", shared.concat(), blocks.join("end do\n"), include_str!("lua/pool/machine.lua"))
 }
 
 fn streams(script: &str) -> String {
@@ -130,7 +151,6 @@ const PARTS: &[(&str, &str)] = &[
     ("--ITEMS\n", include_str!("lua/map/items.lua")),
     ("--TXN\n", include_str!("lua/map/txn.lua")),
     ("--RETRY\n", include_str!("lua/map/retry.lua")),
-    ("--WRITE\n", include_str!("lua/pool/write.lua")),
 ];
 
 fn whole(script: &str) -> String {

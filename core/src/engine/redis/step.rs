@@ -8,9 +8,8 @@ use crate::engine::pool::PoolId;
 use crate::engine::redis::Redis;
 use crate::engine::redis::answers::unexpected_reply;
 use crate::engine::redis::args::Args;
-use crate::engine::redis::batcher::BatchKind;
 use crate::engine::redis::map::writes;
-use crate::engine::redis::pool::writes as pool;
+use crate::engine::redis::pool::commands;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::STEP;
 use crate::engine::step::{Outcome, Step};
@@ -131,11 +130,9 @@ impl Redis {
             let args = writes::one(&keys, &id.codec, self.log_len, self.max_value, request, self.link.now());
             parts.add("map", &keys.names, &args);
         }
-        if let Some((name, write)) = &step.pool {
-            let id = PoolId { scope: step.scope.clone(), name: name.clone() };
-            let writes = pool::Writes::new(&self.place.pool(&id));
-            let (_, args) = writes.pack(&[write]);
-            parts.add("pool", writes.keys(), &args);
+        if let Some((name, command)) = &step.pool {
+            let keys = self.place.pool(&PoolId { scope: step.scope.clone(), name: name.clone() });
+            parts.add("pool", &keys.names, &commands::arguments(&keys, self.link.now(), &[command]));
         }
     }
 
@@ -172,7 +169,7 @@ impl Redis {
                     return Ok(Outcome::StreamRefuses(refusal.ok_or_else(unexpected_reply)?));
                 }
                 if part == streams + step.maps.len() {
-                    return pool::verdict(&why).map(Outcome::PoolRefuses).ok_or_else(unexpected_reply);
+                    return commands::reply(&why).map(Outcome::PoolRefuses).ok_or_else(unexpected_reply);
                 }
                 writes::refusal(&why).ok_or_else(unexpected_reply)?
             }

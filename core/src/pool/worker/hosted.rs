@@ -15,16 +15,20 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 
 use super::mailbox::Mailbox;
-use super::node::Node;
+use super::runner::Runner;
 use super::{Done, Handlers, Job, Letter, Worker};
 use crate::error::{Error, Result};
 use crate::model::call::{CancelLevel, Wait};
-use crate::pool::{Pool, WorkOptions};
+use crate::model::pool::task::Outcome;
+use crate::pool::{KindOptions, Pool, WorkOptions};
 use crate::step::StepBuilder;
-use crate::time;
+use crate::time::{self, Instant};
 
 /// How often a language with running handlers is asked for a sign of life.
 const WATCH: Duration = Duration::from_millis(500);
+
+/// How long a task may wait for a language that is busy, before it goes back to the queue for another worker.
+const UNFETCHED: Duration = Duration::from_millis(100);
 
 /// How a handler has ended: with what it gives back, or with what it says of its failure.
 type End = Result<Done, String>;
@@ -54,7 +58,7 @@ impl Source for Worker {
     }
 
     fn has_ended(&self) -> bool {
-        self.node.has_ended()
+        self.runner.has_ended()
     }
 
     fn ended(&self) -> Pin<Box<dyn Future<Output = ()> + Send + '_>> {
@@ -91,6 +95,8 @@ pub struct HostedJob {
     meaning: Mutex<Option<Done>>,
     /// The number of its call, once a handler has it.
     call: OnceLock<u64>,
+    /// When it was offered to the language, by the clock of the machine.
+    offered: Instant,
     /// Of a resident.
     mailbox: OnceLock<Mailbox>,
 }
@@ -114,6 +120,8 @@ pub(crate) struct Calls {
     state: Mutex<State>,
     /// There may be something to fetch.
     changed: Notify,
+    /// Wakes the watchdog when there is a call, or a language that was busy has fetched.
+    watched: Notify,
 }
 
 #[derive(Debug, Default)]
@@ -124,6 +132,10 @@ struct State {
     begun: u64,
     /// Whether the language has fetched since the watchdog looked.
     has_fetched: bool,
+    /// Whether the language has left tasks unfetched, and has not fetched since.
+    is_stalled: bool,
+    /// Whether the watchdog waits for [`Calls::watched`].
+    is_unwatched: bool,
     ends: Vec<(u64, CancelLevel)>,
 }
 
@@ -135,16 +147,16 @@ impl Pool {
     #[doc(hidden)]
     pub async fn work_hosted(
         &self,
-        kinds: Vec<(String, RangeInclusive<u32>)>,
+        kinds: Vec<(String, RangeInclusive<u32>, KindOptions)>,
         options: WorkOptions,
     ) -> Result<HostedWorker> {
         let calls = Arc::new(Calls::default());
-        let handlers = kinds.into_iter().fold(Handlers::new(), |handlers, (kind, versions)| {
+        let handlers = kinds.into_iter().fold(Handlers::new(), |handlers, (kind, versions, defaults)| {
             let calls = calls.clone();
-            handlers.on_versions(&kind, versions, move |job| calls.clone().run(Given::Task(job)))
+            handlers.on_versions(&kind, versions, move |job| calls.clone().run(Given::Task(job))).defaults(&kind, defaults)
         });
         let worker = self.work_with(handlers, options).await?;
-        worker.node.tasks.spawn(calls.clone().watch(worker.node.clone()));
+        worker.runner.tasks.spawn(calls.clone().watch(worker.runner.clone()));
         Ok(HostedWorker::new(worker, calls))
     }
 }
@@ -183,6 +195,9 @@ impl HostedWorker {
     pub fn fetch(&self, most: usize) -> Option<FetchedJobs> {
         let state = &mut *self.calls.state.lock();
         state.has_fetched = true;
+        if std::mem::take(&mut state.is_stalled) {
+            self.calls.watched.notify_one();
+        }
         let is_over = self.source.has_ended();
         if is_over && state.ends.is_empty() {
             return None;
@@ -192,6 +207,9 @@ impl HostedWorker {
         // Nobody waits any more for a task that was taken back before its handler had it.
         state.waiting.retain(|(_, end)| !end.is_closed());
         for call in state.waiting.drain(..most.min(state.waiting.len())) {
+            if !call.0.enter() {
+                continue;
+            }
             fetched.jobs.push(call.0.clone());
             let number = *call.0.call.get_or_init(|| state.begun);
             state.running.insert(number, call);
@@ -207,7 +225,12 @@ impl HostedWorker {
     pub fn reply(&self, ends: Vec<(u64, End)>) {
         for (number, end) in ends {
             let Some((job, waits)) = self.calls.state.lock().running.remove(&number) else { continue };
-            let end = end.map(|done| job.meaning.lock().take().unwrap_or(done));
+            job.leave();
+            let end = match (end, job.meaning.lock().take()) {
+                // A handler may give up and then fail, so that its error is logged.
+                (_, Some(Done::GiveUp(reason))) => Ok(Done::GiveUp(reason)),
+                (end, meaning) => end.map(|done| meaning.unwrap_or(done)),
+            };
             // Nobody waits for it if the task is another worker's by now.
             drop(waits.send(end));
         }
@@ -225,6 +248,38 @@ impl Drop for HostedWorker {
 }
 
 impl HostedJob {
+    /// Hands it to the language, unless its run is over. From then on it counts until the language reports its end.
+    fn enter(&self) -> bool {
+        let Given::Task(job) = &self.given else { return true };
+        let mut may_start = job.stop_reason() < Some(CancelLevel::Deadline);
+        job.run.control.send_if_modified(|control| {
+            may_start &= !control.is_over;
+            control.is_foreign = may_start;
+            false
+        });
+        may_start
+    }
+
+    fn leave(&self) {
+        if let Given::Task(job) = &self.given {
+            job.run.control.send_modify(|control| control.is_foreign = false);
+        }
+    }
+
+    /// Returns a task that no handler has seen to its queue.
+    fn give_back(&self) {
+        if let Given::Task(job) = &self.given {
+            job.run.control.send_modify(|control| control.outcome = Some(Outcome::Unstarted));
+            job.run.stop(CancelLevel::Cancelled);
+        }
+    }
+
+    /// Why its handler should stop, if it should: see [`Job::stop_reason`].
+    #[must_use]
+    pub fn stop_reason(&self) -> Option<CancelLevel> {
+        self.job().ok()?.stop_reason()
+    }
+
     /// The task.
     ///
     /// # Errors
@@ -341,38 +396,50 @@ impl HostedJob {
 }
 
 impl Calls {
-    /// The watchdog: wakes the language while it has tasks, and warns once if it does not fetch then. The lease is safe
-    /// meanwhile, because a thread of the core renews it, but only for `max_blocked`.
-    async fn watch(self: Arc<Self>, node: Arc<Node>) {
+    /// The watchdog. It returns tasks that the language does not fetch. It wakes the language while that has tasks, and warns once
+    /// if there is no response. The lease is safe meanwhile, because a thread of the core renews it, but only for `max_blocked`.
+    async fn watch(self: Arc<Self>, runner: Arc<Runner>) {
         // By the clock of the machine: a test that moves time forward blocks nothing.
         let (began, mut asked) = (time::machine(), Wait::None);
-        let mut responded = began;
-        while !node.has_ended() {
-            time::sleep(WATCH).await;
-            let (clock, mut state) = (time::machine(), self.state.lock());
-            let has_tasks = !state.running.is_empty() || !state.waiting.is_empty();
-            if std::mem::take(&mut state.has_fetched) || !has_tasks {
+        let (mut responded, mut probed) = (began, began);
+        while !runner.has_ended() {
+            let (has_calls, is_stalled) = self.give_back_unfetched();
+            if std::mem::replace(&mut runner.state.lock().is_stalled, is_stalled) != is_stalled {
+                runner.sync_now();
+            }
+            let clock = time::machine();
+            if std::mem::take(&mut self.state.lock().has_fetched) || !has_calls {
                 asked.end();
                 responded = clock;
             }
-            let named = |(job, _): &Call| format!("{} {}", job.kind(), job.id());
             let now = time::whole_ms(clock - began);
-            let tasks =
-                asked.is_due(now).then(|| state.running.values().take(5).map(named).collect::<Vec<_>>());
-            drop(state);
-            if let Some(tasks) = tasks {
-                let pool = &node.name;
-                tracing::warn!(
-                    pool,
-                    ?tasks,
-                    "a handler blocks its event loop: for a second, nothing else ran there"
-                );
-            } else if has_tasks {
+            if asked.is_due(now) {
+                let named = |(job, _): &Call| format!("{} {}", job.kind(), job.id());
+                let tasks: Vec<_> = self.state.lock().running.values().take(5).map(named).collect();
+                tracing::warn!(pool = runner.pool.name(), ?tasks, "a handler blocks its event loop: for a second, nothing else ran there");
+            } else if has_calls && clock - probed >= WATCH {
+                probed = clock;
                 asked.begin(now);
                 self.changed.notify_one();
             }
-            node.set_stuck(clock - responded >= node.options.max_blocked);
+            runner.set_stuck(clock - responded >= runner.options.max_blocked);
+            tokio::select! {
+                biased;
+                () = self.watched.notified() => responded = time::machine(),
+                () = time::sleep_awake(time::awake() + UNFETCHED), if has_calls => {}
+            }
         }
+    }
+
+    /// Returns whether the language has calls or owes a fetch, and whether it is stalled.
+    fn give_back_unfetched(&self) -> (bool, bool) {
+        let state = &mut *self.state.lock();
+        if !state.has_fetched && state.waiting.front().is_some_and(|(job, _)| time::machine() - job.offered >= UNFETCHED) {
+            state.is_stalled = true;
+            state.waiting.drain(..).for_each(|(job, _)| job.give_back());
+        }
+        state.is_unwatched = state.running.is_empty() && state.waiting.is_empty() && !state.is_stalled;
+        (!state.is_unwatched, state.is_stalled)
     }
 
     /// Has a handler run a task, and waits for its end.
@@ -382,9 +449,16 @@ impl Calls {
             given,
             meaning: Mutex::default(),
             call: OnceLock::new(),
+            offered: time::machine(),
             mailbox: OnceLock::new(),
         });
-        self.state.lock().waiting.push_back((job.clone(), waits));
+        {
+            let state = &mut *self.state.lock();
+            state.waiting.push_back((job.clone(), waits));
+            if std::mem::take(&mut state.is_unwatched) {
+                self.watched.notify_one();
+            }
+        }
         self.changed.notify_one();
         // However this ends, its handler is told to.
         let told = Told { calls: &self, job: &job };

@@ -4,19 +4,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use tokio::sync::{oneshot, watch};
 
-use super::node::Node;
-use super::run::Signals;
-use super::slots::Stepped;
+use super::run::Run;
+use super::runner::Runner;
 use crate::error::{Error, Result};
-use crate::model::pool::fence::Fence;
-use crate::model::pool::job::{Outcome, Record, Token};
-use crate::model::pool::store::Store;
-use crate::model::pool::{JobId, Refused};
+use crate::model::call::CancelLevel;
+use crate::model::pool::command::{Command, Write};
+use crate::model::pool::keys::{self, Fields, part};
+use crate::model::pool::task::Outcome;
 use crate::pool::options::check_name;
-use crate::pool::shared::error;
-use crate::pool::{BatchCounts, Pool, Task, TaskOptions};
+use crate::pool::shared::fenced;
+use crate::pool::{BatchCounts, Task, TaskOptions};
 use crate::step::StepBuilder;
 use crate::stream::Cancellation;
 use crate::time;
@@ -30,7 +28,7 @@ pub enum Done {
     /// The task goes back to the queue for this time, for any worker. This uses up no retry.
     Back(Duration),
     /// The task continues elsewhere. Another program ends it by its [token](Job::token), within this time:
-    /// see [`Pool::complete`].
+    /// see [`Pool::complete`](crate::pool::Pool::complete).
     Later(Duration),
     /// A retry makes no sense: the task is given up, for this reason.
     GiveUp(String),
@@ -56,12 +54,12 @@ macro_rules! results {
 results!(Bytes, Vec<u8>, String, &'static str);
 
 impl Done {
-    pub(super) fn outcome(self, now: u64) -> Outcome {
+    pub(super) fn outcome(self) -> Outcome {
         match self {
-            Self::Later(time) => Outcome::Later(now.saturating_add(time::whole_ms(time))),
-            Self::Result(result) => Outcome::Done(result.to_vec()),
-            Self::Back(time) => Outcome::HandedBack(time::whole_ms(time)),
-            Self::GiveUp(error) => Outcome::Failed { error, pause: None, for_good: true },
+            Self::Later(time) => Outcome::Open(time::whole_ms(time)),
+            Self::Result(result) => Outcome::Done(result),
+            Self::Back(time) => Outcome::Postponed(time::whole_ms(time)),
+            Self::GiveUp(error) => Outcome::GiveUp(error),
         }
     }
 }
@@ -69,68 +67,83 @@ impl Done {
 /// A run of a task in a handler. If another worker owns the task by then, its writes are refused.
 #[derive(Clone)]
 pub struct Job {
-    pub(super) node: Arc<Node>,
-    pub(super) fence: Fence,
-    pub(super) id: JobId,
-    /// Which start of the task it is.
-    pub(super) start: u64,
-    pub(super) record: Arc<Record>,
-    pub(super) cancellation: Cancellation,
-    /// How the tasks of the batch have ended that it waited for.
-    pub(super) batch: Option<BatchCounts>,
-    /// What the run of a resident before this one has kept.
-    pub(super) kept: Option<Bytes>,
-    /// Says when a letter may have come.
-    pub(super) signals: watch::Receiver<Signals>,
+    pub(super) runner: Arc<Runner>,
+    pub(super) run: Arc<Run>,
+    batch: Option<BatchCounts>,
+    cancellation: Cancellation,
 }
 
 impl std::fmt::Debug for Job {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "Job({:?} {:?}, start {})", self.record.spec.kind.name, self.id(), self.start)
+        write!(out, "Job({:?} {:?}, start {})", self.kind(), self.id(), self.run.task.head.starts)
     }
 }
 
 impl Job {
+    pub(super) fn new(runner: Arc<Runner>, run: Arc<Run>) -> Self {
+        let (tasks, failed) = (u64::from(run.options.batch), u64::from(run.task.head.failed));
+        let batch = run.task.spec.ends_batch.then(|| BatchCounts { succeeded: tasks.saturating_sub(failed), failed });
+        Self { batch, cancellation: run.cancellation(), runner, run }
+    }
+
     /// The id of its task: see [`Task::id`].
     #[must_use]
     pub fn id(&self) -> String {
-        format!("{}.{}", self.fence.slot, self.id)
+        self.run.task.id.to_string()
     }
 
     /// Its kind.
     #[must_use]
     pub fn kind(&self) -> &str {
-        &self.record.spec.kind.name
+        &self.run.task.spec.kind
     }
 
     /// The version of its payload.
     #[must_use]
     pub fn version(&self) -> u32 {
-        self.record.spec.kind.version
+        self.run.task.spec.version
     }
 
     /// Its payload.
     #[must_use]
     pub fn payload(&self) -> &[u8] {
-        &self.record.spec.payload
+        &self.run.payload
     }
 
     /// Its key, if it has one.
     #[must_use]
     pub fn key(&self) -> Option<&str> {
-        self.record.spec.key.as_deref()
+        let spec = &self.run.task.spec;
+        (spec.routing != crate::model::pool::records::Routing::Shared).then_some(&spec.key)
     }
 
     /// Its tenant.
     #[must_use]
     pub fn tenant(&self) -> &str {
-        &self.record.spec.tenant
+        &self.run.task.spec.tenant
+    }
+
+    /// Its [headers](TaskOptions::headers), sorted by name.
+    pub fn headers(&self) -> impl Iterator<Item = (&str, &[u8])> {
+        self.run.options.headers.iter().map(|(name, value)| (name.as_str(), value.as_slice()))
+    }
+
+    /// The header of this name.
+    #[must_use]
+    pub fn header(&self, name: &str) -> Option<&[u8]> {
+        self.run.options.headers.get(name).map(Vec::as_slice)
+    }
+
+    /// The time until its [time limit](TaskOptions::time_limit) ends, if it has one.
+    #[must_use]
+    pub fn time_left(&self) -> Option<Duration> {
+        self.run.deadline.map(|deadline| deadline.saturating_duration_since(time::now()))
     }
 
     /// The number of this attempt, from 1: one more than it has failed.
     #[must_use]
     pub fn attempt(&self) -> u32 {
-        self.record.failures + 1
+        self.run.task.head.failures + 1
     }
 
     /// How the tasks of a batch have ended, if it is the task that was [added](crate::pool::BatchOptions::then)
@@ -140,25 +153,52 @@ impl Job {
         self.batch
     }
 
-    /// A fencing token: a number that is higher for each later owner of the task. Other systems can store the
-    /// highest one that they have seen, and refuse requests with a lower one. It is comparable between tasks
-    /// of one key.
-    #[must_use]
-    pub fn fence(&self) -> u64 {
-        let Token { epoch, .. } = self.fence.token(self.start);
-        epoch
+    /// The results of the tasks that it came [after](TaskOptions::after), or of its [batch](crate::pool::BatchOptions::then), in
+    /// their order. That of a task that has failed or was cancelled is `None`.
+    ///
+    /// *Errors*: `Fenced` if another worker owns the task now; `Timeout`, `Unavailable`. *Cost*: one round trip.
+    pub async fn results(&self) -> Result<Vec<Option<Bytes>>> {
+        let (options, inputs) = (&self.run.options, keys::parts(&self.run.task).then(part::INPUT));
+        let count = options.after.len() as u64 + u64::from(options.batch);
+        let keys: Vec<_> = (0..count).map(|position| inputs.clone().number(position)).collect();
+        let results = self.runner.pool.shared.get(&keys).await;
+        // They are deleted when the task is done, so they only count while this run does.
+        let results = results.and_then(|results| self.check_run().map(|()| results));
+        results.map_err(|error| error.at("job.results", self.kind()))
     }
 
-    /// A token of this run, for [`Pool::complete`] in any process.
+    fn check_run(&self) -> Result<()> {
+        if self.runner.counts(&self.run) { Ok(()) } else { Err(fenced()) }
+    }
+
+    /// A fencing token: a number that is higher for each later run in the pool. Other systems can store the
+    /// highest one that they have seen for a task or a key, and refuse requests with a lower one.
+    #[must_use]
+    pub fn fence(&self) -> u64 {
+        self.run.task.head.fence
+    }
+
+    /// A token of this run, for [`Pool::complete`](crate::pool::Pool::complete) in any process.
     #[must_use]
     pub fn token(&self) -> String {
-        format!("{}.{}.{}", self.fence.slot, self.start, self.id)
+        let (prefix, name) = self.run.task.id.split_once('.').unwrap_or_default();
+        format!("{prefix}.{}.{name}", self.run.task.head.starts)
     }
 
     /// Tells the handler to stop, because the task was cancelled or moves to another worker.
     #[must_use]
     pub const fn cancellation(&self) -> &Cancellation {
         &self.cancellation
+    }
+
+    /// Why the handler should stop, if it should. Unlike [`Job::cancellation`] it checks the lease by the clock, so it is right
+    /// at once after a pause of the process.
+    #[must_use]
+    pub fn stop_reason(&self) -> Option<CancelLevel> {
+        if !self.runner.has_lease() {
+            self.run.stop(CancelLevel::Fenced);
+        }
+        self.cancellation.level()
     }
 
     /// Waits until the handler should stop.
@@ -171,19 +211,20 @@ impl Job {
     /// *Errors*: `Fenced` if another worker owns the task now: stop; `Invalid` above `max_value`. *Cost*: one
     /// round trip, shared with others.
     pub async fn progress(&self, progress: impl Into<Bytes>) -> Result<()> {
-        let progress = progress.into().to_vec();
+        let progress = progress.into();
         self.check_size("job.progress", "the progress", &progress)?;
-        let written = self.write(move |store, fence, run, _| {
-            Ok(((), store.progress(fence, run, progress.clone())?, Vec::new()))
-        });
-        written.await.map_err(|error| error.at("job.progress", self.kind()))
+        self.write_part(part::PROGRESS.to_vec(), progress).await.map_err(|error| error.at("job.progress", self.kind()))
+    }
+
+    async fn write_part(&self, part: keys::Key, value: Bytes) -> Result<()> {
+        self.write(Command::Write(Write { claim: self.run.task.claim(), part: part.into(), value }), None, |_, _| {}).await
     }
 
     /// Enqueues a child task in the same pool, unless another worker owns this task by now. It has the same tenant, if
     /// `options` name none.
     ///
-    /// *Errors*: `Fenced` if another worker owns the task now; `Invalid` with a [unique](TaskOptions::unique) name or
-    /// [others before it](TaskOptions::after); those of [`Pool::enqueue`]. *Consistency*: as [`Pool::enqueue`]. If this task
+    /// *Errors*: `Fenced` if another worker owns the task now; those of
+    /// [`Pool::enqueue_with`](crate::pool::Pool::enqueue_with). *Consistency*: as that. If this task
     /// is retried, it enqueues its children again: give them [ids](TaskOptions::id) to get each once. *Cost*: one round trip.
     ///
     /// ```
@@ -201,13 +242,10 @@ impl Job {
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub async fn enqueue(&self, kind: &str, payload: impl Into<Bytes>, options: TaskOptions) -> Result<Task> {
-        let (pool, payload) =
-            (Pool { shared: self.node.pool.clone(), tenant: self.tenant().into() }, payload.into());
+        let (pool, payload) = (self.runner.pool.for_tenant(self.tenant()), payload.into());
         let added = async {
-            // The worker knows whether this run counts, and the engine whether the worker still owns the slot.
-            self.write(|store, fence, run, _| Ok((store.check_run(fence, run)?, Vec::new(), Vec::new())))
-                .await?;
-            pool.enqueue_child(self.fence, kind, payload, options).await
+            self.check_run()?;
+            pool.add_one(pool.prepare(kind, vec![payload], options)?, false, self.run.task.claim()).await
         };
         added.await.map_err(|error| error.at("job.enqueue", self.kind()))
     }
@@ -234,10 +272,7 @@ impl Job {
     /// The result that this run or an earlier one has [stored](Job::remember) under this name.
     #[must_use]
     pub fn recall(&self, name: &str) -> Option<Bytes> {
-        let stored =
-            self.node.job(self.fence.slot, &self.id).and_then(|mut record| record.steps.remove(name));
-        // The worker has no copy of a slot that it has lost, or reads again.
-        stored.or_else(|| self.record.steps.get(name).cloned()).map(Bytes::from)
+        self.run.steps.lock().get(name).cloned()
     }
 
     /// Stores the result of a finished part of the task until the task is done: see [`Job::once`].
@@ -245,13 +280,13 @@ impl Job {
     /// *Errors*: `Fenced` if another worker owns the task now; `Invalid` above `max_value`. *Cost*: one round
     /// trip, shared with others.
     pub async fn remember(&self, name: &str, result: impl Into<Bytes>) -> Result<()> {
-        let (step, kept) = (name.to_owned(), result.into().to_vec());
+        let result = result.into();
         check_name("the name", name).map_err(|error| error.at("job.remember", self.kind()))?;
-        self.check_size("job.remember", "the result", &kept)?;
-        let written = self.write(move |store, fence, run, _| {
-            Ok(((), store.step(fence, run, &step, kept.clone())?, Vec::new()))
-        });
-        written.await.map_err(|error| error.at("job.remember", self.kind()))
+        self.check_size("job.remember", "the result", &result)?;
+        let written = self.write_part(part::STEP.to_vec().then(name), result.clone()).await;
+        written.map_err(|error| error.at("job.remember", self.kind()))?;
+        self.run.steps.lock().insert(name.to_owned(), result);
+        Ok(())
     }
 
     /// Ends the task with this result, together with a step on maps and streams: all is stored, or nothing. What
@@ -281,56 +316,21 @@ impl Job {
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub async fn done_with(&self, step: impl Into<StepBuilder>, result: impl Into<Bytes>) -> Result<()> {
-        let result = result.into().to_vec();
+        let (result, run) = (result.into(), &self.run);
         self.check_size("job.done_with", "the result", &result)?;
-        let outcome = Outcome::Done(result);
-        let done = self.write_with(Some(step.into()), move |store, fence, run, now| {
-            if store.has_ended(fence.slot, run) {
-                return Err(Refused::Conflict);
-            }
-            Ok(((), store.finish(now, fence, run, (outcome.clone(), 0))?, Vec::new()))
+        if run.control.borrow().outcome.is_some() {
+            return Err(Error::conflict("the task has ended already").at("job.done_with", self.kind()));
+        }
+        let end = run.task.end(&run.options, Outcome::Done(result), 0, 0);
+        // The end that the worker sends later changes nothing. But if the engine has lost this one, it makes the task run again.
+        let done = self.write(Command::End(end), Some(step.into()), |control, is_done| {
+            control.outcome = control.outcome.take().or(is_done.then_some(Outcome::Postponed(0)));
         });
         done.await.map_err(|error| error.at("job.done_with", self.kind()))
     }
 
     /// Refuses a value that is too large to be stored with the task.
     pub(super) fn check_size(&self, operation: &'static str, what: &str, value: &[u8]) -> Result<()> {
-        self.node.pool.check_size(what, value).map_err(|error| error.at(operation, self.kind()))
-    }
-
-    /// Writes something for the task, at the engine's time. What is begun is ended also if the handler does not wait for it.
-    pub(super) async fn write<T: Default + Send + 'static>(
-        &self,
-        write: impl Fn(&mut Store, Fence, (&str, u64), u64) -> Stepped<T> + Send + Sync + 'static,
-    ) -> Result<T> {
-        self.write_with(None, write).await
-    }
-
-    /// As [`Job::write`], together with a step. Then `write` has to refuse with `Conflict` what counts already.
-    pub(super) async fn write_with<T: Default + Send + 'static>(
-        &self,
-        step: Option<StepBuilder>,
-        write: impl Fn(&mut Store, Fence, (&str, u64), u64) -> Stepped<T> + Send + Sync + 'static,
-    ) -> Result<T> {
-        let Self { node, fence, id, start, .. } = self.clone();
-        let companion = step.map(|step| node.companion(step)).transpose()?;
-        let (done, written) = oneshot::channel();
-        let task = node.clone();
-        node.tasks.spawn(async move {
-            let written = async {
-                let run = (&*id, start);
-                task.begun(fence, &id, start).await?;
-                task.own_with(fence, companion.as_ref(), |store, now| write(store, fence, run, now)).await
-            };
-            let written = written.await.map_err(|refused| error(&refused));
-            // Of a refusal the step knows more than the pool.
-            let known = companion.filter(|companion| written.is_ok() || companion.is_refused());
-            let shown = match known {
-                Some(companion) => companion.shown().await,
-                None => Ok(()),
-            };
-            drop(done.send(shown.and(written)));
-        });
-        written.await.unwrap_or_else(|_| Err(error(&Refused::Fenced)))
+        self.runner.pool.shared.check_size(what, value).map_err(|error| error.at(operation, self.kind()))
     }
 }

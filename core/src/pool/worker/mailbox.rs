@@ -8,7 +8,6 @@ use parking_lot::Mutex;
 use super::job::Job;
 use super::resident::{Letter, Resident, Turn};
 use crate::error::{Error, Result};
-use crate::model::pool::job::Work;
 use crate::step::StepBuilder;
 
 /// What a resident gets, and what it says to that.
@@ -32,7 +31,7 @@ impl Mailbox {
     /// # Errors
     /// `Invalid` for a task that is no resident: nobody can write to it.
     pub(super) fn new(job: &Job) -> Result<Self> {
-        if job.record.spec.work != Work::Resident {
+        if !job.run.task.is_resident() {
             return Err(Error::invalid("only a resident, started by `dispatch`, gets messages"));
         }
         let resident = Resident::new(job.clone());

@@ -1,13 +1,16 @@
 //! Workers: handlers of a program that run tasks of a pool.
 
+mod chores;
 mod hosted;
+mod inbox;
 mod job;
 mod mailbox;
-mod node;
-mod pump;
+mod membership;
 mod resident;
 mod run;
-mod slots;
+mod runner;
+mod scheduler;
+mod writes;
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -19,12 +22,13 @@ use std::sync::Arc;
 pub(crate) use self::hosted::{Calls, Given, Source};
 pub use self::hosted::{FetchedJobs, HostedJob, HostedWorker};
 pub use self::job::{Done, Job};
-use self::node::Node;
+use self::runner::Runner;
 pub use self::resident::{Letter, Resident, Turn};
 use super::Pool;
-use super::options::{WorkOptions, check_name};
+use super::options::{KindOptions, WorkOptions, check_name};
 use crate::error::{Error, Result};
-use crate::model::pool::job::Kinds;
+use crate::model::pool::records::Served;
+use crate::model::pool::task::Options;
 
 /// What a handler does: an end, or what it says when it fails.
 type Ending = Pin<Box<dyn Future<Output = Result<Done, String>> + Send>>;
@@ -33,17 +37,50 @@ type Ending = Pin<Box<dyn Future<Output = Result<Done, String>> + Send>>;
 #[derive(Clone)]
 struct Handler {
     versions: (u32, u32),
-    call: Arc<dyn Fn(Job) -> Ending + Send + Sync>,
+    call: Call,
+}
+
+type Call = Arc<dyn Fn(Job) -> Ending + Send + Sync>;
+type Middleware = Arc<dyn Fn(Job, Next) -> Ending + Send + Sync>;
+
+/// The rest of the middleware and the handler: see [`Handlers::around`].
+pub struct Next {
+    middleware: Arc<[Middleware]>,
+    at: usize,
+    handler: Call,
+}
+
+impl std::fmt::Debug for Next {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        out.write_str("Next")
+    }
+}
+
+impl Next {
+    /// Runs them, and returns how the handler has ended.
+    ///
+    /// # Errors
+    /// The text of the handler's error.
+    pub async fn run(self, job: Job) -> Result<Done, String> {
+        match self.middleware.get(self.at).cloned() {
+            Some(middleware) => middleware(job, Self { at: self.at + 1, ..self }).await,
+            None => (self.handler)(job).await,
+        }
+    }
 }
 
 /// The handlers of a worker, by kind of task. Tasks of other kinds, or with versions that the handlers do not
 /// support, wait for another worker.
 #[derive(Clone, Default)]
-pub struct Handlers(BTreeMap<String, Handler>);
+pub struct Handlers {
+    kinds: BTreeMap<String, Handler>,
+    defaults: BTreeMap<String, KindOptions>,
+    middleware: Arc<[Middleware]>,
+}
 
 impl std::fmt::Debug for Handlers {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        out.debug_set().entries(self.0.keys()).finish()
+        out.debug_set().entries(self.kinds.keys()).finish()
     }
 }
 
@@ -80,7 +117,7 @@ impl Handlers {
             Box::pin(async move { ending.await.map(Into::into).map_err(|error| error.to_string()) })
         };
         let versions = (*versions.start(), *versions.end());
-        self.0.insert(kind.to_owned(), Handler { versions, call: Arc::new(call) });
+        self.kinds.insert(kind.to_owned(), Handler { versions, call: Arc::new(call) });
         self
     }
 
@@ -97,8 +134,56 @@ impl Handlers {
         self.on(kind, move |job| handler(Resident::new(job)))
     }
 
-    fn kinds(&self) -> Kinds {
-        Kinds(self.0.iter().map(|(kind, handler)| (kind.clone(), handler.versions)).collect())
+    /// Sets the defaults for the tasks of a kind. They apply whichever program adds the task, unless it gives its own.
+    #[must_use]
+    pub fn defaults(mut self, kind: &str, options: KindOptions) -> Self {
+        self.defaults.insert(kind.to_owned(), options);
+        self
+    }
+
+    /// Adds middleware around all handlers. What is added first is outermost.
+    ///
+    /// ```
+    /// use ponos::pool::{Handlers, Job, Next};
+    /// let handlers = Handlers::new().around(async |job: Job, next: Next| {
+    ///     let id = job.id();
+    ///     next.run(job).await.inspect_err(|error| eprintln!("{id} has failed: {error}"))
+    /// });
+    /// ```
+    #[must_use]
+    pub fn around<M, F>(mut self, middleware: M) -> Self
+    where
+        M: Fn(Job, Next) -> F + Send + Sync + 'static,
+        F: Future<Output = Result<Done, String>> + Send + 'static,
+    {
+        let added: Middleware = Arc::new(move |job, next| Box::pin(middleware(job, next)));
+        self.middleware = self.middleware.iter().cloned().chain([added]).collect();
+        self
+    }
+
+    fn served(&self) -> Vec<Served> {
+        let served = |(kind, Handler { versions: (lowest, highest), .. }): (&String, &Handler)| Served { kind: kind.into(), lowest: *lowest, highest: *highest };
+        self.kinds.iter().map(served).collect()
+    }
+
+    fn defaults_of(&self, kind: &str) -> Options {
+        self.defaults.get(kind).and_then(|options| options.stored().ok()).unwrap_or_default()
+    }
+
+    async fn call(&self, job: Job) -> Result<Done, String> {
+        let handler = self.kinds.get(job.kind()).ok_or("this worker has no handler for the kind")?.call.clone();
+        Next { middleware: self.middleware.clone(), at: 0, handler }.run(job).await
+    }
+
+    fn check(&self) -> Result<()> {
+        self.kinds.keys().chain(self.defaults.keys()).try_for_each(|kind| check_name("kind", kind))?;
+        if self.kinds.is_empty() {
+            return Err(Error::invalid("a worker needs a handler for some kind of task"));
+        }
+        if let Some(kind) = self.defaults.keys().find(|kind| !self.kinds.contains_key(*kind)) {
+            return Err(Error::invalid(format!("there are defaults for the kind {kind:?}, but no handler")));
+        }
+        self.defaults.values().try_for_each(|options| options.stored().map(drop))
     }
 }
 
@@ -135,12 +220,8 @@ impl Pool {
         let begun = async {
             let _pass = self.shared.enter()?;
             options.check()?;
-            handlers.0.keys().try_for_each(|kind| check_name("kind", kind))?;
-            if handlers.0.is_empty() {
-                return Err(Error::invalid("a worker needs a handler for some kind of task"));
-            }
-            let node = Node::begin(&self.shared, handlers, options).await?;
-            Ok(Worker { node })
+            handlers.check()?;
+            Ok(Worker { runner: Runner::begin(self, handlers, options).await? })
         };
         begun.await.map_err(|error| error.at("pool.work", self.name()))
     }
@@ -150,12 +231,12 @@ impl Pool {
 /// other workers get its tasks after the lease.
 #[must_use = "dropped, it ends at once"]
 pub struct Worker {
-    node: Arc<Node>,
+    runner: Arc<Runner>,
 }
 
 impl std::fmt::Debug for Worker {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "Worker({:?})", self.node)
+        write!(out, "Worker({:?})", self.runner)
     }
 }
 
@@ -164,24 +245,24 @@ impl Worker {
     /// [grace](WorkOptions::grace); those that still run then are stopped and moved to other workers, which
     /// uses up no retry. If you cancel this call, closing continues.
     pub async fn close(&self) {
-        self.node.leave();
-        self.node.ended().await;
+        self.runner.close();
+        self.runner.ended().await;
     }
 
     /// Waits until it has ended: it was closed, or its pool or client was.
     pub async fn ended(&self) {
-        self.node.ended().await;
+        self.runner.ended().await;
     }
 
-    /// How many tasks it runs now.
+    /// How many of its handlers have not returned, including those that run on after their time limit.
     #[must_use]
     pub fn running(&self) -> usize {
-        self.node.running()
+        self.runner.running()
     }
 }
 
 impl Drop for Worker {
     fn drop(&mut self) {
-        self.node.tasks.stop();
+        self.runner.tasks.stop();
     }
 }

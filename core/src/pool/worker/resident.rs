@@ -3,21 +3,22 @@
 use bytes::Bytes;
 
 use super::job::Job;
-use crate::error::Result;
-use crate::model::call::CancelLevel;
-use crate::model::pool::Refused;
-use crate::model::pool::resident::{self, Reply};
-use crate::model::pool::store::inbox_cell;
+use super::run::Control;
+use crate::error::{Error, Result};
+use crate::model::pool::command::{Accept, Command};
+use crate::model::pool::task::{Message, Outcome};
 use crate::pool::resident::answer;
 use crate::step::StepBuilder;
+
+/// The most messages in one turn.
+const MESSAGES: usize = 256;
 
 /// A run of a resident in a handler.
 #[derive(Debug)]
 pub struct Resident {
     job: Job,
-    /// Whether no turn of this run has counted.
-    first: bool,
-    ended: bool,
+    /// The number of the first turn of this run.
+    first: u64,
     kept: Option<Bytes>,
 }
 
@@ -37,54 +38,68 @@ pub struct Letter {
 /// atomic step, by [`Resident::done`].
 #[derive(Clone, Debug)]
 pub struct Turn {
-    turn: resident::Turn,
-    reply: Reply,
+    /// How many turns were accepted before it.
+    number: u64,
+    /// Each with its stored size.
+    messages: Vec<(Message, usize)>,
+    /// How the run ends after it, if it does.
+    last: Option<Outcome>,
+    answers: Vec<(String, Bytes)>,
+    kept: Option<Bytes>,
 }
 
 impl Turn {
     /// The messages and requests, in order.
     pub fn letters(&self) -> impl Iterator<Item = Letter> + use<> {
-        let letters: Vec<_> = self.turn.letters.iter().filter_map(letter).collect();
+        let letter = |(Message { id, asks, payload }, _): &(Message, usize)| Letter { id: id.to_string(), payload: payload.clone(), asks: *asks };
+        let letters: Vec<_> = self.messages.iter().map(letter).collect();
         letters.into_iter()
     }
 
     /// Without its last letters: the next turn begins with them.
     pub(super) fn without_last(mut self, letters: usize) -> Self {
-        let all = self.turn.letters.len();
-        self.turn.letters.truncate(all - letters.min(all));
+        self.messages.truncate(self.messages.len().saturating_sub(letters));
+        self.last = self.last.filter(|_| letters == 0);
         self
     }
 
     /// Answers a request.
     pub fn answer(&mut self, letter: &Letter, answer: impl Into<Bytes>) {
-        self.reply.answers.push((letter.id.clone(), answer.into().to_vec()));
+        self.answers.push((letter.id.clone(), answer.into()));
     }
 
     /// Saves the state of the resident. Its next run gets it, on whatever worker.
     pub fn keep(&mut self, checkpoint: impl Into<Bytes>) {
-        self.reply.checkpoint = Some(checkpoint.into().to_vec());
+        self.kept = Some(checkpoint.into());
     }
 
     /// Whether this is the last turn on this worker: the resident was stopped, or moves to another worker.
     #[must_use]
     pub fn is_last(&self) -> bool {
-        self.turn.end().is_some()
+        self.last.is_some()
     }
-}
 
-fn letter((_, id, letter): &(u64, String, resident::Letter)) -> Option<Letter> {
-    let (payload, asks) = match letter {
-        resident::Letter::Notify(payload) => (payload, false),
-        resident::Letter::Ask(payload) => (payload, true),
-        resident::Letter::Stop => return None,
-    };
-    Some(Letter { id: id.clone(), payload: payload.clone().into(), asks })
+    /// The next turn, if there is one now.
+    fn next(control: &Control, is_first: bool) -> Option<Self> {
+        let mail = &control.mail;
+        let messages: Vec<_> = mail.messages.iter().take(MESSAGES).cloned().collect();
+        let last = if mail.stops && messages.len() == mail.messages.len() {
+            Some(Outcome::Done(Bytes::new()))
+        } else {
+            (mail.drains || (mail.moves_when_idle && messages.is_empty())).then_some(Outcome::Postponed(0))
+        };
+        let is_due = is_first || last.is_some() || !messages.is_empty();
+        (is_due && !mail.is_accepting).then(|| Self { number: mail.turns, messages, last, answers: Vec::new(), kept: None })
+    }
 }
 
 impl Resident {
     pub(super) fn new(job: Job) -> Self {
-        let kept = job.kept.clone();
-        Self { job, first: true, ended: false, kept }
+        let (first, kept) = {
+            let control = job.run.control.borrow();
+            (control.mail.turns, control.mail.kept.clone())
+        };
+        Self { job, first, kept }
     }
 
     /// The task that it is: its key, payload, fencing token and others.
@@ -104,21 +119,14 @@ impl Resident {
     ///
     /// Cancel safe. *Cost*: none; messages are sent to the worker.
     pub async fn turn(&mut self) -> Option<Turn> {
-        let (slot, id) = (self.job.fence.slot, self.job.id.clone());
-        let (mut signals, mut level) = (self.job.signals.clone(), self.job.cancellation.0.clone());
-        while !self.ended {
-            signals.mark_unchanged();
-            let drains = *level.borrow_and_update() >= Some(CancelLevel::Draining);
-            if let Some(turn) = self.job.node.turn_of(slot, &id, self.first, drains) {
-                return Some(Turn { turn, reply: Reply::default() });
-            }
-            let changed = tokio::select! {
-                changed = signals.changed() => changed,
-                changed = level.changed() => changed,
-            };
-            self.ended = changed.is_err();
-        }
-        None
+        let (mut turn, first) = (None, self.first);
+        let is_known = |control: &Control| {
+            let has_ended = control.is_over || control.outcome.is_some();
+            turn = Turn::next(control, control.mail.turns == first).filter(|_| !has_ended);
+            has_ended || turn.is_some()
+        };
+        self.job.run.until(is_known).await;
+        turn
     }
 
     /// Ends a turn: its messages are processed, its state is saved and its answers are sent, in one atomic
@@ -144,29 +152,34 @@ impl Resident {
     }
 
     async fn accept(&mut self, turn: Turn, step: Option<StepBuilder>) -> Result<()> {
-        let (pool, Reply { checkpoint, answers, .. }) = (&self.job.node.pool, &turn.reply);
-        checkpoint.iter().try_for_each(|state| pool.check_size("the state", state))?;
-        answers.iter().try_for_each(|(_, answer)| pool.check_size("the answer", answer))?;
-        let (is_last, kept) = (turn.is_last(), turn.reply.checkpoint.clone());
-        let (cell, Turn { turn, reply }) = (inbox_cell(&self.job.id), turn);
-        let is_whole = step.is_some();
-        let accepted = self.job.write_with(step, move |store, fence, run, now| {
-            if is_whole && store.has_accepted(fence.slot, run, &turn) {
-                return Err(Refused::Conflict);
+        let (Job { runner, run, .. }, Turn { number, messages, last, answers, kept }) = (self.job.clone(), turn);
+        kept.iter().try_for_each(|state| runner.pool.shared.check_size("the state", state))?;
+        answers.iter().try_for_each(|(_, answer)| runner.pool.shared.check_size("the answer", answer))?;
+        run.until(|control| !control.mail.is_accepting).await;
+        if number < run.control.borrow().mail.turns {
+            return if step.is_some() { Err(Error::conflict("the turn has ended already")) } else { Ok(()) };
+        }
+        run.control.send_modify(|control| control.mail.is_accepting = true);
+        let (count, bytes) = (messages.len(), messages.iter().map(|(_, size)| *size as u64).sum::<u64>());
+        let accept = Accept { claim: run.task.claim(), turn: number, messages: count as u32, bytes, kept: kept.iter().cloned().collect() };
+        let settle = move |control: &mut Control, is_done: bool| {
+            control.mail.is_accepting = false;
+            if !is_done {
+                return;
             }
-            let (answers, changes) = store.accept(now, fence, run, &turn, reply.clone())?;
-            Ok((answers, changes, vec![cell.clone()]))
-        });
-        let answers = accepted.await?;
-        (self.first, self.ended) = (false, is_last);
-        if let Some(kept) = kept {
-            self.kept = Some(kept.into());
-        }
-        let given = answers.given.into_iter().map(|(to, answer)| (to, Some(answer)));
-        for (to, said) in given.chain(answers.missing.into_iter().map(|to| (to, None))) {
-            let node = self.job.node.clone();
-            self.job.node.tasks.spawn(async move { answer(&*node.engine, to, said).await });
-        }
+            control.mail.messages.drain(..count);
+            (control.mail.turns, control.outcome) = (number + 1, last);
+            runner.clone().tasks.spawn(async move {
+                runner.press_to_stop(&run);
+                for (message, _) in messages.into_iter().filter(|(message, _)| message.asks) {
+                    let said = answers.iter().find(|(to, _)| *to == message.id).map(|(_, said)| said.to_vec());
+                    let engine = runner.pool.shared.engine.clone();
+                    runner.tasks.spawn(async move { answer(&*engine, message.id.into(), said).await });
+                }
+            });
+        };
+        self.job.write(Command::Accept(accept), step, settle).await?;
+        self.kept = kept.or(self.kept.take());
         Ok(())
     }
 }

@@ -13,6 +13,7 @@ pub(super) const ROWS: &[Row] = &[
     ("zscore", 3, 0, "first", "@read @sortedset @fast", Run::Data(score)),
     ("zrange", -4, 0, "first", "@read @sortedset @slow", Run::Data(range)),
     ("zrangebyscore", -4, 0, "first", "@read @sortedset @slow", Run::Data(range_by_score)),
+    ("zrangebylex", -4, 0, "first", "@read @sortedset @slow", Run::Data(range_by_name)),
     ("zcount", 4, 0, "first", "@read @sortedset @fast", Run::Data(count)),
     ("zremrangebyscore", 4, flag::WRITE, "first", "@write @sortedset @slow", Run::Data(remove_range)),
     ("zcard", 2, 0, "first", "@read @sortedset @fast", Run::Data(length)),
@@ -128,6 +129,27 @@ fn range_by_score(call: &mut Call<'_>) -> Answer {
     let (from, to) = (bound(&call.words[2])?, bound(&call.words[3])?);
     let Some(scores) = scores(call)? else { return Ok(Reply::Array(Vec::new())) };
     Ok(listed(scores.between(from, to).skip(skipped).take(most), with_scores))
+}
+
+fn range_by_name(call: &mut Call<'_>) -> Answer {
+    let (skipped, most) = match call.words.len() {
+        4 => (0, usize::MAX),
+        7 if call.option(4, "LIMIT") => {
+            let count = |number: i64| usize::try_from(number).unwrap_or(usize::MAX);
+            (count(call.number(5)?), count(call.number(6)?))
+        }
+        _ => return Err(syntax()),
+    };
+    let words = call.words;
+    let (from, to) = (&words[2], &words[3]);
+    let is_bound = |word: &Bytes| matches!(&word[..], b"-" | b"+" | [b'[' | b'(', ..]);
+    if !is_bound(from) || !is_bound(to) {
+        return Err(Reply::error("ERR min or max not valid string range item"));
+    }
+    let Some(scores) = scores(call)?.filter(|_| from != "+") else { return Ok(Reply::Array(Vec::new())) };
+    let members = scores.starting_at(from.slice(1..)).skip_while(|(member, _)| from[0] == b'(' && **member == from[1..]);
+    let is_inside = |member: &[u8]| to == "+" || (to[0] == b'[' && *member == to[1..]) || *member < to[1..];
+    Ok(listed(members.take_while(|(member, _)| is_inside(member)).skip(skipped).take(most), false))
 }
 
 fn count(call: &mut Call<'_>) -> Answer {

@@ -68,6 +68,12 @@ impl Scores {
         self.order.iter().map(|(score, member)| (member, score.0))
     }
 
+    /// The members from this one on. Like the server, it takes all scores to be the same.
+    pub(crate) fn starting_at(&self, name: Bytes) -> impl Iterator<Item = (&Bytes, f64)> {
+        let score = self.order.first().map_or(Score(0.0), |(score, _)| *score);
+        self.order.range((score, name)..).map(|(score, member)| (member, score.0))
+    }
+
     /// The members between two scores, lowest first.
     pub(crate) fn between(&self, from: Bound, to: Bound) -> impl Iterator<Item = (&Bytes, f64)> {
         let below = move |score: f64| score < from.score || (from.open && score == from.score);

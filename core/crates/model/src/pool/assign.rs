@@ -3,7 +3,6 @@
 //! Guarantees: everyone who sees the same members gets the same owners, on any machine, because it counts in integers. No
 //! node gets more than 1.25 times its share by weight, rounded up. When a node comes or goes, little more moves than what
 //! it gets or had.
-//! Relies on: nothing else. While nodes see different members they may disagree; [`super::slot`] keeps them apart.
 //!
 //! Rendezvous hashing with the Logarithmic Method for weights (Schindelhauer and Schomaker, "Weighted Distributed Hash
 //! Tables", 2005), and a bound on what each node gets (Mirrokni, Thorup and Zadimoghaddam, "Consistent Hashing with Bounded
@@ -13,7 +12,7 @@ use std::cmp::Ordering;
 use std::ops::Range;
 
 use super::super::hash::{mix, stable};
-use super::{NodeId, SlotId};
+use super::{WorkerId, SlotId};
 
 /// How many slots a group of workers has if nobody says: fixed for the life of a pool.
 pub const SLOTS: SlotId = 1_024;
@@ -29,7 +28,7 @@ const SEARCHED: usize = 16 * SLOTS as usize;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Candidate {
     /// Which one.
-    pub node: NodeId,
+    pub node: WorkerId,
     /// How much it can do beside the others; nothing goes to a weight of 0.
     pub weight: u32,
 }
@@ -42,22 +41,9 @@ pub fn slot_of(key: &str, group: &Range<SlotId>) -> SlotId {
     group.start + SlotId::try_from(low).expect("the mask has 32 bits")
 }
 
-/// A slot for a job without a key. `load` says how much a slot has waiting, if its owner can run the job. Of two that are drawn
-/// by chance the emptier one is taken, which keeps all about even (Mitzenmacher, "The Power of Two Choices in Randomized Load
-/// Balancing", 2001); if neither will do, the next one that does.
-#[must_use]
-pub fn any_slot(group: &Range<SlotId>, chance: u64, load: impl Fn(SlotId) -> Option<usize>) -> SlotId {
-    let count = u64::from((group.end - group.start).max(1));
-    let slot = |draw: u64| group.start + SlotId::try_from(draw % count).expect("a group has fewer slots");
-    let drawn = [slot(chance), slot(mix(chance))];
-    let best = drawn.into_iter().filter_map(|slot| Some((load(slot)?, slot))).min();
-    let others = || (drawn[0]..group.end).chain(group.start..drawn[0]).find(|slot| load(*slot).is_some());
-    best.map(|(_, slot)| slot).or_else(others).unwrap_or(drawn[0])
-}
-
 /// Which candidate each of these slots should belong to; none if there is none.
 #[must_use]
-pub fn owners(slots: Range<SlotId>, candidates: &[Candidate]) -> Vec<Option<NodeId>> {
+pub fn owners(slots: Range<SlotId>, candidates: &[Candidate]) -> Vec<Option<WorkerId>> {
     let total: u64 = candidates.iter().map(|candidate| u64::from(candidate.weight)).sum();
     let count = u64::from(slots.end - slots.start);
     let most = |weight: u32| (count * BOUND * u64::from(weight)).div_ceil(4 * total.max(1));
@@ -77,7 +63,7 @@ pub fn owners(slots: Range<SlotId>, candidates: &[Candidate]) -> Vec<Option<Node
 /// With any id, a node gets up to a quarter more than its share. So it tries several: it takes the first with which at most 1.1 times
 /// its share moves and no node has more than 1.2 times its own, or else the nearest to that.
 #[must_use]
-pub fn balanced_id(slots: Range<SlotId>, others: &[Candidate], weight: u32, chance: u64) -> NodeId {
+pub fn balanced_id(slots: Range<SlotId>, others: &[Candidate], weight: u32, chance: u64) -> WorkerId {
     let id = |attempt: u64| mix(chance.wrapping_add(attempt)).max(1);
     if others.is_empty() || others.len() * slots.len() > SEARCHED {
         return id(0);
@@ -110,7 +96,7 @@ fn compare((near, one): &(u64, Candidate), (far, other): &(u64, Candidate)) -> O
 
 /// `-log2(h)` in units of 2⁻³², where `h` is the hash of both as a fraction of 1. Divided by a weight, the least of several
 /// is each one's as often as its weight says. The bits behind the point are found by squaring.
-fn distance(slot: SlotId, node: NodeId) -> u64 {
+fn distance(slot: SlotId, node: WorkerId) -> u64 {
     let hash = mix(mix(node) ^ mix(u64::from(slot) + 1)).max(1);
     let zeros = hash.leading_zeros();
     let mut mantissa = u128::from(hash << zeros);

@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn equals(nodes: impl IntoIterator<Item = NodeId>) -> Vec<Candidate> {
+fn equals(nodes: impl IntoIterator<Item = WorkerId>) -> Vec<Candidate> {
     nodes.into_iter().map(|node| Candidate { node, weight: 1 }).collect()
 }
 
@@ -18,7 +18,7 @@ fn moved(before: &[Candidate], after: &[Candidate]) -> usize {
 
 #[test]
 fn everyone_computes_these_owners() {
-    let owner = |slots, candidates: &[Candidate]| -> Vec<NodeId> {
+    let owner = |slots, candidates: &[Candidate]| -> Vec<WorkerId> {
         owners(slots, candidates).into_iter().map(|owner| owner.expect("an owner")).collect()
     };
     assert_eq!(owner(0..16, &equals([1, 2, 3])), [3, 3, 2, 2, 1, 3, 1, 2, 1, 2, 3, 1, 2, 3, 3, 2]);
@@ -87,17 +87,3 @@ fn with_balanced_ids_that_holds_for_each_pool_and_not_only_on_average() {
     }
 }
 
-#[test]
-fn a_job_without_a_key_goes_where_it_can_run_and_little_waits() {
-    let group = 8..16;
-    let lengths = |slot: SlotId| Some(usize::try_from(slot).expect("small"));
-    for chance in 0..200 {
-        let drawn = [any_slot(&group, chance, |_| None), any_slot(&group, mix(chance), |_| None)];
-        assert_eq!(Some(any_slot(&group, chance, lengths)), drawn.into_iter().min());
-        assert_eq!(
-            any_slot(&group, chance, |slot| (slot == 13).then_some(9)),
-            13,
-            "only its owner has a handler"
-        );
-    }
-}

@@ -1,4 +1,4 @@
-//! What is kept of a pool as bytes, as short as it can be: an engine keeps hundreds of thousands of jobs.
+//! The compact encoding of what only clients read: the options of a task, the rule of a schedule, and all of format 2.
 //!
 //! Numbers have seven bits a byte, lowest first, and a bit that says whether more follow; text and lists have their length
 //! in front. Fields of a job that have their default value take no bytes. Any bytes can be read: if they were not written
@@ -26,13 +26,7 @@ pub(super) trait Pack: Sized {
 
 /// The bytes of a value.
 pub(super) fn pack(value: &impl Pack) -> Vec<u8> {
-    pack_after(&[], value)
-}
-
-/// The same, behind other bytes.
-pub(super) fn pack_after(front: &[u8], value: &impl Pack) -> Vec<u8> {
-    let mut out = Vec::with_capacity(256);
-    out.extend(front.iter().copied());
+    let mut out = Vec::new();
     value.pack(&mut out);
     out
 }
@@ -306,10 +300,3 @@ impl<K: Pack + Ord, V: Pack> Pack for BTreeMap<K, V> {
     }
 }
 
-#[cfg(test)]
-#[path = "format_tests.rs"]
-mod format_tests;
-
-#[cfg(test)]
-#[path = "pack_tests.rs"]
-mod tests;

@@ -1,6 +1,6 @@
 //! How a job that failed is tried again: after pauses that double, up to a longest one, and spread by chance.
 //!
-//! Half of each pause is certain and half is drawn, so that those who failed together do not come back together ("Equal
+//! No pause is shorter than the first. Of the later ones, half is certain and half is drawn, so that those who failed together do not come back together ("Equal
 //! Jitter" of the AWS Architecture Blog, "Exponential Backoff And Jitter", 2015).
 
 use super::pack::{sparse, variants};
@@ -46,7 +46,7 @@ impl Retry {
     pub fn pause(&self, failures: u32, chance: u64) -> u64 {
         let pause = backoff::doubled(self.first, self.longest, failures);
         let certain = pause / 2;
-        certain + chance % (pause - certain + 1)
+        (certain + chance % (pause - certain + 1)).max(self.first.min(pause))
     }
 }
 
@@ -68,7 +68,7 @@ mod tests {
         let last = (5_000, 10_000);
         assert_eq!(
             pauses,
-            [(500, 1_000), (1_000, 2_000), (2_000, 4_000), (4_000, 8_000), last, last, last, last]
+            [(1_000, 1_000), (1_000, 2_000), (2_000, 4_000), (4_000, 8_000), last, last, last, last]
         );
     }
 

@@ -1,22 +1,30 @@
-//! Jobs that come again and again: at the moments of a cron expression, or each so many milliseconds.
+//! Schedules: tasks that are added at the times of a cron expression, or at a fixed period.
 //!
-//! Guarantees: each tick makes one job at most, wherever and however often it is looked at, because the job is named after
-//! schedule and tick; the next tick follows from the one before and never from the time at which somebody looked, so none is
-//! doubled, moved or early; what was missed is dealt with as the schedule says, and told. Nodes may know different rules of a time
-//! zone: a tick stands for what clocks showed when it was planned, and none comes twice or is left out because another node plans
-//! the next one.
-//! Relies on: [`Schedule::due`] and the adding of its jobs are one step.
+//! Guarantees: a tick adds at most one task, because the task is named after the schedule and the tick. The next tick follows from
+//! the one before, never from the time at which a worker looks, so none is doubled, moved or early. Every tick that adds no task is
+//! counted. Workers may know different rules of a time zone: a tick stands for what clocks showed when it was planned, so none is
+//! repeated or left out when another worker plans the next one.
+//! Relies on: the machine accepts a [`Tick`] only for the revision that it was computed from.
 
-use smol_str::format_smolstr;
+use bytes::Bytes;
 
+use super::command::{Add, Declare, Tick};
 use super::cron::Cron;
-use super::job::Spec;
-use super::pack::{Pack, fields, variants};
+use super::pack::{Pack, pack, unpack, variants};
+use super::records::{self, Routing, Task};
+use super::task::{self, Template};
+use super::wire::{Wire, codes};
 use super::zone::Zone;
-use super::{JobId, Refused};
+use super::{NEVER, keys};
 
-/// How many ticks one look deals with.
+/// How many ticks one step adds.
 const AT_ONCE: usize = 100;
+
+/// How late a tick may be before it is missed.
+const LATE: u64 = 60_000;
+
+/// Up to how many missed ticks of a cron expression are counted at once.
+const COUNTED: usize = 100_000;
 
 /// When a schedule ticks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,8 +84,7 @@ impl Rule {
     }
 }
 
-/// What happens to runs that were missed. A run is missed when the next one is due too, or after
-/// [`Schedule::late`].
+/// What happens to runs that were missed. A run is missed when the next one is due too, or after a minute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 #[cfg_attr(feature = "json", derive(serde::Serialize, serde::Deserialize))]
 pub enum CatchUp {
@@ -86,7 +93,7 @@ pub enum CatchUp {
     Skip,
     /// The last one stands for all.
     Once,
-    /// Each is made up for.
+    /// Each is made up for. They run one after the other, unless the schedule allows overlap.
     All,
 }
 
@@ -105,105 +112,147 @@ pub enum Overlap {
     Allow,
 }
 
-/// A schedule, as the engine keeps it.
+/// A schedule, decoded.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "json", derive(serde::Serialize, serde::Deserialize))]
 pub struct Schedule {
+    /// Its name.
+    pub name: String,
     /// When it ticks.
     pub rule: Rule,
     /// The time zone of its cron expression, by name.
     pub zone: String,
-    /// What each tick asks for.
-    pub job: Spec,
+    /// What each tick adds.
+    pub template: Template,
+    /// The body of those tasks.
+    pub body: Bytes,
     /// What becomes of missed ticks.
     pub catch_up: CatchUp,
-    /// How late a tick may be and is not missed, in milliseconds.
-    pub late: u64,
-    /// What becomes of ticks that come too soon.
+    /// What becomes of a tick while the task before has not ended.
     pub overlap: Overlap,
-    /// Whether it is to make no jobs for now. What ticks meanwhile is not made up for.
+    /// Whether it adds no tasks for now. Those ticks are not made up for.
     pub paused: bool,
-    /// Which version of the program asked for it: an older one that still runs does not change it back.
-    pub version: u32,
     /// Its next tick.
     pub next: Option<u64>,
     /// What clocks show then, by the rules of the time zone that were known when it was planned.
     pub shown: u64,
-    /// Its last job.
-    pub last: Option<JobId>,
-    /// How often ticks were left out.
-    pub missed: u64,
 }
 
 impl Schedule {
-    /// A schedule that begins with its first tick after `now`.
+    /// Decodes the record of the schedule with this name.
     #[must_use]
-    pub fn new(now: u64, rule: Rule, zone: &Zone, job: Spec) -> Self {
-        let next = rule.next(now, zone);
-        Self {
-            rule,
-            zone: String::new(),
-            job,
-            catch_up: CatchUp::default(),
-            late: 60_000,
-            overlap: Overlap::default(),
-            paused: false,
-            version: 0,
-            next,
-            shown: next.map_or(0, |next| zone.shows(next)),
-            last: None,
-            missed: 0,
+    pub fn decode(name: &str, record: &records::Schedule) -> Option<Self> {
+        let (mut rule, zone) = unpack(&record.timing)?;
+        let (first, shown) = Wire::decode(record.plan.clone())?;
+        if let Rule::Every { from, .. } = &mut rule {
+            *from = first;
+        }
+        let ((template, body), ((catch_up, overlap), paused)) = Wire::decode(record.template.clone())?;
+        let next = Some(record.due).filter(|due| *due < NEVER);
+        Some(Self { name: name.to_owned(), rule, zone, template, body, catch_up, overlap, paused, next, shown })
+    }
+
+    /// The command that stores it. The start of a period is no part of the timing, so declaring it again does not move its ticks.
+    #[must_use]
+    pub fn declare(&self, version: u32) -> Declare {
+        let rule = match self.rule {
+            Rule::Every { period, .. } => Rule::Every { period, from: 0 },
+            cron => cron,
+        };
+        let task = (self.template.clone(), self.body.clone());
+        Declare {
+            key: keys::of_tenant(keys::SCHEDULES, &self.name, &self.template.spec.tenant).into(),
+            version,
+            due: self.next.unwrap_or(NEVER).min(NEVER),
+            plan: self.encode_plan(),
+            timing: pack(&(rule, self.zone.clone())).into(),
+            template: (task, ((self.catch_up, self.overlap), self.paused)).encode(),
         }
     }
 
-    /// Somebody asks for it in another form, of the same name. What has ticked does not tick again.
-    ///
-    /// # Errors
-    /// [`Refused::Conflict`] if a newer version of the program has asked for it.
-    pub fn replace(&mut self, other: Self) -> Result<(), Refused> {
-        if other.version < self.version {
-            return Err(Refused::Conflict);
-        }
-        let is_same = other.rule == self.rule && other.zone == self.zone;
-        let (next, shown) = if is_same { (self.next, self.shown) } else { (other.next, other.shown) };
-        let (last, missed) = (self.last.take(), self.missed);
-        *self = Self { next, shown, last, missed, ..other };
-        Ok(())
+    fn encode_plan(&self) -> Bytes {
+        let from = if let Rule::Every { from, .. } = self.rule { from } else { 0 };
+        (from, self.shown).encode()
     }
 
-    /// The ticks that are to make jobs now, oldest first. If there are very many, the rest comes with the next look.
-    pub fn due(&mut self, now: u64, zone: &Zone) -> Vec<u64> {
-        let Some(first) = self.next.filter(|next| *next <= now) else { return Vec::new() };
+    /// Sets its next tick.
+    pub fn plan(&mut self, next: Option<u64>, zone: &Zone) {
+        (self.next, self.shown) = (next, next.map_or(0, |next| zone.shows(next)));
+    }
+
+    /// Plans the next tick after `now`. Returns the ticks that add tasks, oldest first, and how many are left out. If there are
+    /// very many, the rest comes with the next call.
+    pub fn due(&mut self, now: u64, zone: &Zone) -> (Vec<u64>, u64) {
+        let Some(first) = self.next.filter(|next| *next <= now) else { return (Vec::new(), 0) };
         let (rule, shown) = (self.rule, self.shown);
         let after = |tick: &u64| match *tick == first {
             true => rule.following(first, shown, zone),
             false => rule.next(*tick, zone),
         };
+        let ticks = std::iter::successors(Some(first), after).take_while(|tick| *tick <= now);
         if self.catch_up == CatchUp::All && !self.paused {
-            let ticks = std::iter::successors(Some(first), after);
-            let ticks: Vec<u64> = ticks.take_while(|tick| *tick <= now).take(AT_ONCE).collect();
+            let ticks: Vec<u64> = ticks.take(AT_ONCE).collect();
             self.plan(ticks.last().and_then(after), zone);
-            return ticks;
+            return (ticks, 0);
         }
-        let last = self.rule.latest(first, now, zone);
+        let last = rule.latest(first, now, zone);
         self.plan(after(&last), zone);
-        let is_missed = self.catch_up == CatchUp::Skip && now - last > self.late;
-        self.missed += u64::from(is_missed || first != last);
-        if self.paused || is_missed { Vec::new() } else { vec![last] }
+        let all = match rule {
+            _ if self.paused => return (Vec::new(), 0),
+            Rule::Every { period, .. } => (last - first) / period.max(1) + 1,
+            Rule::Cron(_) => ticks.take(COUNTED).count() as u64,
+        };
+        let is_missed = self.catch_up == CatchUp::Skip && now - last > LATE;
+        if is_missed { (Vec::new(), all) } else { (vec![last], all - 1) }
     }
 
-    fn plan(&mut self, next: Option<u64>, zone: &Zone) {
-        (self.next, self.shown) = (next, next.map_or(0, |next| zone.shows(next)));
+    /// The command that ticks it. `last` is the task that it has added last.
+    #[must_use]
+    pub fn tick(mut self, revision: u64, now: u64, zone: &Zone, last: Option<&Task>) -> Tick {
+        let (mut ticks, mut missed) = self.due(now, zone);
+        let is_behind = ticks.len() > 1 || ticks.first().is_some_and(|tick| now - tick > LATE);
+        let catches_up = self.catch_up == CatchUp::All && is_behind;
+        let open = last.filter(|last| !last.head.state.has_ended() && !catches_up && !ticks.is_empty());
+        let is_skipped = match self.overlap {
+            Overlap::Skip => open.is_some(),
+            Overlap::Queue => open.is_some_and(Task::is_fresh),
+            Overlap::Cancel | Overlap::Allow => false,
+        };
+        if is_skipped {
+            missed += std::mem::take(&mut ticks).len() as u64;
+        }
+        let in_order = self.overlap == Overlap::Queue || self.catch_up == CatchUp::All;
+        Tick {
+            key: self.declare(0).key,
+            revision,
+            due: self.next.unwrap_or(NEVER).min(NEVER),
+            plan: self.encode_plan(),
+            missed,
+            cancels: self.overlap == Overlap::Cancel && open.is_some(),
+            adds: ticks.into_iter().map(|tick| self.add(now, tick, in_order)).collect(),
+        }
     }
 
-    /// Its time zone for a node that knows only what clocks show at the next tick.
+    /// The command that adds the task of a tick. If ticks run `in_order`, the schedule's name is their key.
+    #[must_use]
+    pub fn add(&self, now: u64, tick: u64, in_order: bool) -> Add {
+        let mut template = self.template.clone();
+        let spec = &mut template.spec;
+        if in_order && self.overlap != Overlap::Allow && spec.routing == Routing::Shared {
+            (spec.routing, spec.key) = (Routing::Ordered, self.name.as_str().into());
+        }
+        let id = task::id(&spec.tenant, &format!("{}@{tick}", self.name));
+        let token = [&now.to_be_bytes(), id.as_bytes()].concat().into();
+        Add { token, ..template.add(now, 0, vec![(id, self.body.clone())]) }
+    }
+
+    /// Its time zone for a worker that knows only what clocks show at the next tick.
     #[must_use]
     pub fn present_zone(&self) -> Zone {
         let seconds = |at: u64| i64::try_from(at / 1_000).unwrap_or_default();
         Zone::new(seconds(self.shown) - seconds(self.next.unwrap_or(self.shown)), Vec::new())
     }
 
-    /// The ticks between two moments, the first one included, for somebody who wants them made up for: at most `most`.
+    /// At most `most` ticks from `from` to before `to`.
     #[must_use]
     pub fn backfill(&self, from: u64, to: u64, zone: &Zone, most: usize) -> Vec<u64> {
         let first = self.rule.next(from.saturating_sub(1), zone);
@@ -212,14 +261,8 @@ impl Schedule {
     }
 }
 
-/// The job of a tick.
-#[must_use]
-pub fn job_of(schedule: &str, tick: u64) -> JobId {
-    format_smolstr!("{schedule}@{tick}")
-}
-
-fields!(Schedule { rule, zone, job, catch_up, late, overlap, paused, version, next, shown, last, missed });
-
+codes!(CatchUp { Skip, Once, All });
+codes!(Overlap { Skip, Queue, Cancel, Allow });
 variants!(CatchUp { 0 => Skip, 1 => Once, 2 => All });
 variants!(Overlap { 0 => Skip, 1 => Queue, 2 => Cancel, 3 => Allow });
 

@@ -4,4 +4,3 @@ pub(super) mod answer;
 pub(super) mod group;
 pub(super) mod map;
 pub(super) mod message;
-pub(super) mod pool;

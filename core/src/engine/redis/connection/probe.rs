@@ -143,21 +143,20 @@ fn commands_of_stream<'a>(keys: &'a StreamKeys, clock: &'a [u8]) -> Vec<Command<
 }
 
 fn commands_of_pool(keys: &PoolKeys) -> Vec<Command<'_>> {
-    let PoolKeys { board, counts, beats, slots, channel, .. } = keys;
+    let PoolKeys { names: [records, _, _, routes, index, heartbeats], channel, .. } = keys;
     vec![
         vec![b"EVALSHA", b"0", b"0"],
-        vec![b"HGET", board, b"f"],
-        vec![b"HMGET", counts, b"f"],
-        vec![b"HGETALL", board],
-        vec![b"HSCAN", slots, b"0"],
-        vec![b"HEXISTS", slots, b"f"],
-        vec![b"HSET", slots, b"f", b"v"],
-        vec![b"HSETNX", slots, b"f", b"v"],
-        vec![b"HDEL", slots, b"f"],
-        vec![b"ZADD", beats, b"0", b"v"],
-        vec![b"ZREM", beats, b"v"],
-        vec![b"ZSCORE", beats, b"v"],
-        vec![b"ZRANGE", beats, b"0", b"0"],
+        vec![b"HGET", records, b"f"],
+        vec![b"HMGET", records, b"f"],
+        vec![b"HGETALL", routes],
+        vec![b"HSET", records, b"f", b"v"],
+        vec![b"HDEL", records, b"f"],
+        vec![b"UNLINK", routes],
+        vec![b"ZADD", index, b"0", b"v"],
+        vec![b"ZREM", index, b"v"],
+        vec![b"ZRANGEBYLEX", index, b"-", b"+"],
+        vec![b"ZSCORE", heartbeats, b"v"],
+        vec![b"ZRANGE", heartbeats, b"0", b"0"],
         vec![b"PUBLISH", channel, b""],
         vec![b"SUBSCRIBE", channel],
         vec![b"UNSUBSCRIBE", channel],
@@ -202,7 +201,7 @@ mod tests {
         for (script, text) in script::all() {
             let asked = match script {
                 "WRITE" | "FREE" | "SET" | "RENEW" | "DESTROY" => of_map.clone(),
-                "WRITE_CELLS" | "SETTLE_CELLS" | "REDRAW" | "PERMIT" => commands_of_pool(&pool),
+                "GROW_POOL" | "APPLY_POOL" | "FENCE_POOL" => commands_of_pool(&pool),
                 // An ACL user that works with a pool need not be allowed to destroy it.
                 "DESTROY_POOL" => continue,
                 "STEP" => [of_map.clone(), of_stream.clone(), commands_of_pool(&pool)].concat(),

@@ -15,6 +15,8 @@ use crate::engine::reply::Mailbox;
 use crate::engine::stream::StreamSink;
 use crate::engine::{Sink, Source};
 use crate::error::Result;
+use crate::model::pool::command::Notice;
+use crate::model::pool::wire::Wire;
 
 /// A subscriber of a channel.
 #[derive(Clone)]
@@ -34,8 +36,7 @@ impl Subscriber {
         match self {
             Self::Map(sink) => sink.upgrade().iter().for_each(|sink| sink.lost()),
             Self::Stream(sink) => sink.upgrade().iter().for_each(|sink| sink.lost()),
-            Self::Pool(sink) => sink.upgrade().iter().for_each(|sink| sink.lost()),
-            Self::Replies(_) => {}
+            Self::Pool(_) | Self::Replies(_) => {}
         }
     }
 
@@ -141,7 +142,7 @@ impl Router {
         let told = match (maps.is_empty(), streams.is_empty()) {
             (false, _) => tell_maps(&maps, payload),
             (true, false) => self.tell_streams(&streams, channel, payload),
-            (true, true) if !pools.is_empty() => codec::pool::tell(&pools, payload),
+            (true, true) if !pools.is_empty() => tell_pools(&pools, payload.clone()),
             (true, true) => Ok(()),
         };
         if let Err(error) = told {
@@ -164,6 +165,14 @@ impl Router {
         }
         codec::message::tell(sinks, payload)
     }
+}
+
+fn tell_pools(sinks: &[Arc<dyn PoolSink>], mut notices: Bytes) -> Result<()> {
+    while !notices.is_empty() {
+        let notice = Notice::read(&mut notices).ok_or_else(|| codec::message::corrupt("no notice of a pool"))?;
+        sinks.iter().for_each(|sink| sink.notice(&notice));
+    }
+    Ok(())
 }
 
 fn tell_maps(sinks: &[Arc<dyn Sink>], payload: &Bytes) -> Result<()> {

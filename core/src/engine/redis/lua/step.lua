@@ -35,14 +35,12 @@ end
 
 -- The last part: it decides and writes at once.
 function kinds.pool(KEYS, ARGV)
-  local function write()
---WRITE
+  local function apply()
+--POOL
   end
-  local verdicts = write()
-  if verdicts.err then return verdicts end
-  local verdict = verdicts[1]
-  if type(verdict) == 'table' or verdict < 0 then return verdict end
-  return nil, function() return verdict end
+  local reply = apply()[1]
+  if reply ~= '\0' then return reply end
+  return nil, function() return reply end
 end
 
 local commits, answers, key, at = {}, { 0 }, 0, 2

@@ -1,4 +1,4 @@
--- Raises the count of a node on a server that is full, and refuses a plain ZADD. It needs no memory: the node is there already.
+-- Raises the heartbeat of a worker on a server that is full, and refuses a plain ZADD. It needs no memory: the worker is there.
 --
--- KEYS: the counts of the nodes. ARGV: the new count, and the node.
+-- KEYS: the heartbeats. ARGV: the new heartbeat, and the worker.
 return redis.call('ZADD', KEYS[1], 'XX', 'GT', 'CH', ARGV[1], ARGV[2])

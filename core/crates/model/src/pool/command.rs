@@ -1,0 +1,433 @@
+//! What clients ask of the machine, what it replies, and what it announces.
+//!
+//! Every command can be sent again if its reply was lost: an id, a fence, a number or a token makes it count once.
+
+use bytes::Bytes;
+use smol_str::SmolStr;
+
+use super::records::{Inbox, Member, Settings};
+use super::store::Table;
+use super::wire::{codes, structs, tagged};
+use super::{TaskId, WorkerId};
+
+tagged! {
+    /// A change of a pool.
+    pub enum Command {
+        /// Creates the pool if there is none.
+        Open(Open) = 1,
+        /// Adds tasks: all or none.
+        Add(Add) = 2,
+        /// A worker ends tasks and claims the next ones.
+        Sync(Sync) = 3,
+        /// Ends a running task outside of a sync, as a part of a step.
+        End(End) = 4,
+        /// Ends a task that its handler has left open.
+        Complete(End) = 5,
+        /// A handler writes a part of its task.
+        Write(Write) = 6,
+        /// Cancels a task.
+        Cancel(TaskId) = 7,
+        /// Starts a task again that was given up.
+        Resume(Resume) = 8,
+        /// Sends a message to a resident, or stops it.
+        Post(Post) = 9,
+        /// Reads the messages of a resident.
+        Receive(Receive) = 10,
+        /// Ends a turn of a resident.
+        Accept(Accept) = 11,
+        /// Adds a worker.
+        Join((WorkerId, Member)) = 12,
+        /// A worker takes nothing new from now on.
+        Drain(WorkerId) = 13,
+        /// Removes a worker. Its claims return to their queues.
+        Leave(Leave) = 14,
+        /// Replaces the routes, if they were made for the current value of `Header::members`.
+        Route((u64, Vec<(Bytes, Bytes)>)) = 15,
+        /// Sets the encoded bounds of a limit; empty ones remove it.
+        Limit((Bytes, Bytes)) = 16,
+        /// Assigns a tenant to a group of workers.
+        Assign((SmolStr, SmolStr)) = 17,
+        /// Creates or changes a schedule.
+        Declare(Declare) = 18,
+        /// Adds the tasks of a schedule that is due.
+        Tick(Tick) = 19,
+        /// Removes the schedule with this key, and its task if that has not started.
+        Unschedule(Bytes) = 20,
+        /// Stores something of format 2, while the pool is migrating.
+        Import(Import) = 21,
+        /// Ends the migration.
+        Migrated(()) = 22,
+    }
+}
+
+impl Command {
+    /// Whether a server that is full refuses it. All else must go on, because tasks that end make room.
+    #[must_use]
+    pub const fn needs_room(&self) -> bool {
+        matches!(self, Self::Add(_) | Self::Post(Post { stop: false, .. }) | Self::Import(_))
+    }
+}
+
+/// How a run ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum Ending {
+    /// The task goes back to its queue, at [`End::at`] if that is later.
+    #[default]
+    Requeue,
+    /// The same, and the start does not count: no handler has seen it.
+    Unstarted,
+    /// The task is done.
+    Done,
+    /// The task is done, and only its followers get the result.
+    Discard,
+    /// The task is parked, or a dead letter.
+    GiveUp,
+    /// The task stays open until [`End::at`].
+    Open,
+}
+
+codes!(Ending { Requeue, Unstarted, Done, Discard, GiveUp, Open });
+
+/// What becomes of a new task whose unique name is taken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum OnTaken {
+    /// It is refused.
+    #[default]
+    Refuse,
+    /// The other task gets its body, unless that has started.
+    Replace,
+    /// The other task also gets its time, up to [`Add::span`] after it was added.
+    Debounce,
+}
+
+codes!(OnTaken { Refuse, Replace, Debounce });
+
+structs! {
+    /// See [`Command::Open`].
+    pub struct Open {
+        /// Whether there is data of format 2 to import.
+        pub migrating: bool,
+        /// The settings of a new pool.
+        pub settings: Settings,
+    }
+
+    /// A run of a task.
+    pub struct Claim {
+        /// The task.
+        pub id: TaskId,
+        /// The fence that it got when it was claimed.
+        pub fence: u64,
+    }
+
+    /// Tasks with the same spec.
+    pub struct Add {
+        /// The run that adds them, which must still count; with an empty id if there is none.
+        pub parent: Claim,
+        /// Their encoded spec.
+        pub spec: Bytes,
+        /// When they may start.
+        pub due: u64,
+        /// When they expire; 0 for never.
+        pub deadline: u64,
+        /// What happens if their unique name is taken.
+        pub on_taken: OnTaken,
+        /// The longest delay by debouncing.
+        pub span: u64,
+        /// Until when a name that is held for a time is taken.
+        pub until: u64,
+        /// Recognises a repeated request that has replaced a body.
+        pub token: Bytes,
+        /// The tasks that have to be done first.
+        pub after: Vec<TaskId>,
+        /// Their ids and bodies.
+        pub tasks: Vec<(TaskId, Bytes)>,
+        /// The id of the task that starts when all of them have ended; empty if there is none.
+        pub last: TaskId,
+        /// Its encoded spec.
+        pub last_spec: Bytes,
+        /// Its body.
+        pub last_body: Bytes,
+    }
+
+    /// The end of a run.
+    pub struct End {
+        /// The run.
+        pub claim: Claim,
+        /// How it ends.
+        pub ending: Ending,
+        /// The time that belongs to the ending.
+        pub at: u64,
+        /// How often the task has failed now.
+        pub failures: u32,
+        /// Whether the handler still runs. Then a [shadow](super::task::shadow) keeps its place in the key and the limits.
+        pub lingers: bool,
+        /// The result, or the error if there is one.
+        pub value: Bytes,
+    }
+
+    /// How many tasks that have ended are kept, and for how long.
+    pub struct Keep {
+        /// How many.
+        pub count: u64,
+        /// How long.
+        pub age: u64,
+    }
+
+    /// See [`Command::Sync`]. A worker has one under way at a time.
+    pub struct Sync {
+        /// The worker.
+        pub worker: WorkerId,
+        /// Rises with each attempt, so that a late one is ignored.
+        pub number: u64,
+        /// The number of the last one that got a reply. If the pool does not know it, the engine has lost writes.
+        pub confirmed: u64,
+        /// The [`Synced::stamp`] of that reply.
+        pub seen: u64,
+        /// The highest [`Synced::signalled`] that the worker has got.
+        pub signalled: u64,
+        /// Whether a reply was lost. Then the claims after `seen` are returned again, and no new ones.
+        pub recovers: bool,
+        /// How many tasks the worker can start now.
+        pub room: u32,
+        /// Its room for suspects.
+        pub suspects: u8,
+        /// Whether it can start residents.
+        pub residents: bool,
+        /// How many tasks it runs. Of the idle workers, the one with the fewest for its weight is woken first.
+        pub running: u32,
+        /// Its weight.
+        pub weight: u32,
+        /// Whether tasks that have ended are checked for their age, too.
+        pub sweeps: bool,
+        /// What is kept of tasks that are done or cancelled.
+        pub keep_done: Keep,
+        /// What is kept of dead letters.
+        pub keep_dead: Keep,
+        /// The runs that have ended.
+        pub ends: Vec<End>,
+    }
+
+    /// A task that a worker has claimed.
+    pub struct Claimed {
+        /// Its id.
+        pub id: TaskId,
+        /// Its encoded head.
+        pub head: Bytes,
+        /// Its body.
+        pub body: Bytes,
+    }
+
+    /// The reply to a [`Sync`].
+    pub struct Synced {
+        /// The pool's stamp after the call.
+        pub stamp: u64,
+        /// The stamp of the last signal in this reply, or 0.
+        pub signalled: u64,
+        /// When the next timer is due.
+        pub due: u64,
+        /// See `Header::members`.
+        pub members: u64,
+        /// See `Header::routed`.
+        pub routed: u64,
+        /// When the next task that has ended is too old, if that was checked; otherwise 0.
+        pub sweep: u64,
+        /// How many dead letters were dropped.
+        pub dropped: u32,
+        /// Whether this worker is the timekeeper.
+        pub keeps_time: bool,
+        /// Whether it is to drain.
+        pub draining: bool,
+        /// Whether the call has left work undone, to stay short.
+        pub more: bool,
+        /// The tasks that it has to run.
+        pub claimed: Vec<Claimed>,
+        /// Tasks of its own that were cancelled, or have messages.
+        pub signals: Vec<TaskId>,
+        /// Open tasks that nobody has completed in time: it has to fail them.
+        pub overdue: Vec<TaskId>,
+        /// The keys of schedules that it has to tick.
+        pub schedules: Vec<Bytes>,
+        /// Tasks that were given up in this call, or left out because their record is unreadable.
+        pub given_up: Vec<TaskId>,
+    }
+
+    /// See [`Command::Write`].
+    pub struct Write {
+        /// The run.
+        pub claim: Claim,
+        /// The name of the part.
+        pub part: Bytes,
+        /// Its value.
+        pub value: Bytes,
+    }
+
+    /// See [`Command::Resume`].
+    pub struct Resume {
+        /// Recognises a repeat.
+        pub token: Bytes,
+        /// The task.
+        pub id: TaskId,
+        /// Its new body; empty to keep the old one.
+        pub body: Bytes,
+    }
+
+    /// See [`Command::Post`].
+    pub struct Post {
+        /// Recognises a repeat.
+        pub token: Bytes,
+        /// The key of the resident's record.
+        pub resident: Bytes,
+        /// Whether it asks the resident to stop.
+        pub stop: bool,
+        /// Otherwise the message.
+        pub message: Bytes,
+    }
+
+    /// See [`Command::Receive`].
+    pub struct Receive {
+        /// The run.
+        pub claim: Claim,
+        /// The number of the first message that the worker lacks.
+        pub from: u64,
+        /// Whether it needs the kept state.
+        pub is_first: bool,
+    }
+
+    /// The reply to a [`Receive`].
+    pub struct Received {
+        /// Whether the resident was cancelled.
+        pub cancelled: bool,
+        /// Its inbox.
+        pub inbox: Inbox,
+        /// The kept state, if it was asked for and there is one.
+        pub kept: Vec<Bytes>,
+        /// The next messages; there may be more.
+        pub messages: Vec<Bytes>,
+    }
+
+    /// See [`Command::Accept`].
+    pub struct Accept {
+        /// The run.
+        pub claim: Claim,
+        /// How many turns were accepted before.
+        pub turn: u64,
+        /// How many messages it has processed.
+        pub messages: u32,
+        /// Their size.
+        pub bytes: u64,
+        /// The state to keep, if there is a new one.
+        pub kept: Vec<Bytes>,
+    }
+
+    /// See [`Command::Leave`].
+    pub struct Leave {
+        /// The worker.
+        pub worker: WorkerId,
+        /// The heartbeat at which it must still stand; [`NEVER`](super::NEVER) if it leaves by itself.
+        pub beat: u64,
+        /// Whether its tasks count a crash.
+        pub crashed: bool,
+    }
+
+    /// See [`Command::Declare`], and [`Schedule`](super::records::Schedule) for the fields.
+    pub struct Declare {
+        /// The key of its record.
+        pub key: Bytes,
+        /// Its version.
+        pub version: u32,
+        /// Its first tick.
+        pub due: u64,
+        /// Its plan.
+        pub plan: Bytes,
+        /// Its rule and zone.
+        pub timing: Bytes,
+        /// Its task.
+        pub template: Bytes,
+    }
+
+    /// See [`Command::Tick`].
+    pub struct Tick {
+        /// The key of its record.
+        pub key: Bytes,
+        /// The revision that the worker has read.
+        pub revision: u64,
+        /// Its next tick.
+        pub due: u64,
+        /// Its new plan.
+        pub plan: Bytes,
+        /// How many ticks are left out.
+        pub missed: u64,
+        /// Whether its last task is cancelled first.
+        pub cancels: bool,
+        /// One for each tick. Limits on waiting tasks do not refuse them, because no caller could be told.
+        pub adds: Vec<Add>,
+    }
+
+    /// A value of a table.
+    pub struct Row {
+        /// The table.
+        pub table: Table,
+        /// The key.
+        pub key: Bytes,
+        /// The value.
+        pub value: Bytes,
+    }
+
+    /// See [`Command::Import`]. Nothing is stored if the task exists.
+    pub struct Import {
+        /// The id of a task; empty if there is none.
+        pub id: TaskId,
+        /// Its encoded head.
+        pub head: Bytes,
+        /// Its predecessors, if it is blocked.
+        pub after: Vec<TaskId>,
+        /// Values to store.
+        pub rows: Vec<Row>,
+        /// Entries to add to the index.
+        pub entries: Vec<Bytes>,
+    }
+}
+
+tagged! {
+    /// The outcome of a command.
+    pub enum Reply {
+        /// It is done, now or by an earlier attempt.
+        Done(()) = 0,
+        /// It is done, and concerns this task that was there before.
+        Existing(TaskId) = 1,
+        /// The settings of the pool, and whether it is migrating.
+        Opened(Open) = 2,
+        /// See [`Command::Sync`].
+        Synced(Synced) = 3,
+        /// See [`Command::Receive`].
+        Received(Received) = 4,
+        /// Refused: the run or the worker does not count any more.
+        Fenced(()) = 5,
+        /// Refused: the state does not allow it.
+        Conflict(()) = 6,
+        /// Refused: there is no such task, resident or schedule.
+        NotFound(()) = 7,
+        /// Refused: the limit with this name is reached. An empty name is that of an inbox.
+        Limited(Bytes) = 8,
+        /// Refused: the pool has to be opened first. It is migrating, or the engine has lost it.
+        Closed(()) = 9,
+        /// Refused: the header has this format, or 0 if it is damaged.
+        Unreadable(u8) = 10,
+    }
+}
+
+tagged! {
+    /// What the engine announces. A notice may be lost: it only saves its receiver the wait for the next check.
+    pub enum Notice {
+        /// To one worker: sync now.
+        Wake(WorkerId) = 1,
+        /// To one worker: sync soon, in case the worker that was woken is dead.
+        Standby(WorkerId) = 2,
+        /// To all workers: the workers or the routes have changed.
+        Members(()) = 3,
+        /// To all workers: a timer is due at this time, earlier than before.
+        Due(u64) = 4,
+        /// To callers that wait: a task has ended, or reported progress.
+        Changed(TaskId) = 5,
+    }
+}

@@ -1,0 +1,258 @@
+//! The state machine of a pool: [`apply`] is the only way in which a pool changes.
+//!
+//! Guarantees: a task has one claim at a time, and each claim a higher fence than all before. Each task has exactly one entry in
+//! the index of its state, and the accounts agree with the tasks. After each step, a class with a task that may start has no idle
+//! worker, or one of them was woken. The work of a step is bounded; what is left over gets a timer.
+//! Relies on: the engine applies one step at a time, and some worker syncs when a timer is due.
+//!
+//! Each file here has a twin with its name in `lua/pool`. A test compares their replies and stored bytes.
+
+mod add;
+mod claim;
+mod ends;
+mod import;
+mod limits;
+mod residents;
+mod schedules;
+mod states;
+mod timers;
+mod workers;
+
+use bytes::Bytes;
+
+use super::command::{Claim, Command, Notice, Open, Reply, Synced};
+use super::keys::{self, Fields, Key, Timer};
+use super::records::{Header, Session, State, Task};
+use super::store::{Store, Table};
+use super::wire::Wire;
+use super::{FORMAT, NEVER};
+
+/// How many entries a step handles of a list that may be long.
+const PAGE: usize = 64;
+
+/// How many times a step may look at a class or hold a queue.
+const EFFORT: i64 = 512;
+
+const DONE: Reply = Reply::Done(());
+const FENCED: Reply = Reply::Fenced(());
+const CONFLICT: Reply = Reply::Conflict(());
+const NOT_FOUND: Reply = Reply::NotFound(());
+
+/// The outcome of a step.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+pub struct Applied {
+    /// One for each command.
+    pub replies: Vec<Reply>,
+    /// What the engine has to announce.
+    pub notices: Vec<Notice>,
+}
+
+/// Applies commands in order, as one step. A command that is refused changes nothing.
+pub fn apply(store: &mut dyn Store, now: u64, commands: &[&Command]) -> Applied {
+    let refuse = |reply: Reply| Applied { replies: vec![reply; commands.len()], notices: Vec::new() };
+    let stored = store.get(Table::Records, keys::HEADER);
+    let header = match &stored {
+        None => Header::default(),
+        Some(bytes) => match (bytes.first(), Header::decode(bytes.clone())) {
+            (Some(&FORMAT), Some(header)) => header,
+            (Some(&format), _) if format > FORMAT => return refuse(Reply::Unreadable(format)),
+            _ => return refuse(Reply::Unreadable(0)),
+        },
+    };
+    let before = header.clone();
+    let mut machine = Machine {
+        store,
+        now,
+        header,
+        notices: Vec::new(),
+        touched: Vec::new(),
+        freed: Vec::new(),
+        reserved: Vec::new(),
+        effort: EFFORT,
+        synced: Synced::default(),
+    };
+    let replies = commands.iter().map(|command| machine.run(command)).collect();
+    machine.release_freed();
+    machine.wake_touched();
+    if machine.header.due < before.due {
+        machine.notices.push(Notice::Due(machine.header.due));
+    }
+    if machine.header != before {
+        machine.store.set(Table::Records, keys::HEADER, Some(machine.header.encode()));
+    }
+    Applied { replies, notices: machine.notices }
+}
+
+/// A step in progress.
+struct Machine<'a> {
+    store: &'a mut dyn Store,
+    now: u64,
+    header: Header,
+    notices: Vec<Notice>,
+    /// Classes that may have a task to start.
+    touched: Vec<Key>,
+    /// Limits that may allow a start again.
+    freed: Vec<Key>,
+    /// Limits whose next start is left to a worker that was woken for a better task.
+    reserved: Vec<Key>,
+    /// What is left of [`EFFORT`].
+    effort: i64,
+    /// The reply to the sync in progress.
+    synced: Synced,
+}
+
+impl Machine<'_> {
+    fn run(&mut self, command: &Command) -> Reply {
+        match command {
+            Command::Open(open) => self.open(open),
+            _ if self.header.format == 0 => Reply::Closed(()),
+            Command::Import(import) => self.import(import),
+            Command::Migrated(()) => {
+                self.header.migrating = false;
+                DONE
+            }
+            _ if self.header.migrating => Reply::Closed(()),
+            Command::Add(add) => self.add(add, true),
+            Command::Sync(sync) => self.sync(sync),
+            Command::End(end) => self.end_run(end, State::Running),
+            Command::Complete(end) => self.end_run(end, State::Open),
+            Command::Write(write) => self.write(write),
+            Command::Cancel(id) => self.cancel(id),
+            Command::Resume(resume) => self.resume(resume),
+            Command::Post(post) => self.post(post),
+            Command::Receive(receive) => self.receive(receive),
+            Command::Accept(accept) => self.accept(accept),
+            Command::Join((worker, member)) => self.join(*worker, member),
+            Command::Drain(worker) => self.drain(*worker),
+            Command::Leave(leave) => self.leave(leave),
+            Command::Route((members, routes)) => self.set_routes(*members, routes),
+            Command::Limit((name, bounds)) => self.set_limit(name, bounds),
+            Command::Assign((tenant, group)) => {
+                self.put(&keys::assignment(&**tenant), Bytes::copy_from_slice(group.as_bytes()));
+                DONE
+            }
+            Command::Declare(declare) => self.declare(declare),
+            Command::Tick(tick) => self.tick(tick),
+            Command::Unschedule(key) => self.unschedule(key),
+        }
+    }
+
+    fn open(&mut self, open: &Open) -> Reply {
+        if self.header.format == 0 {
+            let migrating = open.migrating;
+            self.header =
+                Header { format: FORMAT, migrating, has_aliases: migrating, due: NEVER, ..Header::default() };
+            self.put(keys::SETTINGS, open.settings.encode());
+        }
+        let settings = self.record(keys::SETTINGS);
+        let migrating = self.header.migrating;
+        settings.map_or(Reply::Unreadable(0), |settings| Reply::Opened(Open { migrating, settings }))
+    }
+
+    /// A number that is higher than all before. It follows the clock, so that also holds after the engine has lost writes.
+    fn stamp(&mut self) -> u64 {
+        self.header.stamp = (self.header.stamp + 1).max(self.now * 1_000);
+        self.header.stamp
+    }
+
+    fn get(&self, key: &[u8]) -> Option<Bytes> {
+        self.store.get(Table::Records, key)
+    }
+
+    fn record<T: Wire>(&self, key: &[u8]) -> Option<T> {
+        T::decode(self.get(key)?)
+    }
+
+    fn put(&mut self, key: &[u8], value: Bytes) {
+        self.store.set(Table::Records, key, Some(value));
+    }
+
+    fn delete(&mut self, key: &[u8]) {
+        self.store.set(Table::Records, key, None);
+    }
+
+    /// Writes a record that can also be listed.
+    fn put_listed(&mut self, key: Key, value: Bytes) {
+        self.put(&key, value);
+        self.store.insert(key);
+    }
+
+    fn delete_listed(&mut self, key: &[u8]) {
+        self.delete(key);
+        self.store.remove(key);
+    }
+
+    fn page(&self, prefix: &[u8], limit: usize) -> Vec<Key> {
+        self.store.range(prefix, prefix, limit)
+    }
+
+    /// The number and the rest of the first entry with a prefix.
+    fn first(&self, prefix: &[u8]) -> Option<(u64, Key)> {
+        let entry = self.page(prefix, 1).pop()?;
+        let (number, rest) = keys::split(prefix, &entry);
+        Some((number, rest.to_vec()))
+    }
+
+    fn set_timer(&mut self, at: u64, timer: Timer, subject: impl AsRef<[u8]>) {
+        self.store.insert(keys::timer(at, timer, subject));
+        self.header.due = self.header.due.min(at);
+    }
+
+    fn task(&self, id: impl AsRef<[u8]>) -> Option<Task> {
+        Task::decode(keys::text(id.as_ref()), self.get(&keys::head(id))?)
+    }
+
+    /// The task of an entry. If its record is unreadable, the entry is removed, so that it blocks no others.
+    fn listed_task(&mut self, prefix: &[u8], number: u64, id: &[u8]) -> Option<Task> {
+        let entry = prefix.to_vec().number(number).then(id);
+        let task = self.task(id).filter(|task| keys::entry(task) == entry);
+        if task.is_none() {
+            self.store.remove(&entry);
+            self.synced.given_up.push(keys::text(id));
+        }
+        task
+    }
+
+    fn save(&mut self, task: &Task) {
+        self.put(&keys::head(&*task.id), task.head.encode());
+    }
+
+    /// The task of a run, if that run still counts.
+    fn claimed(&self, claim: &Claim, state: State) -> Option<Task> {
+        let task = self.task(&*claim.id).filter(|task| (task.head.state, task.head.fence) == (state, claim.fence));
+        task.filter(|task| state == State::Open || self.record::<Session>(&keys::session(task.head.worker)).is_some())
+    }
+
+    /// Writes a part of a task. The caller saves the task.
+    fn put_part(&mut self, task: &mut Task, part: impl AsRef<[u8]>, value: Bytes) {
+        task.head.has_parts = true;
+        self.put_listed(keys::parts(task).then(part), value);
+    }
+
+    /// The reply to a request that was applied before.
+    fn repeated(&self, token: &[u8]) -> Option<Reply> {
+        self.get(&keys::token(token)).map(|id| Reply::Existing(keys::text(&id)))
+    }
+
+    /// Notes that a request was applied to a task. Each note deletes up to two that have expired, so they cannot pile up.
+    fn note(&mut self, token: &[u8], task: &Task) -> Reply {
+        self.forget_tokens(2);
+        self.put_listed(keys::token(token), Bytes::copy_from_slice(task.id.as_bytes()));
+        Reply::Existing(task.id.clone())
+    }
+
+    fn forget_tokens(&mut self, most: usize) {
+        let (prefix, now) = (keys::token(""), self.now);
+        for _ in 0..most {
+            let Some((at, rest)) = self.first(&prefix).filter(|(at, _)| *at <= now) else { return };
+            self.delete_listed(&prefix.clone().number(at).then(rest));
+        }
+    }
+}
+
+/// Adds an item to a short list, unless it is there.
+fn include(list: &mut Vec<Key>, item: &[u8]) {
+    if !list.iter().any(|known| known == item) {
+        list.push(item.to_vec());
+    }
+}

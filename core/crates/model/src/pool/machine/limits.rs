@@ -1,0 +1,167 @@
+//! Limits: what they count, when they block a start, and how what they have held back is released.
+//!
+//! Rates follow the generic cell rate algorithm (ITU-T I.371): only the time of the next even start is stored.
+
+use bytes::Bytes;
+
+use super::super::NEVER;
+use super::super::keys::{self, Class, Fields, Key, Timer};
+use super::super::records::{Account, Bounds, Queue, State, Task};
+use super::super::wire::Wire;
+use super::{DONE, Machine, Reply, Table, include};
+
+/// How long a limit is reserved for a worker that was woken.
+const RESERVATION: u64 = 25;
+
+/// How many queues, classes or tasks a limit releases at once.
+const RELEASED: usize = 16;
+
+/// The limits that count a task.
+pub(super) fn names(task: &Task) -> Vec<Key> {
+    let Task { head, spec, .. } = task;
+    let mut names = vec![keys::tenant_limit(&*spec.tenant), keys::kind_limit(&*spec.kind)];
+    names.extend(head.counts_for_key.then(|| keys::key_limit(&*spec.key)));
+    names.extend(head.counts_for_pool.then(|| keys::POOL.to_vec()));
+    names
+}
+
+impl Machine<'_> {
+    /// A damaged limit pauses its tasks until it is set again: to start them without it could do harm.
+    pub(super) fn bounds(&self, name: &[u8]) -> Option<Bounds> {
+        let paused = Bounds { running: NEVER, waiting: NEVER, paused: true, ..Bounds::default() };
+        self.store.get(Table::Limits, name).map(|bytes| Bounds::decode(bytes).unwrap_or(paused))
+    }
+
+    pub(super) fn account(&self, name: &[u8]) -> Account {
+        self.store.get(Table::Accounts, name).and_then(Account::decode).unwrap_or_default()
+    }
+
+    fn save_account(&mut self, name: &[u8], account: &Account) {
+        self.store.set(Table::Accounts, name, (*account != Account::default()).then(|| account.encode()));
+    }
+
+    /// Counts a change of a task's state.
+    pub(super) fn count(&mut self, task: &Task, from: State, to: State) {
+        let waiting = i64::from(to.waits()) - i64::from(from.waits());
+        let running = i64::from(to.runs()) - i64::from(from.runs());
+        if waiting == 0 && running == 0 {
+            return;
+        }
+        for name in names(task) {
+            let (mut account, bounds) = (self.account(&name), self.bounds(&name));
+            if let Some(bounds) = bounds {
+                if running < 0 && account.running >= bounds.running {
+                    include(&mut self.freed, &name);
+                }
+                if from == State::Ready && running > 0 && bounds.interval > 0 {
+                    account.next = account.next.max(self.now * 1_000) + bounds.interval;
+                }
+            }
+            account.waiting = account.waiting.saturating_add_signed(waiting);
+            account.running = account.running.saturating_add_signed(running);
+            self.save_account(&name, &account);
+        }
+    }
+
+    /// Until when a limit blocks starts, if it does. [`NEVER`] means until a task ends, or the limit changes.
+    pub(super) fn blocked(&self, name: &[u8]) -> Option<u64> {
+        let (bounds, account) = (self.bounds(name)?, self.account(name));
+        let earliest = account.next.saturating_sub(bounds.tolerance);
+        if bounds.paused || account.running >= bounds.running {
+            Some(NEVER)
+        } else if earliest > self.now * 1_000 {
+            Some(earliest.div_ceil(1_000))
+        } else {
+            self.reserved.iter().any(|reserved| reserved == name).then_some(self.now + RESERVATION)
+        }
+    }
+
+    /// Makes sure that a limit is looked at again when it stops blocking.
+    pub(super) fn retry_at(&mut self, name: &[u8], until: u64) {
+        if until < NEVER {
+            self.set_timer(until, Timer::Limit, name);
+        }
+    }
+
+    pub(super) fn set_limit(&mut self, name: &[u8], bounds: &Bytes) -> Reply {
+        let stored = Some(bounds.clone()).filter(|bounds| !bounds.is_empty());
+        if self.store.get(Table::Limits, name) == stored {
+            return DONE;
+        }
+        self.store.set(Table::Limits, name, stored);
+        // A slow rate must not delay the faster one that replaces it.
+        let rate = self.bounds(name).filter(|bounds| bounds.interval > 0);
+        let latest = rate.map_or(0, |rate| self.now * 1_000 + rate.interval + rate.tolerance);
+        let account = self.account(name);
+        self.save_account(name, &Account { next: account.next.min(latest), ..account });
+        include(&mut self.freed, name);
+        DONE
+    }
+
+    /// Releases what waits for the limits that were freed. Returns those limits.
+    pub(super) fn release_freed(&mut self) -> Vec<Key> {
+        let freed = std::mem::take(&mut self.freed);
+        freed.iter().for_each(|name| self.release(name));
+        freed
+    }
+
+    fn release(&mut self, name: &[u8]) {
+        let is_key = name.first() == Some(&b'y');
+        let prefix = if is_key { keys::held(name) } else { keys::holds(name) };
+        let entries = self.page(&prefix, RELEASED);
+        if let Some(until) = self.blocked(name) {
+            return self.retry_at(name, if entries.is_empty() { NEVER } else { until });
+        }
+        for entry in &entries {
+            let (number, subject) = keys::split(&prefix, entry);
+            if !is_key {
+                self.store.remove(entry);
+                self.release_class(name, subject);
+            } else if let Some(mut task) = self.listed_task(&prefix, number, subject) {
+                self.make_ready(&mut task, number);
+            }
+        }
+        if entries.len() == RELEASED {
+            self.retry_at(name, self.now);
+        }
+    }
+
+    fn release_class(&mut self, name: &[u8], class: &[u8]) {
+        if let Some(tenant) = name.strip_prefix(b"t") {
+            let key = keys::queue(class, &keys::text(tenant));
+            let Some(queue) = self.record::<Queue>(&key).filter(|queue| queue.held) else { return };
+            self.store.insert(keys::turns(class).number(queue.turn).then(tenant));
+            self.put(&key, Queue { held: false, ..queue }.encode());
+        }
+        include(&mut self.touched, class);
+    }
+
+    /// The turn and the name of the first tenant of a class that may start a task. Queues that a limit blocks are set aside on the
+    /// way, so they cost nothing until it releases them.
+    pub(super) fn front(&mut self, class: &Class) -> Option<(u64, Key)> {
+        let (turns, kind) = (keys::turns(&class.key), keys::kind_limit(&*class.kind));
+        loop {
+            let (turn, tenant) = self.first(&turns)?;
+            if let Some(until) = self.blocked(&kind) {
+                self.hold(&kind, until, turn, class);
+                return None;
+            }
+            let limit = keys::tenant_limit(&tenant);
+            let Some(until) = self.blocked(&limit).filter(|_| self.effort > 0) else {
+                return Some((turn, tenant));
+            };
+            self.effort -= 4;
+            self.store.remove(&turns.clone().number(turn).then(&tenant));
+            let key = keys::queue(&class.key, &keys::text(&tenant));
+            if let Some(queue) = self.record::<Queue>(&key) {
+                self.put(&key, Queue { held: true, ..queue }.encode());
+                self.hold(&limit, until, turn, class);
+            }
+        }
+    }
+
+    fn hold(&mut self, limit: &[u8], until: u64, turn: u64, class: &Class) {
+        self.store.insert(keys::holds(limit).number(turn).then(&class.key));
+        self.retry_at(limit, until);
+    }
+}

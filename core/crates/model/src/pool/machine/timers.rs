@@ -1,0 +1,156 @@
+//! Work that time brings, or that an earlier step has left over: timers, rerouting and retention.
+
+use bytes::Bytes;
+
+use super::super::NEVER;
+use super::super::command::{Keep, Sync};
+use super::super::keys::{self, Fields, Timer};
+use super::super::records::{Cause, Hold, Holder, State, Task};
+use super::super::wire::Wire;
+use super::{Machine, PAGE, include};
+
+/// How long a worker has for a job that only a client can do, before another one gets it.
+pub(super) const CHORE: u64 = 1_000;
+
+/// The states in which a task waits for a time.
+const TIMED: [State; 3] = [State::Delayed, State::Retrying, State::Open];
+
+/// How many tasks that have ended a sync deletes. It is more than a sync ends.
+const TRIMMED: usize = 160;
+
+impl Machine<'_> {
+    pub(super) fn run_timers(&mut self) {
+        let now = self.now;
+        if self.header.due > now {
+            return;
+        }
+        // A timer may handle a whole page, so only a few of those run in one step.
+        let mut left = PAGE;
+        while left > 0 && let Some((at, rest)) = self.first(keys::TIMERS).filter(|(at, _)| *at <= now) {
+            self.store.remove(&keys::TIMERS.to_vec().number(at).then(&rest));
+            let timer = Timer::decode(Bytes::copy_from_slice(&rest));
+            left = left.saturating_sub(timer.map_or(1, |timer| self.fire(timer, &rest[1..])));
+        }
+        for state in TIMED {
+            let prefix = [state as u8];
+            for _ in 0..PAGE {
+                let Some((at, id)) = self.first(&prefix).filter(|(at, _)| *at <= now) else { break };
+                let Some(mut task) = self.listed_task(&prefix, at, &id) else { continue };
+                if state == State::Open {
+                    self.set_state(&mut task, State::Open, now + CHORE, 0);
+                    self.synced.overdue.push(task.id);
+                } else {
+                    self.enter(task);
+                }
+            }
+        }
+        let prefixes = TIMED.map(|state| state as u8).into_iter().chain(keys::TIMERS.iter().copied());
+        let times = prefixes.filter_map(|letter| self.first(&[letter])).map(|(at, _)| at);
+        self.header.due = times.fold(NEVER, u64::min);
+    }
+
+    /// Runs a timer. Returns about how many tasks it has handled.
+    fn fire(&mut self, timer: Timer, subject: &[u8]) -> usize {
+        let now = self.now;
+        match timer {
+            Timer::Deadline => {
+                let is_late = |task: &Task| (1..=now).contains(&task.head.deadline);
+                let waits = |task: &Task| task.head.state.waits() && task.head.state != State::Parked;
+                if let Some(task) = self.task(subject).filter(is_late).filter(waits) {
+                    self.end(task, State::Dead, Cause::Expired);
+                }
+            }
+            Timer::Followers => {
+                let task = self.task(subject).filter(|task| task.head.state.has_ended());
+                if task.is_some_and(|task| !self.settle(task, false)) {
+                    self.set_timer(now, timer, subject);
+                    return PAGE;
+                }
+            }
+            Timer::Limit => include(&mut self.freed, subject),
+            Timer::Name => {
+                if self.record::<Holder>(subject).is_some_and(|holder| (1..=now).contains(&holder.until)) {
+                    self.delete(subject);
+                }
+            }
+            Timer::Schedule => self.remind(subject),
+            Timer::Garbage => self.collect(subject),
+            Timer::Reroute => self.reroute(),
+            Timer::Worker => self.reclaim(keys::split(b"", subject).0, subject.get(8) == Some(&1)),
+        }
+        if matches!(timer, Timer::Garbage | Timer::Reroute | Timer::Worker) { PAGE / 2 } else { 1 }
+    }
+
+    /// Moves some keyed tasks that are ready to the workers that have their keys now.
+    pub(super) fn reroute(&mut self) {
+        if self.header.passes == 0 {
+            return;
+        }
+        let entries = self.store.range(keys::ROUTED, &self.header.cursor, PAGE);
+        for id in entries.iter().filter_map(|entry| keys::task_of(entry)) {
+            let is_misrouted = |task: &Task| task.head.state == State::Ready && self.route(task) != task.head.worker;
+            if let Some(mut task) = self.task(&*id).filter(is_misrouted) {
+                let rank = task.head.at;
+                self.make_ready(&mut task, rank);
+            }
+        }
+        self.header.cursor = entries.get(PAGE - 1).map(|last| last.clone().then([0])).unwrap_or_default().into();
+        self.header.passes -= u8::from(self.header.cursor.is_empty());
+        if self.header.passes > 0 {
+            self.set_timer(self.now, Timer::Reroute, "");
+        }
+    }
+
+    /// Deletes the oldest tasks that have ended, if there are too many or they are too old.
+    pub(super) fn trim(&mut self, sync: &Sync) {
+        let (dead, done) = (self.header.dead, [State::Done, State::Cancelled]);
+        let next = self.trim_oldest(&done, &sync.keep_done, sync.sweeps);
+        let next = next.min(self.trim_oldest(&[State::Dead], &sync.keep_dead, sync.sweeps));
+        self.synced.dropped = dead.saturating_sub(self.header.dead) as u32;
+        self.synced.more |= next <= self.now;
+        if sync.sweeps {
+            self.forget_tokens(PAGE);
+            let token = self.first(&keys::token("")).map_or(NEVER, |(at, _)| at);
+            self.synced.sweep = next.min(token).max(1);
+        }
+    }
+
+    /// Returns when the next task in these states has to go, as far as that was checked.
+    fn trim_oldest(&mut self, states: &[State], keep: &Keep, sweeps: bool) -> u64 {
+        for _ in 0..TRIMMED {
+            let is_dead = states == [State::Dead];
+            let is_over = (if is_dead { self.header.dead } else { self.header.done }) > keep.count;
+            if !is_over && !sweeps {
+                return NEVER;
+            }
+            let firsts = states.iter().filter_map(|state| Some((*state, self.first(&[*state as u8])?)));
+            let Some((state, (stamp, id))) = firsts.min_by_key(|(_, (stamp, _))| *stamp) else { return NEVER };
+            let expiry = stamp / 1_000 + keep.age;
+            if !is_over && expiry > self.now {
+                return expiry;
+            }
+            match self.listed_task(&[state as u8], stamp, &id) {
+                Some(task) if task.head.has_followers && !self.settle(task.clone(), true) => break,
+                Some(task) => self.remove(task),
+                None if is_dead => self.header.dead = self.header.dead.saturating_sub(1),
+                None => self.header.done = self.header.done.saturating_sub(1),
+            }
+        }
+        self.now
+    }
+
+    fn remove(&mut self, mut task: Task) {
+        self.set_state(&mut task, State::New, 0, 0);
+        self.delete(&keys::body(&*task.id));
+        if task.head.has_parts {
+            self.collect(&keys::parts(&task));
+        }
+        let (spec, is_own) = (&task.spec, |holder: Holder| holder.id == task.id && holder.until == 0);
+        if spec.hold != Hold::None && self.record(&keys::unique(spec)).is_some_and(is_own) {
+            self.delete(&keys::unique(spec));
+        }
+        if !spec.alias.is_empty() && self.get(&keys::alias(&*spec.alias)).is_some_and(|id| id == *task.id) {
+            self.delete(&keys::alias(&*spec.alias));
+        }
+    }
+}

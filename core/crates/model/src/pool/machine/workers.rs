@@ -1,0 +1,241 @@
+//! Workers: their membership, their syncs, and waking the idle ones.
+
+use bytes::Bytes;
+
+use super::super::command::{Leave, Sync, Synced};
+use super::super::keys::{self, Class, Fields, RESIDENT, Timer};
+use super::super::records::{Member, Served, Session, State};
+use super::super::wire::Wire;
+use super::super::{NEVER, WorkerId};
+use super::claim::{CLAIMS, Room};
+use super::{CONFLICT, DONE, FENCED, Machine, Notice, PAGE, Reply, Table};
+
+/// How late a timer may be before another worker becomes the timekeeper.
+const LATE: u64 = 200;
+
+impl Machine<'_> {
+    pub(super) fn notify(&mut self, notice: Notice) {
+        if !self.notices.contains(&notice) {
+            self.notices.push(notice);
+        }
+    }
+
+    fn session(&self, worker: WorkerId) -> Option<Session> {
+        self.record(&keys::session(worker))
+    }
+
+    /// Saves a worker that is not idle.
+    fn set_busy(&mut self, worker: WorkerId, session: &mut Session) {
+        self.store.remove(&std::mem::take(&mut session.idle));
+        self.put(&keys::session(worker), session.encode());
+    }
+
+    fn change_members(&mut self, worker: WorkerId) {
+        self.header.members = self.stamp();
+        if self.header.timekeeper == worker {
+            self.header.timekeeper = 0;
+        }
+        self.notify(Notice::Members(()));
+    }
+
+    pub(super) fn join(&mut self, worker: WorkerId, member: &Member) -> Reply {
+        if self.session(worker).is_none() {
+            self.put(&keys::session(worker), Session { group: member.group.clone(), ..Session::default() }.encode());
+            self.put_listed(keys::member(worker), member.encode());
+            member.kinds.iter().for_each(|served| self.put(&keys::served(worker, &served.kind), served.encode()));
+            self.store.set_heartbeat(worker, Some(self.now));
+            self.change_members(worker);
+        }
+        DONE
+    }
+
+    pub(super) fn drain(&mut self, worker: WorkerId) -> Reply {
+        if let Some(mut session) = self.session(worker).filter(|session| !session.draining) {
+            session.draining = true;
+            self.set_busy(worker, &mut session);
+            self.change_members(worker);
+        }
+        DONE
+    }
+
+    pub(super) fn leave(&mut self, leave: &Leave) -> Reply {
+        let worker = leave.worker;
+        let Some(beat) = self.store.heartbeat(worker) else { return DONE };
+        if leave.beat != NEVER && leave.beat != beat {
+            return CONFLICT;
+        }
+        self.store.set_heartbeat(worker, None);
+        if let Some(session) = self.session(worker) {
+            self.store.remove(&session.idle);
+        }
+        let member: Member = self.record(&keys::member(worker)).unwrap_or_default();
+        member.kinds.iter().for_each(|served| self.delete(&keys::served(worker, &served.kind)));
+        self.delete(&keys::session(worker));
+        self.delete_listed(&keys::member(worker));
+        self.change_members(worker);
+        if leave.crashed {
+            // A sync does it, because its reply reports the tasks that are given up.
+            self.set_timer(self.now, Timer::Worker, Vec::new().number(worker).then([1]));
+        } else {
+            self.reclaim(worker, false);
+        }
+        DONE
+    }
+
+    /// Returns some claims of a worker that is gone to their queues.
+    pub(super) fn reclaim(&mut self, worker: WorkerId, crashed: bool) {
+        let (prefix, signals) = (keys::claims(worker), self.page(&keys::signals(worker), PAGE));
+        signals.iter().for_each(|signal| self.store.remove(signal));
+        let claims = self.page(&prefix, PAGE);
+        for claim in &claims {
+            let (fence, id) = keys::split(&prefix, claim);
+            let Some(task) = self.listed_task(&prefix, fence, id) else { continue };
+            if crashed { self.crash(task) } else { self.requeue(task, 0) }
+        }
+        if claims.len().max(signals.len()) == PAGE {
+            self.set_timer(self.now, Timer::Worker, Vec::new().number(worker).then([u8::from(crashed)]));
+        }
+    }
+
+    pub(super) fn set_routes(&mut self, members: u64, routes: &[(Bytes, Bytes)]) -> Reply {
+        if members != self.header.members {
+            return CONFLICT;
+        }
+        if members != self.header.routed {
+            self.store.clear(Table::Routes);
+            routes.iter().for_each(|(key, value)| self.store.set(Table::Routes, key, Some(value.clone())));
+            self.header.routed = members;
+            // A pass that is under way goes on, so that frequent changes do not keep it from its end.
+            self.header.passes = if self.header.cursor.is_empty() { 1 } else { 2 };
+            self.reroute();
+            self.notify(Notice::Members(()));
+        }
+        DONE
+    }
+
+    pub(super) fn sync(&mut self, sync: &Sync) -> Reply {
+        let worker = sync.worker;
+        let session = self.session(worker).filter(|session| session.number >= sync.confirmed);
+        let Some(mut session) = session else { return FENCED };
+        if sync.number <= session.number {
+            return CONFLICT;
+        }
+        session.number = sync.number;
+        self.set_busy(worker, &mut session);
+        for end in &sync.ends {
+            self.end_run(end, State::Running);
+        }
+        if !session.draining {
+            if self.header.timekeeper == 0 || self.header.due + LATE <= self.now {
+                self.header.timekeeper = worker;
+            }
+            self.run_timers();
+        }
+        let mut room = Room { tasks: sync.room, suspects: sync.suspects, residents: sync.residents };
+        if session.draining || sync.recovers {
+            room = Room { tasks: 0, suspects: 0, residents: false };
+        }
+        if sync.recovers {
+            self.recover(sync);
+        }
+        self.claim(sync, &session, &mut room);
+        if room.tasks > 0 && !self.synced.more {
+            let running = u64::from(sync.running) + u64::from(sync.room - room.tasks);
+            let load = running * 1_000 / u64::from(sync.weight.max(1));
+            let entry = keys::idle(&session.group).number(load).number(self.stamp()).number(worker);
+            (session.idle, session.suspects) = (entry.clone().into(), room.suspects);
+            self.store.insert(entry);
+            self.put(&keys::session(worker), session.encode());
+        }
+        self.trim(sync);
+        self.read_signals(sync);
+        let header = &self.header;
+        Reply::Synced(Synced {
+            stamp: header.stamp,
+            due: header.due,
+            members: header.members,
+            routed: header.routed,
+            keeps_time: header.timekeeper == worker,
+            draining: session.draining,
+            ..std::mem::take(&mut self.synced)
+        })
+    }
+
+    /// Hands over the claims of a reply that was lost.
+    fn recover(&mut self, sync: &Sync) {
+        let prefix = keys::claims(sync.worker);
+        for claim in self.store.range(&prefix, &prefix.clone().number(sync.seen + 1), CLAIMS) {
+            let (fence, id) = keys::split(&prefix, &claim);
+            if let Some(task) = self.listed_task(&prefix, fence, id) {
+                self.hand_over(&task);
+            }
+        }
+        self.synced.more = true;
+    }
+
+    /// Adds the worker's signals to the reply. A signal stays until the worker has confirmed a reply with it.
+    fn read_signals(&mut self, sync: &Sync) {
+        let prefix = keys::signals(sync.worker);
+        let signals = self.page(&prefix, 4 * PAGE);
+        for signal in &signals {
+            match keys::split(&prefix, signal) {
+                (stamp, _) if stamp <= sync.signalled => self.store.remove(signal),
+                (stamp, id) => {
+                    self.synced.signalled = stamp;
+                    self.synced.signals.push(keys::text(id));
+                }
+            }
+        }
+        self.synced.more |= signals.len() == 4 * PAGE;
+    }
+
+    pub(super) fn serves(&self, worker: WorkerId, class: &Class) -> bool {
+        let served = self.record::<Served>(&keys::served(worker, &class.kind));
+        served.is_some_and(|served| (served.lowest..=served.highest).contains(&class.version))
+    }
+
+    /// The first workers that are idle, and could start a task of a class.
+    pub(super) fn idle_workers(&self, class: &Class, most: usize) -> Vec<WorkerId> {
+        let can_start = |worker: &WorkerId| {
+            let has_room = |session: Session| match class.mode {
+                RESIDENT => !session.draining,
+                mode => !session.idle.is_empty() && mode <= session.suspects,
+            };
+            self.serves(*worker, class) && self.session(*worker).is_some_and(has_room)
+        };
+        if let Some(worker) = class.worker {
+            return Some(worker).filter(can_start).into_iter().collect();
+        }
+        let (prefix, mut found) = (keys::idle(&class.group), Vec::new());
+        let mut from = prefix.clone();
+        loop {
+            let entries = self.store.range(&prefix, &from, 8);
+            let workers = entries.iter().map(|entry| keys::split(b"", &entry[entry.len().saturating_sub(8)..]).0);
+            found.extend(workers.filter(can_start).take(most - found.len()));
+            match entries.get(7).filter(|_| found.len() < most) {
+                Some(last) => from = last.clone().then([0]),
+                None => return found,
+            }
+        }
+    }
+
+    /// Wakes one idle worker for a class. That one wakes the next if it leaves tasks behind.
+    pub(super) fn wake_for(&mut self, class: &Class) {
+        let workers = self.idle_workers(class, 2);
+        let Some(worker) = workers.first().copied() else { return };
+        if let Some(mut session) = self.session(worker).filter(|_| class.mode != RESIDENT) {
+            self.set_busy(worker, &mut session);
+        }
+        self.header.woken = self.stamp();
+        self.notify(Notice::Wake(worker));
+        workers.get(1).into_iter().for_each(|worker| self.notify(Notice::Standby(*worker)));
+    }
+
+    pub(super) fn wake_touched(&mut self) {
+        for class in std::mem::take(&mut self.touched).iter().filter_map(|key| Class::parse(key)) {
+            if self.front(&class).is_some() {
+                self.wake_for(&class);
+            }
+        }
+    }
+}

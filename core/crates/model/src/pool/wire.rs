@@ -1,0 +1,184 @@
+//! The encoding of everything that the scripts read or write: fields of fixed width, as Lua's `struct` has them.
+//!
+//! | Rust | `struct` |
+//! |---|---|
+//! | `bool`, `u8`, an enum without data | `B` |
+//! | `u32`, `u64` | `I4`, `I8`, big-endian, so that numbers sort as bytes |
+//! | `SmolStr`, `Bytes` | `I2c0`, `I4c0` |
+//! | `Vec` | `I4`, then the items |
+//!
+//! Readers ignore bytes after the last field, so a record can grow.
+
+use bytes::{Buf, BufMut, Bytes};
+use smol_str::SmolStr;
+
+/// A value with this encoding.
+pub trait Wire: Sized {
+    /// Appends the value.
+    fn write(&self, out: &mut Vec<u8>);
+    /// Takes a value from the front.
+    fn read(from: &mut Bytes) -> Option<Self>;
+
+    /// The value as bytes.
+    fn encode(&self) -> Bytes {
+        let mut out = Vec::with_capacity(128);
+        self.write(&mut out);
+        out.into_boxed_slice().into()
+    }
+
+    /// The value at the front of these bytes.
+    #[must_use]
+    fn decode(mut bytes: Bytes) -> Option<Self> {
+        Self::read(&mut bytes)
+    }
+}
+
+/// Defines structs that are encoded as their fields, in order.
+macro_rules! structs {
+    ($($(#[$meta:meta])* pub struct $name:ident { $($(#[$doc:meta])* pub $field:ident: $type:ty,)* })*) => {$(
+        $(#[$meta])*
+        #[derive(Clone, Debug, PartialEq, Eq, Default)]
+        pub struct $name { $($(#[$doc])* pub $field: $type,)* }
+
+        impl $crate::pool::wire::Wire for $name {
+            fn write(&self, out: &mut Vec<u8>) {
+                $($crate::pool::wire::Wire::write(&self.$field, out);)*
+            }
+
+            fn read(from: &mut bytes::Bytes) -> Option<Self> {
+                Some(Self { $($field: $crate::pool::wire::Wire::read(from)?,)* })
+            }
+        }
+    )*};
+}
+
+/// Defines an enum that is encoded as the number of its variant, and then that variant's value.
+macro_rules! tagged {
+    ($(#[$meta:meta])* pub enum $name:ident { $($(#[$doc:meta])* $variant:ident($type:ty) = $tag:literal,)* }) => {
+        $(#[$meta])*
+        #[derive(Clone, Debug, PartialEq, Eq)]
+        pub enum $name { $($(#[$doc])* $variant($type),)* }
+
+        impl $crate::pool::wire::Wire for $name {
+            fn write(&self, out: &mut Vec<u8>) {
+                match self {
+                    $(Self::$variant(value) => {
+                        out.push($tag);
+                        $crate::pool::wire::Wire::write(value, out);
+                    })*
+                }
+            }
+
+            fn read(from: &mut bytes::Bytes) -> Option<Self> {
+                match <u8 as $crate::pool::wire::Wire>::read(from)? {
+                    $($tag => $crate::pool::wire::Wire::read(from).map(Self::$variant),)*
+                    _ => None,
+                }
+            }
+        }
+    };
+}
+
+/// Encodes an enum without data as its discriminant.
+macro_rules! codes {
+    ($name:ident { $($variant:ident),* $(,)? }) => {
+        impl $crate::pool::wire::Wire for $name {
+            fn write(&self, out: &mut Vec<u8>) {
+                out.push(*self as u8);
+            }
+
+            fn read(from: &mut bytes::Bytes) -> Option<Self> {
+                let code = <u8 as $crate::pool::wire::Wire>::read(from)?;
+                [$(Self::$variant),*].into_iter().find(|variant| *variant as u8 == code)
+            }
+        }
+    };
+}
+
+pub(super) use {codes, structs, tagged};
+
+macro_rules! numbers {
+    ($($type:ty: $put:ident, $get:ident;)*) => {
+        $(impl Wire for $type {
+            fn write(&self, out: &mut Vec<u8>) {
+                out.$put(*self);
+            }
+
+            fn read(from: &mut Bytes) -> Option<Self> {
+                from.$get().ok()
+            }
+        })*
+    };
+}
+
+numbers! {
+    u8: put_u8, try_get_u8;
+    u32: put_u32, try_get_u32;
+    u64: put_u64, try_get_u64;
+}
+
+impl Wire for () {
+    fn write(&self, _: &mut Vec<u8>) {}
+
+    fn read(_: &mut Bytes) -> Option<Self> {
+        Some(())
+    }
+}
+
+impl Wire for bool {
+    fn write(&self, out: &mut Vec<u8>) {
+        out.push(u8::from(*self));
+    }
+
+    fn read(from: &mut Bytes) -> Option<Self> {
+        u8::read(from).map(|byte| byte == 1)
+    }
+}
+
+impl Wire for SmolStr {
+    fn write(&self, out: &mut Vec<u8>) {
+        out.put_u16(self.len() as u16);
+        out.put_slice(self.as_bytes());
+    }
+
+    fn read(from: &mut Bytes) -> Option<Self> {
+        let length = usize::from(from.try_get_u16().ok()?);
+        let text = Self::new(std::str::from_utf8(from.get(..length)?).ok()?);
+        from.advance(length);
+        Some(text)
+    }
+}
+
+impl Wire for Bytes {
+    fn write(&self, out: &mut Vec<u8>) {
+        out.put_u32(self.len() as u32);
+        out.put_slice(self);
+    }
+
+    fn read(from: &mut Bytes) -> Option<Self> {
+        let length = u32::read(from)? as usize;
+        (length <= from.len()).then(|| from.split_to(length))
+    }
+}
+
+impl<T: Wire> Wire for Vec<T> {
+    fn write(&self, out: &mut Vec<u8>) {
+        out.put_u32(self.len() as u32);
+        self.iter().for_each(|item| item.write(out));
+    }
+
+    fn read(from: &mut Bytes) -> Option<Self> {
+        (0..u32::read(from)?).map(|_| T::read(from)).collect()
+    }
+}
+
+impl<T: Wire, U: Wire> Wire for (T, U) {
+    fn write(&self, out: &mut Vec<u8>) {
+        self.0.write(out);
+        self.1.write(out);
+    }
+
+    fn read(from: &mut Bytes) -> Option<Self> {
+        Some((T::read(from)?, U::read(from)?))
+    }
+}

@@ -1,0 +1,123 @@
+-- The twin of model/pool/machine/ends.rs.
+
+local function is_shadow(task) return byte(task.id) == 126 end
+
+local function succeed(task, result)
+  put('b' .. task.id, #result > 0 and (task.discards == 0 or task.has_followers == 1) and result)
+  finish(task, DONE, FAILED)
+end
+
+local function requeue(task, due)
+  if is_shadow(task) then
+    set_state(task, NEW, 0)
+    release_key(task)
+  elseif task.cancelled == 1 then
+    finish(task, CANCELLED, FAILED)
+  elseif machine.has_stopped(task) then
+    succeed(task, '')
+  elseif task.crashes > task.spec.crashes then
+    give_up(task, CRASHED)
+  else
+    activate(task, due, RETRYING)
+  end
+end
+
+local function crash(task)
+  local is_resident = task.spec.routing == RESIDENT
+  task.crashes = is_resident and now > task.at + 300000 and 1 or task.crashes + 1
+  requeue(task, is_resident and task.crashes > 1 and now + 1000 * 2 ^ min(task.crashes, 6) or 0)
+end
+
+local function cast_shadow(task)
+  local copy = {}
+  for field, value in pairs(task) do copy[field] = value end
+  copy.id, copy.state, copy.has_parts, copy.has_followers = string.format('~%.0f', task.fence), NEW, 0, 0
+  take_key(copy)
+  set_state(copy, RUNNING, task.at, task.worker)
+end
+
+local END = '>I2c0I8BI8I4BI4c0'
+
+local function end_run(state, id, fence, ending, at, failures, lingers, value)
+  local UNSTARTED, SUCCEEDED, DISCARD, GIVE_UP, LEFT_OPEN = 1, 2, 3, 4, 5
+  local task = claimed(id, fence, state)
+  if not task then return FENCED end
+  if is_shadow(task) then return requeue(task, 0) or OK end
+  if lingers == 1 then cast_shadow(task) end
+  task.failures = failures
+  if ending == SUCCEEDED or ending == DISCARD then
+    task.discards = ending == DISCARD and 1 or 0
+    succeed(task, value)
+    return OK
+  end
+  if #value > 0 then put_part(task, 'e', value) end
+  if ending == GIVE_UP and task.cancelled == 0 then
+    give_up(task, FAILED)
+  elseif ending == LEFT_OPEN and task.cancelled == 0 then
+    set_state(task, OPEN, at)
+  else
+    if ending == UNSTARTED then task.starts = max(0, task.starts - 1) end
+    requeue(task, at)
+  end
+  return OK
+end
+
+local function signal(task)
+  header.woken = stamp()
+  insert('s' .. task.worker .. number(header.woken) .. task.id)
+  include(notices, '\1' .. task.worker)
+end
+
+local function cancel(id)
+  local task = task_by(id)
+  if not task then
+    local is_there = exists(id)
+    put('j' .. id, false)
+    put('b' .. id, false)
+    return is_there and OK or NOT_FOUND
+  end
+  if task.state == RUNNING then
+    if task.cancelled == 0 then
+      task.cancelled = 1
+      save(task)
+      signal(task)
+    end
+  elseif not ENDED[task.state] then
+    finish(task, CANCELLED, FAILED)
+  end
+  return OK
+end
+
+commands[4] = function(command) return end_run(RUNNING, read(END, command, 2)) end
+commands[5] = function(command) return end_run(OPEN, read(END, command, 2)) end
+commands[7] = function(command) return cancel((read('>I2c0', command, 2))) end
+
+commands[6] = function(command)
+  local id, fence, part, value = read('>I2c0I8I4c0I4c0', command, 2)
+  local task = claimed(id, fence, RUNNING)
+  if not task then return FENCED end
+  put_part(task, part, value)
+  save(task)
+  if part == 'g' then report(changes, '\5' .. name(id)) end
+  return OK
+end
+
+commands[8] = function(command)
+  local token, id, body = read('>I4c0I2c0I4c0', command, 2)
+  local reply, task = repeated(token), task_by(id)
+  if reply or not task then return reply or NOT_FOUND end
+  if task.state == DEAD then
+    local holder = name_holder(task.spec)
+    if holder and holder ~= id then return CONFLICT end
+    if task.spec.hold ~= FOR_TIME then take_names(task, 0) end
+  elseif task.state ~= PARKED and task.state ~= RETRYING then
+    return CONFLICT
+  end
+  reply = note(token, task)
+  if #body > 0 then put_body(task, body) end
+  if task.deadline <= now then task.deadline = 0 end
+  task.failures, task.crashes, task.cause = 0, 0, FAILED
+  watch_deadline(task)
+  enter(task)
+  return reply
+end

@@ -1,0 +1,37 @@
+-- The twin of model/pool/machine/import.rs.
+
+commands[21] = function(command)
+  local id, head, at = read('>I2c0I4c0', command, 2)
+  if header.migrating == 0 or exists(id) then return OK end
+  local after, count
+  after, at = read_names(command, at)
+  count, at = read('>I4', command, at)
+  for _ = 1, count do
+    local table, key, value
+    table, key, value, at = read('>BI4c0I4c0', command, at)
+    if table == 0 then put(key, value) else call('HSET', KEYS[table + 1], key, value) end
+    if accounts[key] and KEYS[table + 1] == LIMITS then machine.set_bounds(accounts[key], value) end
+  end
+  count, at = read('>I4', command, at)
+  for _ = 1, count do
+    local entry
+    entry, at = read('>I4c0', command, at)
+    insert(entry)
+  end
+  header.due = min(header.due, now)
+  local task = decode_task(id, pcall(read, HEAD, head))
+  if not task then return OK end
+  local state, holds_key = task.state, task.holds_key
+  task.state, task.holds_key, header.stamp = NEW, 0, max(header.stamp, task.order)
+  if not ENDED[state] then watch_deadline(task) end
+  if holds_key == 1 then take_key(task) end
+  if state == BLOCKED then
+    follow(task, after, task.at)
+  elseif state == READY then
+    enter(task)
+  else
+    set_state(task, state, task.at, task.worker)
+  end
+  if state == RUNNING then call('ZADD', HEARTBEATS, '0', task.worker) end
+  return OK
+end

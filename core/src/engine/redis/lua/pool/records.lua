@@ -1,0 +1,259 @@
+-- The keys and records of model/pool/keys.rs and records.rs. Flags are 0 or 1, and the id of a worker is its eight bytes.
+-- Tasks, queues and accounts are decoded once, and encoded when the step ends.
+
+local NEVER, FORMAT, PAGE, NOBODY = 2 ^ 51, 3, 64, '\0\0\0\0\0\0\0\0'
+local NEW, BLOCKED, DELAYED, RETRYING, IN_LINE, HELD, READY = byte('nbdylkr', 1, -1)
+local RUNNING, OPEN, PARKED, DONE, CANCELLED, DEAD = byte('uapocx', 1, -1)
+local WAITS = { [BLOCKED] = 1, [DELAYED] = 1, [RETRYING] = 1, [IN_LINE] = 1, [HELD] = 1, [READY] = 1, [PARKED] = 1 }
+local RUNS, ENDED = { [RUNNING] = 1, [OPEN] = 1 }, { [DONE] = true, [CANCELLED] = true, [DEAD] = true }
+local FAILED, CRASHED, EXPIRED, PREDECESSOR = 0, 1, 2, 3
+local SHARED, ORDERED, KEYED, RESIDENT = 0, 1, 2, 3
+local SUSPECTS, RESIDENTS, CLAIMS = 16, 200, 128
+local OK, FENCED, CONFLICT, NOT_FOUND = '\0', '\5', '\6', '\7'
+
+local now, header = tonumber(ARGV[2]), { format = 0 }
+-- The functions that more than one file calls.
+local machine = {}
+
+local function number(value) return pack('>I8', value) end
+local function name(text) return pack('>I2c0', #text, text) end
+local function blob(bytes) return pack('>I4c0', #bytes, bytes) end
+
+-- The fields of a record; nothing if it is missing or damaged.
+local function fields(is_read, ...)
+  if is_read then return ... end
+end
+
+local function record(format, value)
+  if value then return fields(pcall(read, format, value)) end
+end
+
+local function stamp()
+  local next = header.stamp + 1
+  if next < now * 1000 then next = now * 1000 end
+  header.stamp = next
+  return next
+end
+
+local function set_timer(at, subject)
+  insert('z' .. number(at) .. subject, 'z')
+  if at < header.due then header.due = at end
+end
+
+-- A list without duplicates: an item is also a key.
+local function include(list, item)
+  if not list[item] then list[item], list[#list + 1] = true, item end
+end
+
+local accounts = {}
+
+-- An account, with the bounds of its limit. A damaged limit pauses its tasks.
+local function account(limit)
+  local found = accounts[limit]
+  if found then return found end
+  local stored, bounds = call('HGET', ACCOUNTS, limit), call('HGET', LIMITS, limit)
+  local waiting, running, next = record('>I8I8I8', stored)
+  found = { name = limit, waiting = waiting or 0, running = running or 0, next = next or 0, stored = stored }
+  machine.set_bounds(found, bounds)
+  accounts[limit] = found
+  return found
+end
+
+function machine.set_bounds(found, stored)
+  found.limit, found.bounds = stored, nil
+  if not stored then return end
+  local running, waiting, interval, tolerance, share, paused = record('>I8I8I8I8I4B', stored)
+  found.bounds = {
+    running = running or NEVER, waiting = waiting or NEVER, interval = interval or 0, tolerance = tolerance or 0,
+    share = share or 0, paused = (paused or 1) == 1,
+  }
+end
+
+local queues = {}
+
+-- A ready queue. Its size is 0 if it does not exist.
+local function queue(class, tenant)
+  local key = 'r' .. class .. name(tenant)
+  local found = queues[key]
+  if found then return found end
+  local size, turn, used, held = record('>I8I8I4B', get(key))
+  found = {
+    key = key, class = class, turns = 't' .. class, tenant = tenant, size = size or 0, turn = turn, used = used, held = held,
+    is_changed = false,
+  }
+  queues[key] = found
+  return found
+end
+
+local specs = {}
+
+local function spec_of(bytes)
+  local spec = specs[bytes]
+  if spec then return spec end
+  local kind, version, tenant, priority, crashes, parks, ends_batch, routing, key, slot, at_once, hold, unique, alias =
+    record('>I2c0c4I2c0BI4BBBI2c0I4I4BI2c0I2c0', bytes)
+  if not kind or routing > RESIDENT or hold > 3 then return end
+  spec = {
+    bytes = bytes, kind = kind, version = version, tenant = tenant, priority = priority, crashes = crashes, parks = parks,
+    ends_batch = ends_batch, routing = routing, key = key, slot = slot, at_once = at_once, hold = hold, unique = unique,
+    alias = alias, queues = {},
+  }
+  specs[bytes] = spec
+  return spec
+end
+
+local HEAD = '>BI8I8I8I8c8I8I4I4I4I4I4I4BBBBBBBBI2c0I4c0'
+-- Tasks by id, false for one that is missing; and those that are to be written.
+local tasks, saved = {}, {}
+
+local function decode_task(id, is_read, state, at, order, since, fence, worker, deadline, size, starts, failures, crashes,
+                           pending, failed, cause, cancelled, holds_key, has_parts, has_followers, discards, for_key, for_pool, group, spec)
+  spec = is_read and (WAITS[state] or RUNS[state] or ENDED[state]) and cause <= PREDECESSOR and spec_of(spec)
+  return spec and {
+    id = id, state = state, at = at, order = order, since = since, fence = fence, worker = worker, deadline = deadline, size = size,
+    starts = starts, failures = failures, crashes = crashes, pending = pending, failed = failed, cause = cause,
+    cancelled = cancelled, holds_key = holds_key, has_parts = has_parts, has_followers = has_followers, discards = discards,
+    for_key = for_key, for_pool = for_pool, group = group, spec = spec,
+  } or false
+end
+
+local function task_by(id)
+  local task = tasks[id]
+  if task == nil then
+    local head = get('j' .. id)
+    task = head and decode_task(id, pcall(read, HEAD, head))
+    tasks[id] = task
+  end
+  return task
+end
+
+local function save(task) tasks[task.id], saved[task.id], task.head = task, task, nil end
+
+local function encode_task(task)
+  local group, spec = task.group, task.spec.bytes
+  task.head = task.head or pack(HEAD, task.state, task.at, task.order, task.since, task.fence, task.worker, task.deadline,
+    task.size, task.starts, task.failures, task.crashes, task.pending, task.failed, task.cause, task.cancelled, task.holds_key,
+    task.has_parts, task.has_followers, task.discards, task.for_key, task.for_pool, #group, group, #spec, spec)
+  return task.head
+end
+
+local function suspicion(task)
+  if task.spec.routing == RESIDENT then return RESIDENTS end
+  if task.crashes == 0 then return 0 end
+  local left = task.spec.crashes - task.crashes
+  return left <= 1 and SUSPECTS or left == 2 and 4 or left == 3 and 1 or 0
+end
+
+-- The queue of a ready task.
+local function queue_of(task)
+  local spec = task.spec
+  local lane = spec.routing >= KEYED and task.worker or task.group
+  local found = task.crashes == 0 and spec.queues[lane]
+  if found then return found end
+  local front = name((spec.routing >= KEYED and 'w' or 'g') .. lane)
+  found = queue(front .. pack('B', suspicion(task)) .. name(spec.kind) .. spec.version, spec.tenant)
+  if task.crashes == 0 then spec.queues[lane] = found end
+  return found
+end
+
+local function line_of(spec) return 'l' .. name(spec.tenant) .. name(spec.key) end
+local function unique_of(spec) return 'n' .. name(spec.tenant) .. spec.unique end
+local function resident_of(spec) return 'R' .. name(spec.key) .. spec.tenant end
+local function parts_of(task) return 'q' .. number(task.order) .. name(task.id) end
+
+-- The entry of a task in the index of its state, and the prefix of that entry.
+local function entry_of(task)
+  local state, at, prefix = task.state, task.at, nil
+  if state == READY then
+    prefix = queue_of(task).key
+  elseif state == RUNNING then
+    prefix, at = 'u' .. task.worker, task.fence
+  elseif state == IN_LINE then
+    prefix, at = line_of(task.spec), task.order
+  elseif state == HELD then
+    prefix = 'k' .. name('y' .. task.spec.key)
+  else
+    prefix, at = string.char(state), state == BLOCKED and task.order or at
+  end
+  return pack('>c0I8c0', prefix, at, task.id), prefix
+end
+
+-- The class at this position of a string, and the position behind it.
+local function parse_class(bytes, from)
+  local lane, mode, kind, version, behind = read('>I2c0BI2c0I4', bytes, from)
+  local key, is_routed = sub(bytes, from, behind - 1), byte(lane) == byte('w')
+  local class = { key = key, turns = 't' .. key, mode = mode, kind = kind, version = version, queues = {} }
+  class[is_routed and 'worker' or 'group'] = sub(lane, 2)
+  return class, behind
+end
+
+local function put_part(task, part, value)
+  task.has_parts = 1
+  put_listed(parts_of(task) .. part, value)
+end
+
+local function is_fresh(task) return task.starts == 0 and WAITS[task.state] end
+
+local function flush()
+  for id, task in pairs(saved) do put('j' .. id, encode_task(task)) end
+  for key, each in pairs(queues) do
+    if each.is_changed then put(key, each.size > 0 and pack('>I8I8I4B', each.size, each.turn, each.used, each.held)) end
+  end
+  local sets, drops = {}, {}
+  for limit, each in pairs(accounts) do
+    local value = each.waiting + each.running + each.next > 0 and pack('>I8I8I8', each.waiting, each.running, each.next)
+    if value ~= each.stored then
+      local list = value and sets or drops
+      list[#list + 1] = limit
+      if value then list[#list + 1] = value end
+    end
+  end
+  call_with('HSET', ACCOUNTS, sets)
+  call_with('HDEL', ACCOUNTS, drops)
+  flush_records()
+  flush_index()
+end
+
+-- What a step collects: see `Machine` in model/pool/machine.rs. Notices are encoded, and `changes` are those for callers.
+local touched, freed, reserved, notices, changes, effort = {}, {}, {}, {}, {}, 512
+
+local function new_reply()
+  return { signalled = 0, sweep = 0, dropped = 0, claimed = {}, signals = {}, overdue = {}, schedules = {}, given_up = {} }
+end
+
+local synced = new_reply()
+
+local function report(list, item) list[#list + 1] = item end
+
+-- The task of an entry. If its record is unreadable, the entry is removed.
+local function listed_task(prefix, entry, id)
+  local task = task_by(id)
+  if task and task.state == byte(prefix) then return task end
+  remove(entry, prefix)
+  report(synced.given_up, name(id))
+end
+
+-- The task of a run, if that run still counts.
+local function claimed(id, fence, state)
+  local task = task_by(id)
+  return task and task.state == state and task.fence == fence and (state == OPEN or get('w' .. task.worker)) and task
+end
+
+local function repeated(token)
+  local id = get('O' .. token)
+  return id and '\1' .. name(id)
+end
+
+local function forget_tokens(most)
+  for _ = 1, most do
+    local at, _, entry = first('O')
+    if not at or at > now then return end
+    delete_listed(entry, 'O')
+  end
+end
+
+local function note(token, task)
+  forget_tokens(2)
+  put_listed('O' .. token, task.id, 'O')
+  return '\1' .. name(task.id)
+end

@@ -1,0 +1,86 @@
+-- The twin of model/pool/machine/residents.rs.
+
+local function inbox_of(task)
+  local from, next, bytes, turns, stopping, signalled = record('>I8I8I8I8BB', get(parts_of(task) .. 'tx'))
+  return {
+    first = from or 0, next = next or 0, bytes = bytes or 0, turns = turns or 0, stopping = stopping or 0,
+    signalled = signalled or 0,
+  }
+end
+
+local function encode_inbox(inbox)
+  return pack('>I8I8I8I8BB', inbox.first, inbox.next, inbox.bytes, inbox.turns, inbox.stopping, inbox.signalled)
+end
+
+local function save_inbox(task, inbox)
+  put_part(task, 'tx', encode_inbox(inbox))
+  save(task)
+end
+
+local function message_of(task, at) return parts_of(task) .. 'tm' .. number(at) end
+
+function machine.has_stopped(task)
+  local inbox = task.spec.routing == RESIDENT and inbox_of(task)
+  return inbox and inbox.stopping == 1 and inbox.first == inbox.next
+end
+
+commands[9] = function(command)
+  local token, resident, stop, message = read('>I4c0I4c0BI4c0', command, 2)
+  local reply, id = repeated(token), get(resident)
+  local task = id and task_by(id)
+  if reply or not task then return reply or NOT_FOUND end
+  local inbox = inbox_of(task)
+  if stop == 1 then
+    inbox.stopping = 1
+  elseif inbox.stopping == 1 then
+    return CONFLICT
+  elseif inbox.next - inbox.first >= 10000 or inbox.bytes + #message > 16777216 then
+    return '\8' .. blob('')
+  else
+    put_listed(message_of(task, inbox.next), message)
+    inbox.next, inbox.bytes = inbox.next + 1, inbox.bytes + #message
+  end
+  reply = note(token, task)
+  if task.state == RUNNING and inbox.signalled == 0 then
+    inbox.signalled = 1
+    signal(task)
+  end
+  save_inbox(task, inbox)
+  if task.state ~= RUNNING and machine.has_stopped(task) then
+    if task.starts == 0 then finish(task, CANCELLED, FAILED) else succeed(task, '') end
+  end
+  return reply
+end
+
+commands[10] = function(command)
+  local id, fence, from, is_first = read('>I2c0I8I8B', command, 2)
+  local task = claimed(id, fence, RUNNING)
+  if not task then return FENCED end
+  local inbox, messages, bytes = inbox_of(task), {}, 0
+  if inbox.signalled == 1 then
+    inbox.signalled = 0
+    save_inbox(task, inbox)
+  end
+  for at = max(from, inbox.first), inbox.next - 1 do
+    if #messages >= 256 or bytes >= 1048576 then break end
+    local message = get(message_of(task, at)) or ''
+    messages[#messages + 1], bytes = blob(message), bytes + #message
+  end
+  local kept = is_first == 1 and get(parts_of(task) .. 'tk')
+  kept = kept and '\0\0\0\1' .. blob(kept) or '\0\0\0\0'
+  return pack('BB', 4, task.cancelled) .. encode_inbox(inbox) .. kept .. pack('>I4', #messages) .. concat(messages)
+end
+
+commands[11] = function(command)
+  local id, fence, turn, messages, bytes, keeps, at = read('>I2c0I8I8I4I8I4', command, 2)
+  local task = claimed(id, fence, RUNNING)
+  if not task then return FENCED end
+  local inbox = inbox_of(task)
+  if turn ~= inbox.turns or inbox.first + messages > inbox.next then return CONFLICT end
+  for each = inbox.first, inbox.first + messages - 1 do delete_listed(message_of(task, each)) end
+  inbox.first, inbox.turns, inbox.bytes = inbox.first + messages, inbox.turns + 1, max(0, inbox.bytes - bytes)
+  if keeps > 0 then put_part(task, 'tk', (read('>I4c0', command, at))) end
+  task.crashes = 0
+  save_inbox(task, inbox)
+  return OK
+end

@@ -1,0 +1,69 @@
+-- The twin of model/pool/machine/schedules.rs.
+
+local function schedule_of(key)
+  local version, revision, due, timer, missed, last, plan, timing, template = record('>I4I8I8I8I8I2c0I4c0I4c0I4c0', get(key))
+  return version and {
+    version = version, revision = revision, due = due, timer = timer, missed = missed, last = last, plan = plan, timing = timing,
+    template = template,
+  }
+end
+
+local function save_schedule(key, each, timer)
+  remove('z' .. number(each.timer) .. 'S' .. key, 'z')
+  if timer < NEVER then set_timer(timer, 'S' .. key) end
+  local numbers = pack('>I4I8I8I8I8', each.version, each.revision, each.due, timer, each.missed)
+  put_listed(key, numbers .. name(each.last) .. blob(each.plan) .. blob(each.timing) .. blob(each.template))
+end
+
+function machine.remind(key)
+  local each = schedule_of(key)
+  if each then save_schedule(key, each, now + 1000) end
+  report(synced.schedules, blob(key))
+end
+
+commands[18] = function(command)
+  local key, version, due, plan, timing, template = read('>I4c0I4I8I4c0I4c0I4c0', command, 2)
+  local each = schedule_of(key) or { version = 0, timer = 0, missed = 0, last = '' }
+  if version < each.version then return CONFLICT end
+  if version == each.version and timing == each.timing and template == each.template then return OK end
+  if timing ~= each.timing then each.due, each.plan = due, plan end
+  each.version, each.timing, each.template, each.revision = version, timing, template, stamp()
+  save_schedule(key, each, each.due)
+  return OK
+end
+
+commands[19] = function(command)
+  local key, revision, due, plan, missed, cancels, count, at = read('>I4c0I8I8I4c0I8BI4', command, 2)
+  local each = schedule_of(key)
+  if not each or each.revision ~= revision then return CONFLICT end
+  if cancels == 1 then cancel(each.last) end
+  each.missed = each.missed + missed
+  for _ = 1, count do
+    local add
+    add, at = read_add(command, at)
+    local reply = add_tasks(add, false)
+    if reply == OK and add.ids[1] then
+      each.last = add.ids[1]
+    elseif byte(reply) == 1 then
+      each.last = sub(reply, 4)
+    else
+      each.missed = each.missed + 1
+    end
+  end
+  each.revision, each.due, each.plan = stamp(), due, plan
+  save_schedule(key, each, due)
+  return OK
+end
+
+commands[20] = function(command)
+  local key = read('>I4c0', command, 2)
+  if not get(key) then return NOT_FOUND end
+  local each = schedule_of(key)
+  delete_listed(key)
+  if each then
+    remove('z' .. number(each.timer) .. 'S' .. key, 'z')
+    local last = task_by(each.last)
+    if last and is_fresh(last) then cancel(each.last) end
+  end
+  return OK
+end

@@ -1,0 +1,162 @@
+-- The twin of model/pool/machine/states.rs.
+
+local function rank_of(task) return task.order + (255 - task.spec.priority) * 30000000 end
+local function has_line(task) return task.spec.routing == ORDERED or task.spec.routing == KEYED end
+local function turn_of(each) return pack('>c0I8c0', each.turns, each.turn, each.tenant) end
+
+local function grow_queue(each)
+  if each.size == 0 then
+    each.turn, each.used, each.held = stamp(), 0, 0
+    insert(turn_of(each), each.turns, true)
+  end
+  each.size, each.is_changed = each.size + 1, true
+  if each.held == 0 then include(touched, each.class) end
+end
+
+local function shrink_queue(each)
+  if each.size == 0 then return end
+  each.size, each.is_changed = each.size - 1, true
+  if each.size == 0 then remove(turn_of(each), each.turns) end
+end
+
+local function set_state(task, state, at, worker)
+  local before = task.state
+  if before ~= NEW then remove(entry_of(task)) end
+  if before == READY then
+    shrink_queue(queue_of(task))
+  elseif before == DEAD then
+    header.dead = max(0, header.dead - 1)
+  elseif ENDED[before] then
+    header.done = max(0, header.done - 1)
+  end
+  machine.count(task, before, state)
+  task.state, task.at, task.worker = state, at, worker or NOBODY
+  if state == NEW then
+    tasks[task.id], saved[task.id] = false, nil
+    return put('j' .. task.id, false)
+  elseif state == READY then
+    grow_queue(queue_of(task))
+  elseif state == DEAD then
+    header.dead = header.dead + 1
+  elseif ENDED[state] then
+    header.done = header.done + 1
+  elseif (state == DELAYED or state == RETRYING or state == OPEN) and at < header.due then
+    header.due = at
+  end
+  insert(entry_of(task))
+  save(task)
+end
+
+local routes = {}
+
+local function route_row(key)
+  if routes[key] == nil then routes[key] = call('HGET', ROUTES, key) end
+  return routes[key]
+end
+
+-- See `owner` in model/pool/routes.rs.
+local function owner(task)
+  local spec = task.spec
+  local ranges, version = route_row('k' .. name(task.group) .. spec.kind), read('>I4', spec.version)
+  for at = 5, ranges and #ranges or 0, 16 do
+    local lowest, highest, table = read('>I4I4c8', ranges, at)
+    if lowest <= version and version <= highest then
+      table = route_row('t' .. table)
+      local place = read('>I2', table, 3 + 8 * read('>I2', table) + 2 * spec.slot)
+      return (read('c8', table, 3 + 8 * place))
+    end
+  end
+end
+
+local function route(task) return task.spec.routing >= KEYED and fields(pcall(owner, task)) or NOBODY end
+
+local function make_ready(task, rank) set_state(task, READY, rank, route(task)) end
+
+local function take_key(task)
+  if not has_line(task) then return 0 end
+  local key = line_of(task.spec)
+  local holders, last = record('>I4I8', get(key))
+  local rank = max(rank_of(task), (last or 0) + 1)
+  put(key, pack('>I4I8', (holders or 0) + 1, rank))
+  task.holds_key = 1
+  return rank
+end
+
+local function advance_line(key)
+  while true do
+    local _, id, entry = first(key, 2)
+    if not id then return end
+    local task = listed_task(key, entry, id)
+    if task then
+      local holders = record('>I4I8', get(key))
+      if holders and holders >= task.spec.at_once then return end
+      make_ready(task, take_key(task))
+    end
+  end
+end
+
+local function release_key(task)
+  if task.holds_key == 0 then return end
+  task.holds_key = 0
+  if task.state ~= NEW then save(task) end
+  local key = line_of(task.spec)
+  local holders, rank = record('>I4I8', get(key))
+  put(key, (holders or 0) > 1 and pack('>I4I8', holders - 1, rank))
+  advance_line(key)
+end
+
+local function enter(task)
+  local state = task.state
+  task.since = state == NEW and floor(task.order / 1000) or (state == DELAYED or state == RETRYING) and min(task.at, now) or now
+  if not has_line(task) then return make_ready(task, rank_of(task)) end
+  local key = line_of(task.spec)
+  local holders = record('>I4I8', get(key)) or 0
+  if task.holds_key == 1 and holders <= task.spec.at_once then
+    make_ready(task, rank_of(task))
+  elseif holders == 0 then
+    make_ready(task, take_key(task))
+  else
+    set_state(task, IN_LINE, 0)
+    if task.holds_key == 1 then release_key(task) else advance_line(key) end
+  end
+end
+
+local function collect(prefix)
+  local parts = range(prefix, PAGE)
+  for _, part in ipairs(parts) do delete_listed(part) end
+  if #parts == PAGE then set_timer(now, 'G' .. prefix) end
+end
+
+local function finish(task, state, cause)
+  if task.deadline > 0 then remove('z' .. number(task.deadline) .. 'E' .. task.id, 'z') end
+  task.cause = cause
+  set_state(task, state, stamp())
+  release_key(task)
+  if task.spec.routing == RESIDENT then delete_listed(resident_of(task.spec)) end
+  if state == DEAD then
+    report(synced.given_up, name(task.id))
+  elseif task.has_parts == 1 then
+    collect(parts_of(task) .. 't')
+  end
+  if task.has_followers == 1 then set_timer(now, 'F' .. task.id) end
+  changes[#changes + 1] = pack('>BI2c0', 5, #task.id, task.id)
+end
+
+local function activate(task, due, waiting)
+  if task.deadline > 0 and task.deadline <= (waiting == RETRYING and max(due, now) or now) then
+    finish(task, DEAD, EXPIRED)
+  elseif due <= now then
+    enter(task)
+  else
+    set_state(task, waiting, due)
+    if waiting == DELAYED or task.spec.at_once > 1 then release_key(task) end
+  end
+end
+
+local function give_up(task, cause)
+  if task.spec.parks ~= 1 then return finish(task, DEAD, cause) end
+  task.cause = cause
+  set_state(task, PARKED, stamp())
+  if task.spec.at_once > 1 then release_key(task) end
+  report(synced.given_up, name(task.id))
+end

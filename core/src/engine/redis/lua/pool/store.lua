@@ -1,0 +1,138 @@
+-- The store of a pool: `Store` of model/pool/store.rs, with a cache.
+--
+-- KEYS: the tables of records, accounts, limits and routes, the index, the heartbeats. Writes are collected and sent together,
+-- so a batch of tasks costs about as many commands as one task.
+
+-- Each use of a global name costs a look-up.
+local call, pack, read, sub, byte = redis.call, struct.pack, struct.unpack, string.sub, string.byte
+local unpack, pcall, concat, min, max, floor = unpack, pcall, table.concat, math.min, math.max, math.floor
+local RECORDS, ACCOUNTS, LIMITS, ROUTES, INDEX, HEARTBEATS = KEYS[1], KEYS[2], KEYS[3], KEYS[4], KEYS[5], KEYS[6]
+
+-- A function takes only some thousand arguments.
+local function call_with(command, key, values)
+  for from = 1, #values, 2000 do call(command, key, unpack(values, from, min(from + 1999, #values))) end
+end
+
+-- Records by key, false for one that is missing; and the keys that are to be written.
+local cached, changed = {}, {}
+
+local function get(key)
+  local value = cached[key]
+  if value == nil then
+    value = call('HGET', RECORDS, key)
+    cached[key] = value
+  end
+  return value
+end
+
+local function put(key, value) cached[key], changed[key] = value, true end
+
+local function prefetch(keys)
+  local missing = {}
+  for at = 1, min(#keys, 2000) do
+    if cached[keys[at]] == nil then missing[#missing + 1] = keys[at] end
+  end
+  if #missing < 2 then return end
+  local values = call('HMGET', RECORDS, unpack(missing))
+  for at = 1, #missing do cached[missing[at]] = values[at] end
+end
+
+local function flush_records()
+  local sets, drops, count = {}, {}, 0
+  for key in pairs(changed) do
+    local value = cached[key]
+    if value then
+      sets[count + 1], sets[count + 2], count = key, value, count + 2
+    else
+      drops[#drops + 1] = key
+    end
+  end
+  call_with('HSET', RECORDS, sets)
+  call_with('HDEL', RECORDS, drops)
+end
+
+-- By the first letter of entries: those to add (true) or to remove (false), and the first entries of some prefixes.
+local edits, pages = {}, {}
+local LAST = '\255\255\255\255\255\255\255\255\255'
+
+local function flush_index(only)
+  local adds, drops, count = {}, {}, 0
+  for letter, entries in pairs(edits) do
+    if letter == (only or letter) then
+      for entry, is_added in pairs(entries) do
+        if is_added then
+          adds[count + 1], adds[count + 2], count = '0', entry, count + 2
+        else
+          drops[#drops + 1] = entry
+        end
+      end
+      edits[letter] = nil
+    end
+  end
+  call_with('ZREM', INDEX, drops)
+  call_with('ZADD', INDEX, adds)
+end
+
+-- Notes an edit. Returns the page of its prefix, if that is cached. Without a prefix, all pages of its letter are dropped.
+local function edit(entry, is_added, prefix)
+  local letter = byte(entry)
+  local entries, known = edits[letter], pages[letter]
+  if entries then entries[entry] = is_added else edits[letter] = { [entry] = is_added } end
+  if known and prefix then return known[prefix], known end
+  pages[letter] = nil
+end
+
+-- `is_last` promises that no entry with this prefix is behind the new one.
+local function insert(entry, prefix, is_last)
+  local page, known = edit(entry, true, prefix)
+  if not page then return end
+  if page.is_whole and (is_last or page.at > #page) then
+    page[#page + 1] = entry
+  elseif not is_last then
+    known[prefix] = nil
+  end
+end
+
+local function remove(entry, prefix)
+  local page, known = edit(entry, false, prefix)
+  if not page then return end
+  if page[page.at] == entry then page.at = page.at + 1 else known[prefix] = nil end
+end
+
+local function range(prefix, limit, from)
+  if edits[byte(prefix)] then flush_index(byte(prefix)) end
+  return call('ZRANGEBYLEX', INDEX, '[' .. (from or prefix), '(' .. prefix .. LAST, 'LIMIT', '0', limit)
+end
+
+-- The number and the rest of the first entry with a prefix, and the entry. With `tasks`, that many entries are read at once,
+-- together with the heads of their tasks.
+local function first(prefix, tasks)
+  local letter = byte(prefix)
+  local page = pages[letter] and pages[letter][prefix]
+  if not page or (page.at > #page and not page.is_whole) then
+    local limit = tasks or 8
+    page = range(prefix, limit)
+    page.at, page.is_whole = 1, #page < limit
+    pages[letter] = pages[letter] or {}
+    pages[letter][prefix] = page
+    if tasks and #page > 1 then
+      local keys = {}
+      for at = 1, #page do keys[at] = 'j' .. sub(page[at], #prefix + 9) end
+      prefetch(keys)
+    end
+  end
+  local entry = page[page.at]
+  if not entry then return end
+  local number, rest = read('>I8', entry, #prefix + 1)
+  return number, sub(entry, rest), entry
+end
+
+local function put_listed(key, value, prefix)
+  put(key, value)
+  insert(key, prefix)
+end
+
+local function delete_listed(key, prefix)
+  put(key, false)
+  remove(key, prefix)
+end

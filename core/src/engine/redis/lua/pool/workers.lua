@@ -1,0 +1,206 @@
+-- The twin of model/pool/machine/workers.rs.
+
+local function session_of(worker)
+  local last, draining, suspects, group, idle = record('>I8BBI2c0I4c0', get('w' .. worker))
+  return last and { number = last, draining = draining, suspects = suspects, group = group, idle = idle }
+end
+
+local function save_session(worker, session)
+  put('w' .. worker, pack('>I8BB', session.number, session.draining, session.suspects) .. name(session.group) .. blob(session.idle))
+end
+
+local function set_busy(worker, session)
+  if session.idle ~= '' then remove(session.idle) end
+  session.idle = ''
+  save_session(worker, session)
+end
+
+local function change_members(worker)
+  header.members = stamp()
+  if header.timekeeper == worker then header.timekeeper = NOBODY end
+  include(notices, '\3')
+end
+
+-- Calls `visit` with each kind of a member and its record.
+local function each_kind(member, visit)
+  local _, _, count, at = read('>I2c0I4I4', member)
+  for _ = 1, count do
+    local kind, _, behind = read('>I2c0c8', member, at)
+    visit(kind, sub(member, at, behind - 1))
+    at = behind
+  end
+end
+
+function machine.serves(worker, class)
+  local _, lowest, highest = record('>I2c0I4I4', get('K' .. worker .. class.kind))
+  return lowest and lowest <= class.version and class.version <= highest
+end
+
+function machine.idle_workers(class, most)
+  local function can_start(worker)
+    local session = machine.serves(worker, class) and session_of(worker)
+    if not session then return false end
+    if class.mode == RESIDENTS then return session.draining == 0 end
+    return session.idle ~= '' and class.mode <= session.suspects
+  end
+  if class.worker then return can_start(class.worker) and { class.worker } or {} end
+  local prefix, found, from = 'i' .. name(class.group), {}, nil
+  repeat
+    local entries = range(prefix, '8', from)
+    for at = 1, #entries do
+      local worker = sub(entries[at], -8)
+      if #found < most and can_start(worker) then report(found, worker) end
+    end
+    from = #found < most and entries[8] and entries[8] .. '\0'
+  until not from
+  return found
+end
+
+function machine.wake_for(class)
+  local worker, standby = unpack(machine.idle_workers(class, 2))
+  if not worker then return end
+  if class.mode ~= RESIDENTS then set_busy(worker, session_of(worker)) end
+  header.woken = stamp()
+  include(notices, '\1' .. worker)
+  if standby then include(notices, '\2' .. standby) end
+end
+
+function machine.reclaim(worker, crashed)
+  local prefix, signals = 'u' .. worker, range('s' .. worker, PAGE)
+  for _, entry in ipairs(signals) do remove(entry) end
+  local claims = range(prefix, PAGE)
+  for _, entry in ipairs(claims) do
+    local task = listed_task(prefix, entry, sub(entry, #prefix + 9))
+    if task and crashed then crash(task) elseif task then requeue(task, 0) end
+  end
+  if max(#claims, #signals) == PAGE then set_timer(now, 'W' .. worker .. (crashed and '\1' or '\0')) end
+end
+
+commands[12] = function(command)
+  local worker, member = sub(command, 2, 9), sub(command, 10)
+  if session_of(worker) then return OK end
+  save_session(worker, { number = 0, draining = 0, suspects = 0, group = read('>I2c0', member), idle = '' })
+  put_listed('M' .. worker, member)
+  each_kind(member, function(kind, served) put('K' .. worker .. kind, served) end)
+  call('ZADD', HEARTBEATS, ARGV[2], worker)
+  change_members(worker)
+  return OK
+end
+
+commands[13] = function(command)
+  local worker = sub(command, 2, 9)
+  local session = session_of(worker)
+  if session and session.draining == 0 then
+    session.draining = 1
+    set_busy(worker, session)
+    change_members(worker)
+  end
+  return OK
+end
+
+commands[14] = function(command)
+  local worker, seen, crashed = read('>c8I8B', command, 2)
+  local beat = call('ZSCORE', HEARTBEATS, worker)
+  if not beat then return OK end
+  if seen ~= NEVER and seen ~= tonumber(beat) then return CONFLICT end
+  call('ZREM', HEARTBEATS, worker)
+  local session = session_of(worker)
+  if session and session.idle ~= '' then remove(session.idle) end
+  pcall(each_kind, get('M' .. worker) or '', function(kind) put('K' .. worker .. kind, false) end)
+  put('w' .. worker, false)
+  delete_listed('M' .. worker)
+  change_members(worker)
+  if crashed == 1 then set_timer(now, 'W' .. worker .. '\1') else machine.reclaim(worker, false) end
+  return OK
+end
+
+commands[15] = function(command)
+  local members, count, at = read('>I8I4', command, 2)
+  if members ~= header.members then return CONFLICT end
+  if members == header.routed then return OK end
+  local rows = {}
+  for index = 1, 2 * count do rows[index], at = read('>I4c0', command, at) end
+  call('UNLINK', ROUTES)
+  call_with('HSET', ROUTES, rows)
+  routes, header.routed, header.passes = {}, members, header.cursor == '' and 1 or 2
+  machine.reroute()
+  include(notices, '\3')
+  return OK
+end
+
+local function end_runs(command, at, count)
+  local ends, keys = {}, {}
+  for index = 1, count do
+    local each = { read(END, command, at) }
+    ends[index], keys[index], at = each, 'j' .. each[1], each[8]
+  end
+  prefetch(keys)
+  for index = 1, count do end_run(RUNNING, unpack(ends[index])) end
+end
+
+local function recover(worker, seen)
+  local prefix = 'u' .. worker
+  for _, entry in ipairs(range(prefix, CLAIMS, prefix .. number(seen + 1))) do
+    report(synced.claimed, listed_task(prefix, entry, sub(entry, #prefix + 9)))
+  end
+  synced.more = true
+end
+
+local function read_signals(worker, signalled)
+  local signals = range('s' .. worker, 4 * PAGE)
+  for _, entry in ipairs(signals) do
+    local time, rest = read('>I8', entry, 10)
+    if time <= signalled then
+      remove(entry)
+    else
+      synced.signalled = time
+      report(synced.signals, name(sub(entry, rest)))
+    end
+  end
+  synced.more = synced.more or #signals == 4 * PAGE
+end
+
+local function encode_synced(keeps_time, draining)
+  local reply, keys = synced, {}
+  local out = { pack('>BI8I8I8I8I8I8I4BBBI4', 3, header.stamp, reply.signalled, header.due, header.members, header.routed,
+    reply.sweep, reply.dropped, keeps_time and 1 or 0, draining, reply.more and 1 or 0, #reply.claimed) }
+  for at, task in ipairs(reply.claimed) do keys[at] = 'b' .. task.id end
+  prefetch(keys)
+  for at, task in ipairs(reply.claimed) do
+    local head, body = encode_task(task), get(keys[at]) or ''
+    out[2 * at], out[2 * at + 1] = pack('>I2c0I4c0I4', #task.id, task.id, #head, head, #body), body
+  end
+  for _, list in ipairs({ reply.signals, reply.overdue, reply.schedules, reply.given_up }) do
+    report(out, pack('>I4', #list) .. concat(list))
+  end
+  synced = new_reply()
+  return concat(out)
+end
+
+commands[3] = function(command)
+  local worker, serial, confirmed, seen, signalled, recovers, free, suspects, residents, running, weight, sweeps, done_count,
+    done_age, dead_count, dead_age, ends, at = read('>c8I8I8I8I8BI4BBI4I4BI8I8I8I8I4', command, 2)
+  local session = session_of(worker)
+  if not session or session.number < confirmed then return FENCED end
+  if serial <= session.number then return CONFLICT end
+  session.number = serial
+  set_busy(worker, session)
+  end_runs(command, at, ends)
+  if session.draining == 0 then
+    if header.timekeeper == NOBODY or header.due + 200 <= now then header.timekeeper = worker end
+    machine.run_timers()
+  end
+  local room = { tasks = free, suspects = suspects, residents = residents == 1 }
+  if session.draining + recovers > 0 then room = { tasks = 0, suspects = 0 } end
+  if recovers == 1 then recover(worker, seen) end
+  machine.claim(worker, session, room)
+  if room.tasks > 0 and not synced.more then
+    local load = floor((running + free - room.tasks) * 1000 / max(weight, 1))
+    session.idle, session.suspects = 'i' .. name(session.group) .. pack('>I8I8', load, stamp()) .. worker, room.suspects
+    insert(session.idle)
+    save_session(worker, session)
+  end
+  machine.trim(sweeps == 1, done_count, done_age, dead_count, dead_age)
+  read_signals(worker, signalled)
+  return encode_synced(header.timekeeper == worker, session.draining)
+end

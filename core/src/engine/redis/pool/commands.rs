@@ -1,0 +1,94 @@
+//! Commands of a pool in shared calls: how a batch is sent, and how its replies are read.
+
+use std::sync::Arc;
+
+use crate::engine::redis::args::Args;
+use crate::engine::redis::batcher::{BatchKind, Done};
+use crate::engine::redis::connection::link::Link;
+use crate::engine::redis::names::PoolKeys;
+use crate::engine::redis::resp::Value;
+use crate::engine::redis::script::{APPLY_POOL, GROW_POOL, Script};
+use crate::error::Result;
+use crate::model::pool::command::{Command, Reply};
+use crate::model::pool::wire::Wire;
+
+/// The commands for one pool.
+pub(super) struct Commands {
+    pub(super) link: Arc<Link>,
+    pub(super) keys: PoolKeys,
+}
+
+/// The arguments of the script in `lua/pool`.
+pub(in crate::engine::redis) fn arguments(keys: &PoolKeys, now: u64, commands: &[&Arc<Command>]) -> Args {
+    let (mut args, mut encoded) = (Args::default(), Vec::new());
+    args.push(&keys.channel);
+    args.push_number(now);
+    for command in commands {
+        encoded.clear();
+        command.write(&mut encoded);
+        args.push(&encoded);
+    }
+    args
+}
+
+/// Decodes the reply to one command.
+pub(in crate::engine::redis) fn reply(answer: &Value) -> Option<Reply> {
+    if let Value::Text(encoded) = answer { Reply::decode(encoded.clone()) } else { None }
+}
+
+impl BatchKind for Commands {
+    type Request = Arc<Command>;
+    type Verdict = Reply;
+    /// Whether a command needs room.
+    type ScriptKind = bool;
+    type News = ();
+
+    fn size(command: &Arc<Command>) -> usize {
+        match &**command {
+            Command::Add(add) => add.tasks.iter().map(|(_, body)| body.len()).sum(),
+            Command::Sync(sync) => sync.ends.iter().map(|end| end.value.len()).sum(),
+            Command::End(end) | Command::Complete(end) => end.value.len(),
+            Command::Write(write) => write.value.len(),
+            Command::Resume(resume) => resume.body.len(),
+            Command::Post(post) => post.message.len(),
+            Command::Accept(accept) => accept.kept.iter().map(bytes::Bytes::len).sum(),
+            Command::Declare(declare) => declare.template.len(),
+            Command::Import(import) => import.rows.iter().map(|row| row.value.len()).sum(),
+            _ => 0,
+        }
+    }
+
+    fn work(command: &Arc<Command>) -> usize {
+        match &**command {
+            Command::Add(add) => 3 * add.tasks.len() + add.after.len(),
+            Command::Sync(_) | Command::Leave(_) | Command::Route(_) => 128,
+            Command::Tick(tick) => 4 + 3 * tick.adds.len(),
+            Command::Accept(accept) => 4 + accept.messages as usize,
+            _ => 4,
+        }
+    }
+
+    fn calls(_command: &Arc<Command>) -> usize {
+        2
+    }
+
+    fn keys(&self) -> &[Vec<u8>] {
+        &self.keys.names
+    }
+
+    fn script(needs_room: bool) -> &'static Script {
+        if needs_room { &GROW_POOL } else { &APPLY_POOL }
+    }
+
+    fn pack(&self, commands: &[&Arc<Command>]) -> (bool, Args) {
+        (commands.iter().any(|command| command.needs_room()), arguments(&self.keys, self.link.now(), commands))
+    }
+
+    fn unpack(&self, _: bool, answer: Value, commands: &[&Arc<Command>]) -> Option<Result<Done<Self>>> {
+        let Value::Array(replies) = answer else { return None };
+        let verdicts: Vec<_> = replies.iter().map(|each| reply(each).map(Ok)).collect::<Option<_>>()?;
+        (verdicts.len() == commands.len()).then_some(Ok(Done { news: None, verdicts }))
+    }
+
+    fn tell(&self, (): ()) {}
+}

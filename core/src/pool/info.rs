@@ -1,0 +1,245 @@
+//! What users can see of tasks: their states, and why they have ended or wait.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+
+use super::shared::{Shared, after};
+use super::{Pool, Task};
+use crate::error::{Error, ErrorKind, Result};
+use crate::model::pool::keys::{self, Fields, part};
+use crate::model::pool::records::{self, Cause, State};
+use crate::model::pool::task::{Options, is_shadow};
+
+/// How many predecessors are searched for a dead one.
+const SEARCHED: usize = 100;
+
+/// The state of a task.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TaskState {
+    /// It waits for a worker, or for other tasks of its key.
+    Queued,
+    /// Its delay has not ended.
+    Delayed,
+    /// A worker runs it.
+    Running,
+    /// It failed and waits for a retry.
+    Retrying,
+    /// Its retries are used up, and tasks of its key wait until somebody resumes or cancels it.
+    Parked,
+    /// It has succeeded.
+    Done,
+    /// It was given up.
+    Dead,
+    /// It was cancelled.
+    Cancelled,
+}
+
+impl TaskState {
+    /// Its name, the same in every language.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Queued => "queued",
+            Self::Delayed => "delayed",
+            Self::Running => "running",
+            Self::Retrying => "retrying",
+            Self::Parked => "parked",
+            Self::Done => "done",
+            Self::Dead => "dead",
+            Self::Cancelled => "cancelled",
+        }
+    }
+}
+
+/// Information about a task.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TaskInfo {
+    /// Its kind.
+    pub kind: String,
+    /// The version of its payload.
+    pub version: u32,
+    /// Its key, if it has one.
+    pub key: Option<String>,
+    /// Its tenant; empty if it has none.
+    pub tenant: String,
+    /// Its state.
+    pub state: TaskState,
+    /// Whether it waits, and no worker of its group has a handler for its kind and version.
+    pub unserved: bool,
+    /// How often it was started.
+    pub starts: u64,
+    /// How often it has failed, since it was resumed last.
+    pub failures: u32,
+    /// How often its worker died while it was running; for a resident, since it handled messages last.
+    pub crashes: u32,
+    /// Why it was given up, or cannot start because of a dead predecessor; otherwise the error of its last failure.
+    pub error: Option<String>,
+    /// The progress that its handler has reported last.
+    pub progress: Bytes,
+}
+
+impl TaskState {
+    /// The stored states that it stands for.
+    const fn stored(self) -> &'static [State] {
+        match self {
+            Self::Queued => &[State::Ready, State::Held, State::InLine, State::Blocked],
+            Self::Delayed => &[State::Delayed],
+            Self::Running => &[State::Running, State::Open],
+            Self::Retrying => &[State::Retrying],
+            Self::Parked => &[State::Parked],
+            Self::Done => &[State::Done],
+            Self::Dead => &[State::Dead],
+            Self::Cancelled => &[State::Cancelled],
+        }
+    }
+
+    fn of(state: State) -> Self {
+        let others = [Self::Delayed, Self::Running, Self::Retrying, Self::Parked, Self::Done, Self::Dead, Self::Cancelled];
+        others.into_iter().find(|each| each.stored().contains(&state)).unwrap_or(Self::Queued)
+    }
+
+    const fn waits(self) -> bool {
+        matches!(self, Self::Queued | Self::Delayed | Self::Retrying)
+    }
+}
+
+/// Why a task was given up or cancelled, if that was not by its handler's failure or a user. `error` is that of its last failure.
+fn reason(task: &records::Task, error: Option<&str>) -> Option<String> {
+    let reason = match task.head.cause {
+        Cause::Failed => return None,
+        Cause::Crashed => format!("{} workers died under it", task.head.crashes),
+        Cause::Expired => "its time was over".to_owned(),
+        Cause::Predecessor => "a task that it waited for was cancelled, or dropped as a dead letter".to_owned(),
+    };
+    Some(error.map_or_else(|| reason.clone(), |error| format!("{reason}; its last failure was: {error}")))
+}
+
+impl Shared {
+    /// The error of a task's last failure.
+    async fn last_error(&self, task: &records::Task) -> Result<Option<String>> {
+        let error = self.get(&[keys::parts(task).then(part::ERROR)]).await?.pop().flatten();
+        Ok(error.map(|error| String::from_utf8_lossy(&error).into_owned()))
+    }
+
+    /// Says why a task has ended without a result, or is parked.
+    pub(super) async fn explain(&self, task: &records::Task) -> Result<String> {
+        let (error, failures) = (self.last_error(task).await?, task.head.failures);
+        let (reason, said) = (reason(task, error.as_deref()), error.unwrap_or_default());
+        Ok(match (task.head.state, reason) {
+            (State::Cancelled, None) => "the task was cancelled".to_owned(),
+            (State::Cancelled, Some(why)) => format!("the task was cancelled: {why}"),
+            (_, Some(why)) => format!("the task was given up: {why}"),
+            (_, None) if failures == 1 => format!("the task was given up: it failed with: {said}"),
+            (_, None) => format!("the task was given up: it failed {failures} times, the last time with: {said}"),
+        })
+    }
+
+    /// Names a predecessor that was given up, direct or not, which keeps a task waiting.
+    async fn dead_predecessor(&self, task: &records::Task) -> Result<Option<String>> {
+        let (mut blocked, mut seen) = (vec![task.id.clone()], BTreeSet::new());
+        while let Some(id) = blocked.pop().filter(|_| seen.len() < SEARCHED) {
+            let body = self.get(&[keys::body(&*id)]).await?.pop().flatten().unwrap_or_default();
+            let mut after = Options::of_body(&body).unwrap_or_default().0.after;
+            after.retain(|id| seen.insert(id.clone()));
+            for before in self.tasks(&after).await? {
+                match before.head.state {
+                    State::Blocked => blocked.push(before.id),
+                    state @ (State::Dead | State::Parked) => {
+                        let (id, state) = (before.id, TaskState::of(state).as_str());
+                        return Ok(Some(format!("it waits for the task {id:?}, which is {state}: resume that, or cancel this")));
+                    }
+                    _ => {}
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    pub(super) async fn infos(&self, tasks: &[records::Task]) -> Result<Vec<TaskInfo>> {
+        let keys = |task: &records::Task| [part::ERROR, part::PROGRESS].map(|name| keys::parts(task).then(name));
+        let keys: Vec<_> = tasks.iter().filter(|task| task.head.has_parts).flat_map(keys).collect();
+        let (mut parts, mut infos) = (self.get(&keys).await?.into_iter(), Vec::new());
+        let any_waits = tasks.iter().any(|task| TaskState::of(task.head.state).waits());
+        let workers = if any_waits { self.living_workers().await? } else { Vec::new() };
+        for task @ records::Task { head, spec, .. } in tasks {
+            let mut next = || if head.has_parts { parts.next().flatten() } else { None };
+            let (error, progress) = (next().map(|error| String::from_utf8_lossy(&error).into_owned()), next());
+            let is_blocked = head.state == State::Blocked && !spec.ends_batch;
+            let reason = if is_blocked { self.dead_predecessor(task).await? } else { reason(task, error.as_deref()) };
+            let state = TaskState::of(head.state);
+            infos.push(TaskInfo {
+                kind: spec.kind.to_string(),
+                version: spec.version,
+                key: (spec.routing != records::Routing::Shared).then(|| spec.key.to_string()),
+                tenant: spec.tenant.to_string(),
+                state,
+                unserved: state.waits() && !workers.iter().any(|worker| worker.serves(task)),
+                starts: head.starts.into(),
+                failures: head.failures,
+                crashes: head.crashes,
+                error: reason.or(error),
+                progress: progress.unwrap_or_default(),
+            });
+        }
+        Ok(infos)
+    }
+
+    /// The first tasks in a state.
+    async fn first_tasks(&self, state: TaskState, most: usize) -> Result<Vec<records::Task>> {
+        let mut found = Vec::new();
+        for state in state.stored() {
+            let visit = self.each_task_up_to(*state, most - found.len(), |task| {
+                found.extend((!is_shadow(&task.id)).then_some(task));
+                found.len() < most
+            });
+            visit.await?;
+        }
+        Ok(found)
+    }
+}
+
+impl Pool {
+    /// Returns tasks in a state, at most `most`: for example those that were [given up](TaskState::Dead). Those that
+    /// have ended come oldest first, and those that wait for a time in the order of their times.
+    ///
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each as it was at some moment of the
+    /// search. *Cost*: a few round trips for some hundreds, however many other tasks there are.
+    pub async fn tasks(&self, state: TaskState, most: usize) -> Result<Vec<(Task, TaskInfo)>> {
+        let found = async {
+            let _pass = self.shared.enter()?;
+            let tasks = self.shared.first_tasks(state, most).await?;
+            let infos = self.shared.infos(&tasks).await?;
+            Ok(tasks.into_iter().map(|task| self.handle(task.id)).zip(infos).collect())
+        };
+        found.await.map_err(|error: Error| error.at("pool.tasks", self.name()))
+    }
+
+    /// [Resumes](Task::resume) the tasks that are dead, parked or retrying, at most `most`, and returns how many.
+    ///
+    /// *Errors*: `Invalid` for another state; `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic; a task
+    /// is skipped if it has changed meanwhile, or if its unique name is taken. *Cost*: that of [`Pool::tasks`], and one
+    /// round trip for each.
+    pub async fn resume_all(&self, state: TaskState, most: usize) -> Result<usize> {
+        let resumed = async {
+            if !matches!(state, TaskState::Dead | TaskState::Parked | TaskState::Retrying) {
+                let state = state.as_str();
+                return Err(Error::invalid(format!("state={state} must be dead, parked or retrying")));
+            }
+            let _pass = self.shared.enter()?;
+            let (mut found, mut resumed) = (self.shared.first_tasks(state, most).await?, 0);
+            found.sort_by_key(|task| task.head.order); // tasks of one key start in their order
+            for task in found {
+                match self.handle(task.id).resume(None).await {
+                    Ok(()) => resumed += 1,
+                    Err(error) if matches!(error.kind(), ErrorKind::Conflict | ErrorKind::NotFound) => {}
+                    Err(error) => return Err(after(resumed, error)),
+                }
+            }
+            Ok(resumed)
+        };
+        resumed.await.map_err(|error| error.at("pool.resume_all", self.name()))
+    }
+}

@@ -1,0 +1,137 @@
+//! Reads of a pool's store. They are plain commands, a page at a time, so none keeps the server busy.
+
+use bytes::Bytes;
+
+use super::Pool;
+use super::shared::Shared;
+use crate::engine::Reply;
+use crate::error::{Error, ErrorKind, Result};
+use crate::model::pool::keys::{self, Fields, Key};
+use crate::model::pool::records::{State, Task};
+use crate::model::pool::store::Table;
+use crate::model::pool::{FORMAT, TaskId};
+use crate::retry::Attempts;
+use crate::time;
+
+/// How many entries or records one call reads.
+pub(super) const PAGE: usize = 500;
+
+/// The error for a task whose record this release cannot read.
+pub(super) fn unreadable(id: &str) -> Error {
+    let release = env!("CARGO_PKG_VERSION");
+    Error::internal(format!(
+        "the task {id:?} is damaged, or newer than format {FORMAT} of ponos {release}: upgrade ponos, or cancel it"
+    ))
+}
+
+fn decode(id: &TaskId, head: Option<Bytes>) -> Result<Option<Task>> {
+    head.map(|head| Task::decode(id.clone(), head).ok_or_else(|| unreadable(id))).transpose()
+}
+
+impl Shared {
+    /// Makes a call that changes nothing, again if the connection is lost meanwhile.
+    pub(super) async fn read<'a, T>(&'a self, call: impl Fn() -> Reply<'a, T>) -> Result<T> {
+        let mut attempts = Attempts::until(time::now() + self.timeout);
+        loop {
+            let answer = attempts.make("the answer", call()).await;
+            if let Some(answer) = answer.map_err(|error| error.with_maybe_applied(false))? {
+                return Ok(answer);
+            }
+        }
+    }
+
+    pub(super) async fn get(&self, keys: &[Key]) -> Result<Vec<Option<Bytes>>> {
+        let mut values = Vec::with_capacity(keys.len());
+        for keys in keys.chunks(PAGE) {
+            values.extend(self.read(|| self.link.get(keys)).await?);
+        }
+        Ok(values)
+    }
+
+    pub(super) async fn table(&self, table: Table) -> Result<Vec<(Bytes, Bytes)>> {
+        self.read(|| self.link.table(table)).await
+    }
+
+    /// All entries with a prefix.
+    pub(super) async fn entries(&self, prefix: &[u8]) -> Result<Vec<Key>> {
+        let mut entries: Vec<Key> = Vec::new();
+        loop {
+            let from = entries.last().map(|last| last.clone().then([0])).unwrap_or_default();
+            let page = self.read(|| self.link.range(prefix, &from, PAGE)).await?;
+            let is_last = page.len() < PAGE;
+            entries.extend(page);
+            if is_last {
+                return Ok(entries);
+            }
+        }
+    }
+
+    pub(super) async fn task(&self, id: &TaskId) -> Result<Option<Task>> {
+        decode(id, self.get(&[keys::head(&**id)]).await?.pop().flatten())
+    }
+
+    /// A task with its body, or with its result if it is done.
+    pub(super) async fn task_with_body(&self, id: &TaskId) -> Result<Option<(Task, Bytes)>> {
+        let mut records = self.get(&[keys::head(&**id), keys::body(&**id)]).await?;
+        let body = records.pop().flatten().unwrap_or_default();
+        Ok(decode(id, records.pop().flatten())?.map(|task| (task, body)))
+    }
+
+    /// Those of these tasks that exist. An unreadable one is left out, with a warning.
+    pub(super) async fn tasks(&self, ids: &[TaskId]) -> Result<Vec<Task>> {
+        let heads = self.get(&ids.iter().map(|id| keys::head(&**id)).collect::<Vec<_>>()).await?;
+        let warn = |error: &Error| tracing::warn!(pool = self.id.name, %error, "an unreadable record is left out");
+        Ok(ids.iter().zip(heads).filter_map(|(id, head)| decode(id, head).inspect_err(warn).ok()?).collect())
+    }
+
+    /// Visits the tasks in a state in the order of the index, until `visit` returns false.
+    pub(super) async fn each_task(&self, state: State, visit: impl FnMut(Task) -> bool) -> Result<()> {
+        self.each_task_up_to(state, PAGE, visit).await
+    }
+
+    /// The same, if the visitor probably wants only `wanted` tasks.
+    pub(super) async fn each_task_up_to(&self, state: State, wanted: usize, mut visit: impl FnMut(Task) -> bool) -> Result<()> {
+        let (prefix, limit, mut from) = ([state as u8], wanted.min(PAGE), Key::new());
+        while limit > 0 {
+            let entries = self.read(|| self.link.range(&prefix, &from, limit)).await?;
+            let ids: Vec<TaskId> = entries.iter().filter_map(|entry| keys::task_of(entry)).collect();
+            let goes_on = self.tasks(&ids).await?.into_iter().filter(|task| task.head.state == state).all(&mut visit);
+            match entries.get(limit - 1).filter(|_| goes_on) {
+                Some(last) => from = last.clone().then([0]),
+                None => break,
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Pool {
+    /// Calls `call` with the key of this tenant's resident or schedule. If the caller names no tenant and there is none without
+    /// one, it means that of the only tenant that has this name.
+    pub(super) async fn with_key<T, F: Future<Output = Result<T>>>(
+        &self,
+        prefix: &[u8],
+        name: &str,
+        call: impl Fn(Key) -> F,
+    ) -> Result<T> {
+        let own = keys::of_tenant(prefix, name, &self.tenant);
+        let missing = match call(own.clone()).await {
+            Err(error) if error.kind() == ErrorKind::NotFound && self.tenant.is_empty() && !error.maybe_applied() => error,
+            found => return found,
+        };
+        match &self.shared.read(|| self.shared.link.range(&own, &own, 2)).await?[..] {
+            [] => Err(missing),
+            [only] => call(only.clone()).await,
+            _ => Err(Error::invalid(format!("several tenants have {name:?}: name the tenant"))),
+        }
+    }
+
+    /// The key and the record of this tenant's resident or schedule.
+    pub(super) async fn find_record(&self, prefix: &[u8], name: &str) -> Result<(Key, Bytes)> {
+        let read = |key: Key| async move {
+            let record = self.shared.get(std::slice::from_ref(&key)).await?.pop().flatten();
+            record.map(|record| (key, record)).ok_or_else(|| Error::not_found("there is none"))
+        };
+        self.with_key(prefix, name, read).await
+    }
+}

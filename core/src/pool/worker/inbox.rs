@@ -1,0 +1,98 @@
+//! A worker's copy of a resident's inbox. It is fetched as soon as the engine signals news, so a request to stop also reaches a
+//! handler that never asks for messages.
+
+use std::collections::VecDeque;
+use std::convert::Infallible;
+use std::future::pending;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::run::Run;
+use super::runner::Runner;
+use crate::error::{Error, Result};
+use crate::model::call::CancelLevel;
+use crate::model::pool::command::{Command, Receive, Received, Reply};
+use crate::model::pool::task::Message;
+use crate::model::pool::wire::Wire;
+use crate::time;
+
+/// What has come for a resident.
+#[derive(Default)]
+pub(super) struct Mail {
+    /// The messages that no accepted turn has had, each with its stored size.
+    pub(super) messages: VecDeque<(Message, usize)>,
+    /// The number of the next one to fetch.
+    next: u64,
+    /// How many turns were accepted, by all runs.
+    pub(super) turns: u64,
+    /// What the run before has kept.
+    pub(super) kept: Option<Bytes>,
+    /// Whether the engine has more.
+    pub(super) has_news: bool,
+    /// Whether the resident ends after these messages.
+    pub(super) stops: bool,
+    /// Whether its next turn is its last one on this worker.
+    pub(super) drains: bool,
+    /// Whether that is so once it has no messages.
+    pub(super) moves_when_idle: bool,
+    /// Whether a turn is being stored.
+    pub(super) is_accepting: bool,
+}
+
+impl Runner {
+    pub(super) async fn fetch_mail(&self, run: &Run) -> Infallible {
+        loop {
+            run.until(|control| control.mail.has_news).await;
+            if self.receive(run, false).await.is_err() {
+                run.stop(CancelLevel::Fenced);
+                return pending().await;
+            }
+        }
+    }
+
+    /// Fetches the next messages.
+    pub(super) async fn receive(&self, run: &Run, is_first: bool) -> Result<()> {
+        let mut from = 0;
+        run.control.send_modify(|control| (from, control.mail.has_news) = (control.mail.next, false));
+        let receive = Command::Receive(Receive { claim: run.task.claim(), from, is_first });
+        let Reply::Received(Received { cancelled, inbox, mut kept, messages }) = self.commit(run, Arc::new(receive), None).await? else {
+            return Err(Error::internal("the engine has sent no messages"));
+        };
+        if cancelled {
+            run.tell(CancelLevel::Cancelled);
+        }
+        run.control.send_modify(|control| {
+            let mail = &mut control.mail;
+            if is_first {
+                (mail.turns, mail.kept) = (inbox.turns, kept.pop());
+            }
+            mail.next = from.max(inbox.first) + messages.len() as u64;
+            // An unreadable message is handed on empty, so that those behind it are not stuck.
+            mail.messages.extend(messages.into_iter().map(|bytes| (Message::decode(bytes.clone()).unwrap_or_default(), bytes.len())));
+            mail.has_news |= mail.next < inbox.next;
+            mail.drains |= cancelled;
+            mail.stops = inbox.stopping && mail.next == inbox.next;
+        });
+        self.press_to_stop(run);
+        Ok(())
+    }
+
+    /// Gives a resident that was stopped the grace for its next turn. So one that works through its messages is not cut short,
+    /// and one that never asks for them ends.
+    pub(super) fn press_to_stop(&self, run: &Run) {
+        let mut has_messages = true;
+        run.control.send_if_modified(|control| {
+            let is_pressed = control.mail.stops && !control.mail.drains;
+            if is_pressed {
+                control.grace_ends = time::now().checked_add(self.options.grace);
+                control.ends_with_grace = true;
+                has_messages = !control.mail.messages.is_empty();
+            }
+            is_pressed
+        });
+        if !has_messages {
+            run.tell(CancelLevel::Draining);
+        }
+    }
+}

@@ -1,0 +1,237 @@
+//! A worker's scheduler: one loop that reports the ends of tasks and claims the next ones, in one call at a time.
+//!
+//! It claims only what it can start at once. It syncs when a handler returns, a notice arrives or a timer is due; it never polls.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::runner::{Runner, State};
+use crate::error::{Error, ErrorKind, Result};
+use crate::model::backoff::doubled;
+use crate::model::pool::command::{Command, Reply, Sync, Synced};
+use crate::model::pool::records::{self, Header, SUSPECTS};
+use crate::model::pool::{NEVER, WorkerId};
+use crate::pool::shared::accepted;
+use crate::time::{self, Instant};
+
+/// The first and the longest pause after a call that has failed, in milliseconds.
+const BACKOFF: (u64, u64) = (20, 1_000);
+
+/// How long a worker leaves a timer to the timekeeper.
+const SECOND_IN_LINE: Duration = Duration::from_millis(350);
+
+/// The shortest time between two checks for tasks that ended long ago, in milliseconds.
+const SWEEP: u64 = 1_000;
+
+/// The most ends in one call, and about the most bytes.
+const ENDS: (usize, usize) = (128, 1 << 20);
+
+/// What a worker knows of its current membership.
+#[derive(Default)]
+pub(super) struct Session {
+    pub(super) me: WorkerId,
+    pub(super) has_joined: bool,
+    /// Its last heartbeat.
+    pub(super) beat: u64,
+    /// Whether it closes, and waits no longer for handlers that have not returned.
+    pub(super) is_past_grace: bool,
+    /// The number of the last sync that was sent, and of the last that got a reply.
+    number: u64,
+    confirmed: u64,
+    signalled: u64,
+    /// The last reply, without its lists.
+    last: Synced,
+    /// When tasks that have ended are next checked for their age, by the engine's clock.
+    sweep: u64,
+}
+
+impl Session {
+    pub(super) fn new(me: WorkerId) -> Self {
+        Self { me, ..Self::default() }
+    }
+
+    /// Whether a sync would bring nothing new.
+    pub(super) const fn knows(&self, stored: &records::Session, header: &Header) -> bool {
+        let last = &self.last;
+        let is_routed = header.members == last.members && header.routed == last.members;
+        stored.number >= self.confirmed && header.woken <= last.stamp && is_routed
+    }
+}
+
+/// What the scheduler does next.
+enum Next {
+    Sync(Sync),
+    Wait(Option<Instant>),
+    Leave,
+}
+
+async fn pause(failures: u32) {
+    time::sleep_awake(time::awake() + time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures)))).await;
+}
+
+impl Runner {
+    /// Works until the worker has closed. It joins again whenever it loses its membership.
+    pub(super) async fn work(self: &Arc<Self>) {
+        loop {
+            let is_evicted = self.schedule().await.is_err();
+            if is_evicted {
+                self.lose_membership();
+            }
+            // The engine may hand its tasks to others as soon as it has left.
+            while self.state.lock().open > 0 {
+                self.wake.notified().await;
+            }
+            self.state.lock().ends.clear();
+            for failures in 1.. {
+                match self.rejoin().await {
+                    Ok(true) => break,
+                    Ok(false) => return,
+                    Err(error) => self.report(&error),
+                }
+                pause(failures).await;
+            }
+        }
+    }
+
+    /// Leaves, and joins under a new id. Returns false if it is closing instead.
+    async fn rejoin(self: &Arc<Self>) -> Result<bool> {
+        self.leave().await?;
+        while self.state.lock().is_stuck && !self.is_closing() {
+            self.wake.notified().await;
+        }
+        if self.is_closing() {
+            return Ok(false);
+        }
+        self.join().await.map(|()| true)
+    }
+
+    /// Syncs until the worker has drained. Fails if it is no member any more.
+    async fn schedule(self: &Arc<Self>) -> Result<()> {
+        let (mut failures, mut is_draining) = (0, false);
+        loop {
+            let step = if self.is_closing() && !is_draining {
+                self.drain().await.map(|()| is_draining = true)
+            } else {
+                match self.next() {
+                    Next::Sync(sync) => self.sync(sync).await,
+                    Next::Leave => return Ok(()),
+                    Next::Wait(until) => {
+                        self.wait(until).await;
+                        continue;
+                    }
+                }
+            };
+            match step {
+                Ok(()) => {
+                    failures = 0;
+                    // An embedded engine never makes it wait.
+                    tokio::task::coop::consume_budget().await;
+                }
+                Err(error) if error.kind() == ErrorKind::Fenced => return Err(error),
+                Err(error) => {
+                    self.report(&error);
+                    failures += 1;
+                    pause(failures).await;
+                }
+            }
+        }
+    }
+
+    async fn wait(&self, until: Option<Instant>) {
+        let Some(until) = until else { return self.wake.notified().await };
+        tokio::select! {
+            biased;
+            () = self.wake.notified() => {}
+            () = time::sleep_until(until) => self.state.lock().must_sync = true,
+        }
+    }
+
+    /// Hands its keys to the other workers.
+    async fn drain(&self) -> Result<()> {
+        let me = self.state.lock().session.me;
+        self.pool.shared.apply(Command::Drain(me)).await?;
+        self.update_routes().await;
+        Ok(())
+    }
+
+    fn next(&self) -> Next {
+        let (state, now) = (&mut *self.state.lock(), self.pool.shared.engine.now());
+        let session = &state.session;
+        if state.must_sync || !state.ends.is_empty() || session.number != session.confirmed {
+            return Next::Sync(self.request(state, now));
+        }
+        if self.is_closing() {
+            let has_drained = state.runs.is_empty() || (session.is_past_grace && state.open == 0);
+            return if has_drained { Next::Leave } else { Next::Wait(None) };
+        }
+        let at = |time: u64| (time < NEVER).then(|| time::now() + Duration::from_millis(time.saturating_sub(now)));
+        let lag = if session.last.keeps_time { Duration::ZERO } else { SECOND_IN_LINE };
+        // Each worker has its own lag, so that the first one to step in spares the others a call.
+        let lag = lag + lag * (session.me % 16) as u32 / 32;
+        let due = state.due.saturating_add(time::whole_ms(lag)).min(session.sweep);
+        if due <= now && session.last.keeps_time {
+            return Next::Sync(self.request(state, now));
+        }
+        // Timers that keep another worker busy are overdue all the time.
+        let due = if session.last.keeps_time { due } else { due.max(now + time::whole_ms(lag) / 2) };
+        Next::Wait(at(due).into_iter().chain(state.standby).min())
+    }
+
+    fn request(&self, state: &mut State, now: u64) -> Sync {
+        (state.must_sync, state.standby, state.due) = (false, None, NEVER);
+        let takes_work = self.has_lease() && !self.is_closing() && !state.is_stalled;
+        let runs_alone = state.suspects >= SUSPECTS && state.runs.values().any(|run| run.task.suspicion() == SUSPECTS);
+        let room = if takes_work && !runs_alone { self.options.concurrency.saturating_sub(state.tasks) } else { 0 };
+        let (keep_done, keep_dead) = self.options.retention(self.pool.shared.options.slots);
+        let mut bytes = 0;
+        let ends = state.ends.iter().take(ENDS.0).take_while(|end| {
+            let fits = bytes < ENDS.1;
+            bytes += end.value.len();
+            fits
+        });
+        let session = &mut state.session;
+        session.number += 1;
+        Sync {
+            worker: session.me,
+            number: session.number,
+            confirmed: session.confirmed,
+            seen: session.last.stamp,
+            signalled: session.signalled,
+            recovers: session.number > session.confirmed + 1,
+            room: room as u32,
+            suspects: SUSPECTS.saturating_sub(state.suspects),
+            residents: takes_work,
+            running: state.tasks as u32,
+            weight: self.options.weight,
+            sweeps: session.sweep <= now,
+            keep_done,
+            keep_dead,
+            ends: ends.cloned().collect(),
+        }
+    }
+
+    async fn sync(self: &Arc<Self>, sync: Sync) -> Result<()> {
+        let (ends, age) = (sync.ends.len(), sync.keep_done.age.min(sync.keep_dead.age));
+        let (shared, call) = (&self.pool.shared, self.link.apply(Arc::new(Command::Sync(sync))));
+        let reply = accepted(time::within(time::now() + shared.timeout, "the answer", call).await?)?;
+        let Reply::Synced(mut synced) = reply else { return Err(Error::internal("the engine has not synced")) };
+        let (state, now) = (&mut *self.state.lock(), shared.engine.now());
+        state.ends.drain(..ends);
+        (state.must_sync, state.due) = (state.must_sync || synced.more, state.due.min(synced.due));
+        std::mem::take(&mut synced.claimed).into_iter().for_each(|claimed| self.start(state, claimed));
+        for id in std::mem::take(&mut synced.signals) {
+            state.runs.range((id.clone(), 0)..=(id, u64::MAX)).for_each(|(_, run)| run.signal());
+        }
+        let session = &mut state.session;
+        (session.confirmed, session.signalled) = (session.number, session.signalled.max(synced.signalled));
+        if synced.sweep > 0 {
+            session.sweep = synced.sweep.max(now + SWEEP);
+        } else if ends > 0 {
+            session.sweep = session.sweep.min(now + age);
+        }
+        let routed = session.last.routed;
+        self.do_chores(state, &mut synced, routed);
+        state.session.last = synced;
+        Ok(())
+    }
+}

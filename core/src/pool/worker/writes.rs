@@ -1,0 +1,112 @@
+//! The writes of a handler. Each is repeated until the engine has answered, or the run is over.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::oneshot;
+
+use super::job::Job;
+use super::run::{Control, Run};
+use super::runner::Runner;
+use crate::error::{ErrorKind, Result};
+use crate::model::backoff::doubled;
+use crate::model::pool::command::{Command, Reply};
+use crate::model::pool::keys::{self, Fields, part};
+use crate::model::pool::records::{Inbox, State};
+use crate::model::pool::wire::Wire;
+use crate::pool::shared::{accepted, fenced};
+use crate::step::{Companion, StepBuilder};
+use crate::time;
+
+/// The first and the longest pause between two attempts, in milliseconds.
+const BACKOFF: (u64, u64) = (20, 1_000);
+
+impl Job {
+    /// Applies a command, together with a step if there is one. `settle` learns whether it was applied. All this also happens if
+    /// the handler stops waiting for it.
+    pub(super) async fn write(
+        &self,
+        command: Command,
+        step: Option<StepBuilder>,
+        settle: impl FnOnce(&mut Control, bool) + Send + 'static,
+    ) -> Result<()> {
+        let (Self { runner, run, .. }, (done, written)) = (self.clone(), oneshot::channel());
+        let companion = step.map(|step| step.beside(runner.pool.shared.home(), runner.pool.name())).transpose();
+        run.control.send_modify(|control| control.writes += 1);
+        self.runner.tasks.spawn(async move {
+            let (applied, companion) = match companion {
+                Ok(companion) => (runner.commit(&run, Arc::new(command), companion.as_ref()).await, companion),
+                Err(error) => (Err(error), None),
+            };
+            run.control.send_modify(|control| {
+                settle(control, applied.is_ok());
+                control.writes -= 1;
+            });
+            drop(done.send(match (applied, companion) {
+                (Ok(_), Some(companion)) => companion.shown().await,
+                (Ok(_), None) => Ok(()),
+                // Of a refusal the step knows more than the pool.
+                (Err(error), companion) => Err(companion.and_then(Companion::refusal).unwrap_or(error)),
+            }));
+        });
+        written.await.unwrap_or_else(|_| Err(fenced().with_maybe_applied(true)))
+    }
+}
+
+impl Runner {
+    /// Whether a run may still write.
+    pub(super) fn counts(&self, run: &Run) -> bool {
+        self.has_lease() && !run.control.borrow().is_over
+    }
+
+    pub(super) async fn commit(&self, run: &Run, command: Arc<Command>, companion: Option<&Companion>) -> Result<Reply> {
+        let mut failures = 0;
+        while self.counts(run) {
+            let attempt = self.attempt(run, &command, companion, failures > 0);
+            let attempt = time::within(time::now() + self.pool.shared.timeout, "the answer", attempt);
+            failures += 1;
+            let outcome = tokio::select! {
+                biased;
+                outcome = attempt => outcome,
+                () = run.until(|control| control.is_over) => break,
+            };
+            match outcome {
+                Ok(Some(reply)) => return accepted(reply).map_err(|error| error.with_maybe_applied(failures > 1)),
+                Err(error) if matches!(error.kind(), ErrorKind::Invalid | ErrorKind::Closed) => return Err(error),
+                _ => time::sleep(time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures)))).await,
+            }
+        }
+        Err(fenced().with_maybe_applied(failures > 0))
+    }
+
+    /// The reply to a command, if it is known.
+    async fn attempt(&self, run: &Run, command: &Arc<Command>, companion: Option<&Companion>, is_repeat: bool) -> Result<Option<Reply>> {
+        let reply = match companion {
+            Some(companion) if companion.is_refused() => Some(Reply::Conflict(())),
+            Some(companion) => {
+                let reply = Box::pin(companion.write(command.clone())).await;
+                reply.or_else(|| companion.is_refused().then_some(Reply::Conflict(())))
+            }
+            None => Some(self.link.apply(command.clone()).await?),
+        };
+        let is_refused = matches!(reply, Some(Reply::Fenced(()) | Reply::Conflict(())));
+        if is_refused && is_repeat && Box::pin(self.was_applied(run, command)).await? {
+            return Ok(Some(Reply::Done(())));
+        }
+        Ok(reply)
+    }
+
+    /// Whether an attempt whose reply was lost has ended the task or the turn.
+    async fn was_applied(&self, run: &Run, command: &Command) -> Result<bool> {
+        let (shared, id) = (&self.pool.shared, &run.task.id);
+        let mut records = shared.get(&[keys::head(&**id), keys::parts(&run.task).then(part::INBOX)]).await?;
+        let inbox = records.pop().flatten().and_then(Inbox::decode);
+        let head = records.pop().flatten().and_then(crate::model::pool::records::Head::decode);
+        let Some(head) = head.filter(|head| head.fence == run.task.head.fence) else { return Ok(false) };
+        Ok(match command {
+            Command::End(_) => head.state == State::Done,
+            Command::Accept(accept) => inbox.is_some_and(|inbox| inbox.turns == accept.turn + 1),
+            _ => false,
+        })
+    }
+}
