@@ -17,7 +17,7 @@ use crate::model::map::op::Context;
 use crate::model::map::txn::{self, Decision, Write};
 use crate::model::map::value::{Entry, Key, Position};
 use crate::model::op_id::OpId;
-use crate::{rt, time};
+use crate::rt;
 
 /// What the process holds of one map.
 #[derive(Default)]

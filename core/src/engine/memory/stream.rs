@@ -170,7 +170,7 @@ impl Attached {
         let consumer = time::random_u64();
         state.apply(&name, consumer, &Request::Join { beat: u64::MAX }, self.clock.now());
         let generation = state.log.generation();
-        let member = Membership { state: self.state.clone(), name, consumer, generation };
+        let member = Membership { state: self.state.clone(), clock: self.clock.clone(), name, consumer, generation };
         Ok(Joined::Member(Arc::new(member)))
     }
 }
@@ -264,6 +264,7 @@ impl StreamEngine for Attached {
 
 /// A consumer of a group in this process: dropped, it has left.
 struct Membership {
+    clock: Clock,
     state: Arc<Mutex<StreamState>>,
     name: String,
     consumer: ConsumerId,

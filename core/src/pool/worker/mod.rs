@@ -223,7 +223,7 @@ impl Pool {
             handlers.check()?;
             Ok(Worker { runner: Runner::begin(self, handlers, options).await? })
         };
-        begun.await.map_err(|error| error.at("pool.work", self.name()))
+        begun.await.map_err(|error: Error| error.at("pool.work", self.name()))
     }
 }
 
