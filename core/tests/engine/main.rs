@@ -7,6 +7,7 @@ mod endings;
 mod far;
 mod load;
 mod odd_servers;
+mod pool_script;
 mod refusals;
 mod scripts;
 mod tls;

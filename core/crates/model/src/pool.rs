@@ -23,6 +23,8 @@ pub mod routes;
 pub mod schedule;
 pub mod store;
 pub mod task;
+#[cfg(any(test, feature = "testkit"))]
+pub mod traffic;
 pub mod wire;
 pub mod zone;
 

@@ -25,11 +25,6 @@ impl Args {
         self.push(itoa::Buffer::new().format(number));
     }
 
-    /// Makes room for so many more bytes.
-    pub(super) fn reserve(&mut self, bytes: usize) {
-        self.packed.reserve(bytes);
-    }
-
     /// How many there are.
     pub(super) const fn len(&self) -> usize {
         self.count

@@ -81,10 +81,10 @@ impl Bench<'_> {
 }
 
 /// Numbers that are as good as chance, the same in every run.
-pub(super) struct Chance(pub(super) u64);
+struct Chance(u64);
 
 impl Chance {
-    pub(super) fn below(&mut self, end: u64) -> u64 {
+    fn below(&mut self, end: u64) -> u64 {
         self.0 = self.0.wrapping_add(1);
         hash::mix(self.0) % end
     }
