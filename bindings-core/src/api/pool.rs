@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use ponos::model::map::value::Deadline;
 use ponos::pool::{
-    Backlog, CatchUp, ClockChanges, Count, Limit, Moves, Overlap, Rate, TaskState, When, While, Whose,
+    Backlog, CatchUp, ClockChanges, Count, KindOptions, Limit, Moves, Overlap, Rate, TaskState, When, While,
+    Whose,
 };
 use ponos::{Error, Result};
 
@@ -816,8 +817,9 @@ impl LimitOptions {
 
 impl WorkOptions {
     /// These kinds, each with the versions that the worker runs.
-    fn versions_of(&self, kinds: Vec<String>) -> Result<Vec<(String, RangeInclusive<u32>)>> {
-        let mut kinds: Vec<_> = kinds.into_iter().map(|kind| (kind, 0..=u32::MAX)).collect();
+    fn versions_of(&self, kinds: Vec<String>) -> Result<Vec<(String, RangeInclusive<u32>, KindOptions)>> {
+        let mut kinds: Vec<_> =
+            kinds.into_iter().map(|kind| (kind, 0..=u32::MAX, KindOptions::default())).collect();
         for given in &self.versions {
             let wrong =
                 || Error::invalid(format!("versions are like \"send=2\" or \"send=0-3\", not {given:?}"));
@@ -828,7 +830,7 @@ impl WorkOptions {
                 return Err(wrong());
             }
             let unknown = || Error::invalid(format!("there is no handler for the versions {given:?}"));
-            kinds.iter_mut().find(|(known, _)| known == kind).ok_or_else(unknown)?.1 = range;
+            kinds.iter_mut().find(|(known, ..)| known == kind).ok_or_else(unknown)?.1 = range;
         }
         Ok(kinds)
     }
