@@ -18,6 +18,8 @@ pub struct Case {
     pub climate: Climate,
     /// How many clients there are, beside the witness.
     pub clients: usize,
+    /// Whether the pool and its workers have the default settings. Otherwise they have few slots, little room and a short grace.
+    pub defaults: bool,
     /// When the quiet part begins, in milliseconds.
     pub active: u64,
     /// What goes wrong, and when.
@@ -85,7 +87,7 @@ pub enum Act {
 pub enum Errand {
     /// It ends at once.
     Short,
-    /// It writes now and then, for up to some seconds.
+    /// It writes now and then. Most take a moment, and a few take longer than a lease.
     Long,
     /// It fails once or twice before it succeeds.
     Failing,
@@ -99,7 +101,7 @@ pub enum Errand {
     Unique(u64),
     /// It starts later.
     Late,
-    /// Some tasks, and one that starts when they have ended.
+    /// Some long tasks, and one that starts when they have ended.
     Many,
 }
 
@@ -144,7 +146,7 @@ impl Case {
         let mut ends: Vec<_> = ends.collect();
         ends.sort_unstable_by_key(|(at, ..)| *at);
         let steps = steps(&mut chance, clients, active);
-        Self { seed, climate, clients, active, faults, steps, ends }
+        Self { seed, climate, clients, defaults: seed.is_multiple_of(4), active, faults, steps, ends }
     }
 }
 

@@ -91,6 +91,28 @@ pub enum Climate {
 }
 
 impl Fault {
+    /// Whose lines it strikes; none if it strikes the server.
+    pub(crate) const fn client(&self) -> Option<usize> {
+        match self {
+            Self::Cut(client, _)
+            | Self::Break { client, .. }
+            | Self::Silence(client, ..)
+            | Self::Weather(client, ..) => Some(*client),
+            _ => None,
+        }
+    }
+
+    /// How long it lasts, in milliseconds.
+    pub(crate) const fn length(&self) -> u64 {
+        match self {
+            Self::Silence(.., time)
+            | Self::Weather(.., time)
+            | Self::Trouble(_, time)
+            | Self::Freeze(time) => *time,
+            _ => 0,
+        }
+    }
+
     /// One that may happen to one of so many clients.
     pub fn random(chance: &mut Chance, clients: usize, climate: Climate) -> Self {
         let client = chance.below(clients as u64) as usize;

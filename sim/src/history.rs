@@ -10,7 +10,7 @@ use ponos::stream::GroupInfo;
 use ponos::{Event, EventId, Position};
 
 use crate::case::{Act, Case};
-pub use tasks::{Moment, TaskResult, TaskRun, TaskWrite, Tasks};
+pub use tasks::{Moment, TaskResult, TaskRun, TaskWrite, Tasks, WorkerLife};
 
 /// What became of a call.
 #[derive(Clone, Debug, PartialEq, Eq)]

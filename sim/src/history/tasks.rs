@@ -1,4 +1,6 @@
-//! What was seen of the pool: runs of tasks in handlers, what they wrote, and results.
+//! What was seen of the pool: workers, runs of tasks in handlers, what they wrote, and results.
+
+use ponos::stream::CancelLevel;
 
 /// A moment of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -9,11 +11,36 @@ pub struct Moment {
     pub order: u64,
 }
 
-/// A run of a task in a handler.
-#[derive(Clone, Debug)]
+/// A worker, from the call that starts it to its end. Times are milliseconds.
+#[derive(Clone, Debug, Default)]
+pub struct WorkerLife {
+    /// Whose it is.
+    pub client: usize,
+    /// How many tasks it runs at a time.
+    pub concurrency: usize,
+    /// How long its tasks may go on when it closes.
+    pub grace: u64,
+    /// A kind for which it has no handler.
+    pub lacks: Option<&'static str>,
+    /// When it was asked to start.
+    pub asked: u64,
+    /// When that call returned, unless it failed.
+    pub joined: Option<u64>,
+    /// When it was asked to close.
+    pub closes: Option<u64>,
+    /// When it had closed, was dropped, or was killed.
+    pub gone: Option<u64>,
+    /// Whether it had closed by then.
+    pub has_closed: bool,
+}
+
+/// A run of a task or a resident in a handler.
+#[derive(Clone, Debug, Default)]
 pub struct TaskRun {
     /// The task's id.
     pub task: String,
+    /// Its kind.
+    pub kind: String,
     /// Its payload: the step that has asked for it, and which of its tasks it is.
     pub payload: String,
     /// Its key, if it has one.
@@ -22,8 +49,14 @@ pub struct TaskRun {
     pub tenant: String,
     /// The fencing token of the run.
     pub fence: u64,
-    /// Whose worker it was.
-    pub worker: String,
+    /// Which attempt it is, from 1.
+    pub attempt: u32,
+    /// The number of its worker.
+    pub worker: usize,
+    /// When its time limit ends, in milliseconds.
+    pub deadline: Option<u64>,
+    /// What the handler had been told when it ended.
+    pub told: Option<CancelLevel>,
     /// When the handler was called.
     pub began: Moment,
     /// When it returned, was stopped, or ended the task by a step.
@@ -35,10 +68,22 @@ pub struct TaskRun {
 }
 
 impl TaskRun {
-    /// The slot of its task.
+    /// Whether it is a resident, which takes no room of its worker and may move with its key.
     #[must_use]
-    pub fn slot(&self) -> &str {
-        self.task.split('.').next().unwrap_or_default()
+    pub fn is_resident(&self) -> bool {
+        self.kind == "resident"
+    }
+
+    /// When it ended, in milliseconds; the end of time if it has not.
+    #[must_use]
+    pub fn until(&self) -> u64 {
+        self.ended.map_or(u64::MAX, |ended| ended.ms)
+    }
+
+    /// Whether it has returned an error, or has reached its time limit.
+    #[must_use]
+    pub fn has_failed(&self) -> bool {
+        matches!(self.end, Some(Err(_))) || self.deadline.is_some_and(|deadline| deadline <= self.until())
     }
 }
 
@@ -65,6 +110,8 @@ pub struct TaskResult {
 /// All that was seen of the pool.
 #[derive(Clone, Debug, Default)]
 pub struct Tasks {
+    /// Workers, by their numbers.
+    pub workers: Vec<WorkerLife>,
     /// Runs, in the order in which they began. The result of a task is the number of its run.
     pub runs: Vec<TaskRun>,
     /// Results.

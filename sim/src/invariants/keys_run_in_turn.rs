@@ -1,4 +1,5 @@
-//! Of two tasks with one key, the handler of the second is called when that of the first has returned or was stopped.
+//! P9 for a key: of two tasks or residents with one key, the handler of the second is called when that of the first
+//! has returned or was stopped.
 
 use std::collections::BTreeMap;
 

@@ -8,14 +8,19 @@ mod dead_letters;
 mod ended_tasks_stay_ended;
 mod groups_keep_their_order;
 mod groups_settle_all;
+mod healthy_tasks_go_on;
 mod keys_run_in_turn;
+mod keys_stay;
 mod limits_hold;
 mod losses_are_told;
 mod map_is_linearizable;
 mod merged_keep_order;
+mod no_task_waits_in_vain;
 mod nothing_is_left;
-mod old_owners_write_nothing;
-mod owners_stop_in_time;
+mod old_runs_stop_in_time;
+mod old_runs_write_nothing;
+#[cfg(test)]
+mod pool_tests;
 mod publishes_are_there_once;
 mod readers_miss_nothing;
 mod residents_hear_all;
@@ -23,6 +28,7 @@ mod schedules_tick_once;
 mod settled_stays_settled;
 mod steps_are_whole;
 mod tasks_end;
+mod timeline;
 mod truth;
 mod watchers_are_told_all;
 mod writes_are_shown;
@@ -60,8 +66,11 @@ const ALL: &[Invariant] = &[
     ("steps are whole", steps_are_whole::check),
     ("tasks end", tasks_end::check),
     ("ended tasks stay ended", ended_tasks_stay_ended::check),
-    ("old owners write nothing", old_owners_write_nothing::check),
-    ("owners stop in time", owners_stop_in_time::check),
+    ("old runs write nothing", old_runs_write_nothing::check),
+    ("old runs stop in time", old_runs_stop_in_time::check),
+    ("no task waits in vain", no_task_waits_in_vain::check),
+    ("healthy tasks go on", healthy_tasks_go_on::check),
+    ("keys stay", keys_stay::check),
     ("keys run in turn", keys_run_in_turn::check),
     ("limits hold", limits_hold::check),
     ("residents hear all", residents_hear_all::check),

@@ -1,4 +1,5 @@
-//! P1: an accepted task is not lost: it runs until it has succeeded. A task that was refused never runs.
+//! P1: an accepted task is not lost: it runs until it has succeeded, and a crash costs no retry. A task that was refused
+//! never runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +19,13 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     let succeeds = |run: &&TaskRun| matches!(run.end, Some(Ok(_)));
     let done: BTreeSet<&str> = history.tasks.runs.iter().filter(succeeds).map(|run| &*run.task).collect();
     let mut steps: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for run in &history.tasks.runs {
+    let mut failures: BTreeMap<&str, u32> = BTreeMap::new();
+    for run in history.tasks.runs.iter().filter(|run| !run.is_resident()) {
+        let failures = failures.entry(&run.task).or_default();
+        if run.attempt > *failures + 1 {
+            breaks.push(format!("it has failed {failures} times only: {run:?}"));
+        }
+        *failures += u32::from(run.has_failed());
         let step = run.payload.split('.').next().unwrap_or_default();
         steps.entry(step).or_default().insert(&run.task);
     }

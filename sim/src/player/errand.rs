@@ -11,7 +11,7 @@ use ponos::{Error, ErrorKind, Pool, Result, Scope};
 use tokio::time::sleep;
 
 use super::Player;
-use crate::case::{Errand, Step};
+use crate::case::{Case, Errand, Step};
 use crate::fault::Climate;
 use crate::history::{Done, TaskResult};
 
@@ -21,6 +21,12 @@ pub(crate) const LIMITED: (&str, u64) = ("small", 2);
 /// How often the schedule asks for a task.
 pub(crate) const TICK: Duration = Duration::from_secs(20);
 
+/// How long a late task is delayed.
+pub(crate) const DELAY: Duration = Duration::from_secs(3);
+
+/// The longest pause before a retry. With the default options it is that after two failures.
+pub(crate) const BACKOFF: Duration = Duration::from_secs(2);
+
 /// How many residents there are.
 const RESIDENTS: u64 = 2;
 
@@ -28,8 +34,9 @@ const RESIDENTS: u64 = 2;
 const MANY: usize = 3;
 
 /// Opens the pool.
-pub(super) async fn pool(shop: &Scope) -> Result<Pool> {
-    shop.pool_with("work", PoolOptions::default().slots(8)).await
+pub(super) async fn pool(shop: &Scope, case: &Case) -> Result<Pool> {
+    let options = PoolOptions::default();
+    shop.pool_with("work", if case.defaults { options } else { options.slots(8) }).await
 }
 
 /// The key of a resident.
@@ -45,12 +52,12 @@ impl Player {
             (Whose::Tenant(tenant.to_owned()), Limit { running: Some(running), ..Limit::default() });
         self.at_last(|| self.pool.limit(&whose, limit)).await;
         let options = ScheduleOptions::default().catch_up(CatchUp::All).overlap(Overlap::Allow);
-        let options = options.task(patient());
+        let options = options.task(usual(&self.stage.case));
         self.at_last(|| self.pool.schedule("tick", When::Every(TICK), "short", "tick", options.clone()))
             .await;
         for place in 0..RESIDENTS {
             let key = resident(place);
-            let options = patient().id(&key);
+            let options = usual(&self.stage.case).id(&key);
             self.at_last(|| self.pool.dispatch_with("resident", &key, "", options.clone())).await;
         }
     }
@@ -113,7 +120,7 @@ impl Player {
 
     /// Asks for a task. Others may wait for its end meanwhile.
     pub(super) async fn ask_for(&self, step: &Step, errand: Errand) -> Result<Done> {
-        let (kind, payload, options) = (kind(errand), step.id.to_string(), options(errand));
+        let (kind, payload, options) = (kind(errand), step.id.to_string(), options(&self.stage.case, errand));
         let tasks = if errand == Errand::Many {
             let payloads = (0..MANY).map(|part| format!("{payload}.{part}"));
             let options = BatchOptions::default().task(options).then("last", payload.clone());
@@ -150,31 +157,33 @@ impl Player {
 }
 
 /// Which handler does it.
-const fn kind(errand: Errand) -> &'static str {
+pub(crate) const fn kind(errand: Errand) -> &'static str {
     match errand {
-        Errand::Short | Errand::Unique(_) | Errand::Late | Errand::Many => "short",
-        Errand::Long | Errand::Keyed(_) | Errand::Limited => "long",
+        Errand::Short | Errand::Unique(_) | Errand::Late => "short",
+        Errand::Long | Errand::Keyed(_) | Errand::Limited | Errand::Many => "long",
         Errand::Failing => "fails",
         Errand::Hanging => "hangs",
     }
 }
 
-/// Options of a task that is never given up: workers die often here, and servers refuse what it writes.
-fn patient() -> TaskOptions {
-    let (first, longest) = (Duration::from_millis(200), Duration::from_secs(2));
-    let mut options = TaskOptions::default().retries(1_000).backoff(first, longest);
+/// Options of a task that is never given up. With faults the defaults do not do: workers die often, and servers refuse writes.
+fn usual(case: &Case) -> TaskOptions {
+    if case.defaults && case.faults.is_empty() {
+        return TaskOptions::default();
+    }
+    let mut options = TaskOptions::default().retries(1_000).backoff(Duration::from_millis(200), BACKOFF);
     options.retry.crashes = 1_000;
     options
 }
 
-fn options(errand: Errand) -> TaskOptions {
-    let options = patient();
+fn options(case: &Case, errand: Errand) -> TaskOptions {
+    let options = usual(case);
     match errand {
         Errand::Keyed(place) => options.key(format!("key{place}")),
         Errand::Limited => options.tenant(LIMITED.0),
         Errand::Unique(place) => options.unique(format!("name{place}"), While::Queued),
         Errand::Hanging => options.time_limit(Duration::from_secs(3)),
-        Errand::Late => options.delay(Duration::from_secs(3)),
+        Errand::Late => options.delay(DELAY),
         _ => options,
     }
 }

@@ -3,6 +3,7 @@
 
 mod errand;
 mod hand;
+mod handlers;
 mod listen;
 mod sink;
 mod worker;
@@ -22,7 +23,7 @@ use crate::case::{Case, End};
 use crate::fault::Climate;
 use crate::history::{Moment, Shared};
 use crate::net::{Door, Net};
-pub(crate) use errand::{LIMITED, TICK};
+pub(crate) use errand::{BACKOFF, DELAY, LIMITED, TICK, kind};
 pub(crate) use hand::view;
 pub(crate) use listen::read;
 use ponos_test_support::Chance;
@@ -139,7 +140,7 @@ impl Player {
         let opened = async {
             let (map, done) = (shop.map("map").await?, shop.map("done").await?);
             let streams = vec![shop.stream("s0").await?, shop.stream("s1").await?];
-            Ok((map, done, streams, shop.stream("asks").await?, errand::pool(&shop).await?))
+            Ok((map, done, streams, shop.stream("asks").await?, errand::pool(&shop, &stage.case).await?))
         };
         match opened.await {
             Ok((map, done, streams, asks, pool)) => {
@@ -178,6 +179,7 @@ impl Player {
     }
 
     pub(crate) async fn close(&self) {
+        self.note_closing();
         self.client.close().await;
     }
 
@@ -206,7 +208,10 @@ impl Player {
                 while tasks.join_next().await.is_some() {}
             }
             Some(End::Closed) => {
-                stage.ends(&format!("closing {}", self.name()), self.client.close()).await;
+                // Its tasks may take their grace, if the server refuses what they write.
+                if timeout(PATIENCE + self.work_options().grace, self.close()).await.is_err() {
+                    stage.wrong(format!("closing {} does not end", self.name()));
+                }
                 let name = self.name();
                 drop(self);
                 let ended = async { while tasks.join_next().await.is_some() {} };

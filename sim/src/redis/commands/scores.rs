@@ -147,7 +147,9 @@ fn range_by_name(call: &mut Call<'_>) -> Answer {
         return Err(Reply::error("ERR min or max not valid string range item"));
     }
     let Some(scores) = scores(call)?.filter(|_| from != "+") else { return Ok(Reply::Array(Vec::new())) };
-    let members = scores.starting_at(from.slice(1..)).skip_while(|(member, _)| from[0] == b'(' && **member == from[1..]);
+    let members = scores
+        .starting_at(from.slice(1..))
+        .skip_while(|(member, _)| from[0] == b'(' && **member == from[1..]);
     let is_inside = |member: &[u8]| to == "+" || (to[0] == b'[' && *member == to[1..]) || *member < to[1..];
     Ok(listed(members.take_while(|(member, _)| is_inside(member)).skip(skipped).take(most), false))
 }
