@@ -12,8 +12,8 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use ponos::pool::{Handlers, Job, Pool, PoolOptions, Resident, TaskOptions, Worker};
 use ponos::{Error, Item, Ponos};
-use ponos_sim::fault::Fault;
-use ponos_sim::net::Net;
+use ponos_sim::fault::{Fault, Trouble};
+use ponos_sim::net::{Net, Weather};
 use ponos_sim::run::stage;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -130,6 +130,22 @@ fn tasks_go_on_soon_after_the_server_has_restarted() {
             timeout(ms(60_000), waits.result()).await.unwrap().unwrap();
             assert!(restart.elapsed() <= ms(500), "seed {seed}: {:?}", restart.elapsed());
             assert_eq!(runs.info().await.unwrap().starts, 1, "it ran on meanwhile");
+        });
+    }
+}
+
+/// Lines without a delay make time stand still for a worker that syncs again and again.
+#[test]
+fn a_worker_waits_quietly_for_its_lease_while_its_resident_is_ready() {
+    for seed in 0..5 {
+        let instant = Fault::Weather(0, Weather { delay: (0, 0), ..Weather::default() }, 20_000);
+        let faults = [(0, instant), (2_000, Fault::Trouble(Trouble::Loading, 7_100))];
+        stage(seed, 1, &faults, async |net| {
+            let (_client, pool) = pool(&net, 0, 5_000).await;
+            let _worker = work(&pool).await;
+            let resident = pool.dispatch("resident", "k", "").await.unwrap();
+            sleep(ms(12_000)).await;
+            assert_eq!(resident.info().await.unwrap().starts, 2, "seed {seed}");
         });
     }
 }

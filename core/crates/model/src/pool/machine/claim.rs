@@ -89,8 +89,10 @@ impl Machine<'_> {
             while let Some(class) = self.store.range(&prefix, &from, 1).pop().and_then(|entry| Class::parse(&entry[1..])) {
                 from = keys::turns(&class.key).then([u8::MAX]);
                 if self.serves(worker, &class) {
-                    // What this worker leaves is for the next idle one.
-                    include(&mut self.touched, &class.key);
+                    // What this worker leaves is for the next idle one. For its own lane that would be itself, without end.
+                    if class.worker.is_none() {
+                        include(&mut self.touched, &class.key);
+                    }
                     candidates.push(Candidate { class, is_foreign: false });
                 }
             }

@@ -8,7 +8,7 @@ local function candidates_of(worker, session, has_rivals)
     while entry do
       local class = parse_class(entry, 2)
       if machine.serves(worker, class) then
-        include(touched, class.key)
+        if not class.worker then include(touched, class.key) end
         candidates[#candidates + 1], is_own[class.key] = class, true
       end
       entry = range(prefix, '1', class.turns .. '\255')[1]
