@@ -50,7 +50,7 @@ bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|rings|calls RO
 	@tools/bench.sh $(ARGS)
 
 soak: ## run the long randomised tests: [ARGS=…]
-	@PONOS_POOL_SEEDS=10000 cargo test --release -p ponos-model whatever_happens_to_nodes
+	@PONOS_POOL_SEEDS=10000 cargo test --release -p ponos-model random_commands
 	@PONOS_KILLS=10 cargo test --release -p ponos --test soon failover:: -- --nocapture
 	@PONOS_QUIET=1 cargo test --release -p ponos --test soon --test pool -- --nocapture handover:: work_goes_on_soon
 	@PONOS_TASKS=1000000 cargo test --release -p ponos --test soon many:: -- --nocapture

@@ -40,10 +40,16 @@ impl Shared {
         }
     }
 
+    /// Reads records. The header is read with them, so that those of a later format are not misread.
     pub(super) async fn get(&self, keys: &[Key]) -> Result<Vec<Option<Bytes>>> {
-        let mut values = Vec::with_capacity(keys.len());
+        let mut values = Vec::with_capacity(keys.len() + 1);
         for keys in keys.chunks(PAGE) {
-            values.extend(self.read(|| self.link.get(keys)).await?);
+            let keys = [keys, &[keys::HEADER.to_vec()]].concat();
+            values.extend(self.read(|| self.link.get(&keys)).await?);
+            let format = values.pop().flatten().and_then(|header| header.first().copied());
+            if let Some(format) = format.filter(|format| *format > FORMAT) {
+                return Err(crate::engine::pool::unreadable(format.into()));
+            }
         }
         Ok(values)
     }

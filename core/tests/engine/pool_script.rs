@@ -79,7 +79,7 @@ fn the_script_of_pools_replies_and_stores_as_the_machine_does() {
     let mut script = Script::load(&server);
     // To read the whole store is slow. After a failure, compare it at each step to find the first difference.
     let interval = setting("PONOS_COMPARE_EVERY", 100);
-    for seed in setting("PONOS_POOL_SEED", 0)..setting("PONOS_POOL_SEEDS", 12) {
+    for seed in setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 12) {
         let _ = server.command(&["FLUSHALL"]);
         let mut traffic = Traffic::new(seed);
         for step in 1..=1_000 {

@@ -76,17 +76,14 @@ async fn the_head_the_batches_and_the_groups_of_a_stream_can_grow() -> Result<()
 }
 
 #[tokio::test]
-async fn the_board_and_the_tasks_of_a_pool_can_grow() -> Result<()> {
+async fn the_records_of_a_pool_can_grow() -> Result<()> {
     let (server, log) = (server(), Log::capture());
     let id = Ponos::open(&server.url()).await?.pool("p").await?.enqueue("k", "x").await?.id();
     lua(
         &server,
-        "each_cell('j', function(key, name)
-          append(key, name, field(1, 'new'))
-          redis.call('HSET', key, 'znew', 'a kind of cell')
-        end)
-        append('ponos:{p}:w:p:b', 'g', field(1, 'kept'))
-        redis.call('HSET', 'ponos:{p}:w:p:b', 'znew', 'kept')",
+        "each_record('^[HCjr]', function(key, name) append(key, name, 'kept') end)
+        redis.call('HSET', RECORDS, 'Znew', 'kept')
+        redis.call('ZADD', 'ponos:{p}:w:p:i', 0, 'Znew')",
     );
     let before = digest(&server, "*");
     let pool = Ponos::open(&server.url()).await?.pool("p").await?;
@@ -94,7 +91,7 @@ async fn the_board_and_the_tasks_of_a_pool_can_grow() -> Result<()> {
     let _worker =
         pool.work(Handlers::new().on("k", async |job: Job| Ok::<_, Error>(text(job.payload())))).await?;
     assert_eq!(soon("the result", pool.task(&id)?.result()).await?, "x");
-    assert_eq!(server.command(&["HMGET", "ponos:{p}:w:p:b", "g", "znew"]).matches("kept").count(), 2);
+    assert_eq!(server.command(&["HMGET", "ponos:{p}:w:p:t", "C", "Znew"]).matches("kept").count(), 2);
     assert!(!has_warned(&log, &[]), "{:?}", log.lines());
     Ok(())
 }

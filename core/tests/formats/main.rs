@@ -29,11 +29,10 @@ local function rewrite_log(log, place, change)
     redis.call('XADD', log, entry[1], name, value)
   end
 end
-local function each_cell(prefix, change)
-  for _, key in ipairs(redis.call('KEYS', 'ponos:{p}:w:p:j*')) do
-    for _, name in ipairs(redis.call('HKEYS', key)) do
-      if string.sub(name, 1, #prefix) == prefix then change(key, name) end
-    end
+local RECORDS = 'ponos:{p}:w:p:t'
+local function each_record(pattern, change)
+  for _, name in ipairs(redis.call('HKEYS', RECORDS)) do
+    if name:gsub('%z', ''):match(pattern) then change(RECORDS, name) end
   end
 end
 ";

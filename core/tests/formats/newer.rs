@@ -10,12 +10,15 @@ use crate::{digest, has_warned, keys, lua, server};
 
 #[track_caller]
 fn assert_refused<T: std::fmt::Debug>(result: Result<T>) {
+    assert_refused_above(2, result);
+}
+
+#[track_caller]
+fn assert_refused_above<T: std::fmt::Debug>(format: u8, result: Result<T>) {
     let error = result.unwrap_err();
     assert_eq!((error.kind(), error.maybe_applied()), (ErrorKind::Invalid, false), "{error}");
-    assert!(
-        error.message().contains("has format 3") && error.message().contains("up to format 2"),
-        "{error}"
-    );
+    let versions = [format!("has format {}", format + 1), format!("up to format {format}")];
+    assert!(versions.iter().all(|version| error.message().contains(version)), "{error}");
 }
 
 #[tokio::test]
@@ -87,16 +90,15 @@ async fn a_newer_pool() -> Result<()> {
     soon("a task", pool.enqueue("k", "x").await?.result()).await?;
     lua(
         &server,
-        "redis.call('HSET', 'ponos:{p}:w:p:b', 'f', '3', 'v', '1')
-        redis.call('HSET', 'ponos:{p}:w:p:n', 'v', '1')
-        redis.call('DEL', 'ponos:{p}:w:p:a')",
+        r"redis.call('HSET', RECORDS, 'H', '\4 in another layout') redis.call('DEL', 'ponos:{p}:w:p:h')",
     );
     let before = digest(&server, "*");
-    assert_refused(late.pool("p").await);
-    assert_refused(pool.enqueue("k", "y").await);
-    assert_refused(task.cancel().await);
-    assert_refused(pool.workers().await);
-    until("the worker warns", async || Ok::<_, Error>(has_warned(&log, &["pool=\"p\"", "format 3"]))).await?;
+    assert_refused_above(3, late.pool("p").await);
+    assert_refused_above(3, pool.enqueue("k", "y").await);
+    assert_refused_above(3, task.cancel().await);
+    assert_refused_above(3, task.info().await);
+    assert_refused_above(3, pool.workers().await);
+    until("the worker warns", async || Ok::<_, Error>(has_warned(&log, &["pool=\"p\"", "format 4"]))).await?;
     assert_eq!(digest(&server, "*"), before);
 
     tokio::time::timeout(Duration::from_secs(30), running.close()).await.expect("the worker can be closed");

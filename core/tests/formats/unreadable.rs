@@ -179,21 +179,21 @@ async fn tasks_and_schedules_of_a_pool() -> Result<()> {
     pool.schedule("yearly", year, "k", "x", ScheduleOptions::default()).await?;
     lua(
         &server,
-        "each_cell('jtorn', function(key, name) redis.call('HSET', key, name, '?') end)
-        each_cell('jnewer', function(key, name) append(key, name, field(200, '')) end)
-        each_cell('s', function(key, name) redis.call('HSET', key, name, '?') end)",
+        "each_record('^jt.torn', function(key, name) redis.call('HSET', key, name, '?') end)
+        each_record('^jt.newer', function(key, name) redis.call('HSET', key, name, 'Z' .. redis.call('HGET', key, name):sub(2)) end)
+        each_record('^S', function(key, name) redis.call('HSET', key, name, '?') end)",
     );
     let _worker = pool.work(Handlers::new().on("k", async |_: Job| Ok::<_, Error>(()))).await?;
     soon("a task beside them", good.result()).await?;
     soon("a new task", add("new").await?.result()).await?;
     for task in [torn, newer] {
-        assert!(has_warned(&log, &["pool=\"p\"", &task.id()]), "{:?}", log.lines());
+        until("a warning", async || Ok::<_, Error>(has_warned(&log, &["pool=\"p\"", &task.id()]))).await?;
         assert!(task.info().await.unwrap_err().message().contains("cancel it"));
         task.cancel().await?;
         assert_eq!(task.info().await.unwrap_err().kind(), ErrorKind::NotFound);
     }
-    assert!(has_warned(&log, &["pool=\"p\"", "the schedule \"yearly\""]), "{:?}", log.lines());
     assert!(pool.schedules().await?.is_empty());
+    assert!(has_warned(&log, &["pool=\"p\"", "the schedule \"yearly\""]), "{:?}", log.lines());
     pool.unschedule("yearly").await?;
     assert_eq!(pool.schedule_info("yearly").await.unwrap_err().kind(), ErrorKind::NotFound);
     Ok(())
@@ -205,14 +205,13 @@ async fn a_resident_does_not_start_without_its_inbox() -> Result<()> {
     let pool = Ponos::open(&server.url()).await?.pool_with("p", PoolOptions::default().slots(1)).await?;
     let resident = pool.dispatch("r", "key", "").await?;
     pool.notify("key", "message").await?;
-    lua(&server, "each_cell('i', function(key, name) append(key, name, field(200, '')) end)");
-    let stay = async |_: Resident| std::future::pending::<Result<()>>().await;
+    lua(&server, "each_record('^q.*tx$', function(key, name) redis.call('HSET', key, name, '?') end)");
+    let stay = async |_: Resident| -> Result<()> { panic!("it has started") };
     let _worker =
         pool.work(Handlers::new().resident("r", stay).on("k", async |_: Job| Ok::<_, Error>(()))).await?;
     soon("a later task", pool.enqueue("k", "x").await?.result()).await?;
-    assert!(has_warned(&log, &[&resident.id()]), "{:?}", log.lines());
-    assert_eq!(resident.info().await?.starts, 0);
-    resident.cancel().await?;
+    assert!(soon("its end", resident.result()).await.unwrap_err().message().contains("is damaged"));
+    until("a warning", async || Ok::<_, Error>(has_warned(&log, &[&resident.id(), "dead letter"]))).await?;
     assert_ne!(pool.dispatch("r", "key", "").await?.id(), resident.id());
     Ok(())
 }

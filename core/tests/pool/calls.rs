@@ -352,14 +352,8 @@ async fn a_task_can_wait_for_others_and_be_ended_by_somebody_else() {
             (pool.complete(&token, Ok("by hand".into())).await, pool.complete(&token, Ok("".into())).await);
         assert!(both.0.is_ok() && both.1.is_err_and(|error| error.kind() == ErrorKind::Conflict));
         assert_eq!((first.result().await?, second.result().await?), ("by hand".into(), "then".into()));
-        // A key may belong to the slot of the first task by chance; ten do not.
-        let mut refused = 0;
-        for key in 0..10 {
-            let options = TaskOptions::default().key(key.to_string()).after(&first);
-            let elsewhere = pool.enqueue_with("echo", "", options).await;
-            refused += usize::from(elsewhere.is_err_and(|error| error.kind() == ErrorKind::Invalid));
-        }
-        assert!(refused > 0, "a task waits only for others of its slot");
+        let keyed = pool.enqueue_with("echo", "keyed", TaskOptions::default().key("k").after(&first)).await?;
+        assert_eq!(keyed.result().await?, "keyed");
         client.close().await;
         Ok(())
     })

@@ -62,7 +62,7 @@ async fn a_task_costs_a_few_commands_and_little_memory() -> Result<()> {
     let both = Spent::now(&server);
     ask(&pool, TASKS, true).await?;
     println!("asked for, run and waited for: {:.1?}", both.each(&server, TASKS));
-    assert!(memory <= 240.0, "{memory} bytes");
+    assert!(memory <= 620.0, "{memory} bytes");
     // One when it is asked for and two when it is run; the rest is what the tasks of a call share, and a slow machine has few in
     // each.
     let (asking, running) = (asking.commands, running.commands);

@@ -81,8 +81,8 @@ async fn a_worker_that_was_stopped_for_a_while_writes_nothing_over_what_others_d
     let _worker = pool.work(Handlers::new().on("hold", hold)).await?;
     until("another has it", async || Ok::<_, Error>(task.info().await?.progress == "new")).await?;
     victim.resume();
-    // The other joins again, and says so on the board, when it has stopped all that it did.
-    let joined = async || Ok::<_, Error>(server.command(&["ZCARD", "ponos:{p}:w:p:a"]) == ":2\r\n");
+    // The other joins again when it has stopped all that it did.
+    let joined = async || Ok::<_, Error>(server.command(&["ZCARD", "ponos:{p}:w:p:h"]) == ":2\r\n");
     until("it has joined again", joined).await?;
     let info = task.info().await?;
     assert_eq!((&*info.progress, info.starts, info.crashes), (&b"new"[..], 2, 1));

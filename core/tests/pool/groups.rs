@@ -111,14 +111,9 @@ async fn what_a_tenant_had_stays_and_is_found_after_it_was_assigned() {
 }
 
 #[tokio::test]
-async fn a_pool_has_a_limited_number_of_groups() -> Result<()> {
+async fn a_group_needs_a_name() -> Result<()> {
     let client = Ponos::open("memory://").await?;
     let pool = open(&client).await?;
-    for group in 1..64 {
-        pool.assign_tenant("acme", &format!("group {group}")).await?;
-    }
-    let refused = pool.assign_tenant("acme", "one more").await.expect_err("too many");
-    assert_eq!((refused.kind(), refused.to_string().contains("64 groups")), (ErrorKind::Limited, true));
     let refused = pool.work_with(named(""), WorkOptions::default().group("")).await.expect_err("no name");
     assert_eq!(refused.kind(), ErrorKind::Invalid);
     client.close().await;

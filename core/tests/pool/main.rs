@@ -10,13 +10,20 @@ mod limits;
 mod misuse;
 mod moves;
 mod odd_servers;
+mod options;
+mod queue;
 mod recovery;
 mod residents;
 mod running;
+mod scale;
 mod steps;
 mod stopped;
+mod tenants;
 
-use ponos::Result;
+use std::time::Duration;
+
+use ponos::pool::{Handlers, Job};
+use ponos::{Error, Result};
 use ponos_test_support::{RedisServer, soon};
 
 /// Runs a story on every engine, with a URL of its own.
@@ -26,4 +33,19 @@ async fn everywhere<F: Future<Output = Result<()>>>(story: impl Fn(String) -> F)
         let told = soon("the story", story(url.clone())).await;
         assert!(told.is_ok(), "{url}: {told:?}");
     }
+}
+
+/// A handler of this kind that takes so many milliseconds as its payload says, and the jobs that it has started.
+#[allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
+fn sleepers(kind: &str) -> (Handlers, tokio::sync::mpsc::UnboundedReceiver<Job>) {
+    let (tell, started) = tokio::sync::mpsc::unbounded_channel();
+    let sleep = move |job: Job| {
+        let time = Duration::from_millis(String::from_utf8_lossy(job.payload()).parse().unwrap_or(0));
+        drop(tell.send(job));
+        async move {
+            tokio::time::sleep(time).await;
+            Ok::<_, Error>(())
+        }
+    };
+    (Handlers::new().on(kind, sleep), started)
 }

@@ -191,7 +191,6 @@ async fn handlers_that_panic_or_never_end_stop_nobody_else() {
         for task in [&task, &resident] {
             until("it runs", async || Ok::<_, Error>(task.info().await?.state == TaskState::Running)).await?;
         }
-        pool.stop("k").await?; // it does not care
         assert_eq!(pool.enqueue("work", "").await?.result().await?, "done");
         soon("the end of the worker", worker.close()).await;
         for task in [task, resident] {

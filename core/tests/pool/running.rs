@@ -5,7 +5,7 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos::pool::{
-    BatchOptions, Handlers, Job, Limit, Pool, PoolOptions, TaskOptions, Whose, WorkOptions, Worker,
+    BatchOptions, Handlers, Job, KindOptions, Limit, Pool, PoolOptions, TaskOptions, Whose, WorkOptions, Worker,
 };
 use ponos::{Error, ErrorKind, Ponos, Result};
 use ponos_test_support::{RedisServer, until};
@@ -41,7 +41,7 @@ async fn a_run_that_is_over_adds_no_child() {
     .await;
 }
 
-/// The worker does not know yet that it has lost its slot: only the server can refuse the child.
+/// The worker does not know yet that it was evicted: only the server can refuse the child.
 #[tokio::test]
 async fn a_worker_that_was_taken_for_dead_adds_no_child() -> Result<()> {
     let server = RedisServer::start();
@@ -51,8 +51,8 @@ async fn a_worker_that_was_taken_for_dead_adds_no_child() -> Result<()> {
     pool.enqueue("hold", "").await?;
     let job = jobs.recv().await.expect("it runs");
     job.progress("its start is written").await?;
-    let member = format!("m{:016x}", pool.workers().await?[0].id);
-    assert_eq!(server.command(&["HDEL", "ponos:{p}:w:p:b", &member]), ":1\r\n");
+    let evict = "for _, worker in ipairs(redis.call('ZRANGE', KEYS[1], 0, -1)) do return redis.call('HDEL', KEYS[2], 'w' .. worker) end";
+    assert_eq!(server.command(&["EVAL", evict, "2", "ponos:{p}:w:p:h", "ponos:{p}:w:p:t"]), ":1\r\n");
     let child = job.enqueue("child", "", TaskOptions::default()).await;
     assert_eq!(child.expect_err("it is no member").kind(), ErrorKind::Fenced);
     assert!(pool.counts().await?.iter().all(|count| count.whose != Whose::Kind("child".into())));
@@ -101,9 +101,11 @@ async fn others_take_over_from_an_event_loop_that_stays_blocked_and_it_joins_aga
         let pool = Ponos::open(&url).await?.pool_with("p", options).await?;
         let mut options = WorkOptions::default();
         (options.max_blocked, options.grace) = (Duration::from_secs(1), Duration::from_secs(3_600));
-        let blocked = pool.work_hosted(vec![("work".into(), 0..=0)], options).await?;
+        let blocked = pool.work_hosted(vec![("work".into(), 0..=0, KindOptions::default())], options).await?;
         let task = pool.enqueue("work", "").await?;
-        task.started(Duration::from_secs(20)).await?;
+        while blocked.fetch(1).is_some_and(|fetched| fetched.jobs.is_empty()) {
+            blocked.ready().await;
+        }
         let _other =
             pool.work(Handlers::new().on("work", async |_: Job| Ok::<_, Infallible>("other"))).await?;
         assert_eq!(task.result().await?, "other");

@@ -1,4 +1,4 @@
-//! Very many tasks wait, and a tenth of them run on a worker that is killed: all run, and no call keeps the server busy for long.
+//! Very many tasks wait: a new worker starts at once, all run though a worker is killed, and no call keeps the server busy for long.
 #![allow(clippy::print_stdout, reason = "it says what it measures")]
 
 use std::convert::Infallible;
@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use ponos::pool::{BatchOptions, Handlers, Job, Pool, PoolOptions, WorkOptions};
+use ponos::pool::{BatchOptions, Handlers, Job, Pool, PoolOptions, Task, TaskState, WorkOptions};
 use ponos::{Error, Ponos, Result};
 use ponos_test_support::{RedisServer, Victim, until};
 
@@ -34,6 +34,27 @@ fn prefer(server: &RedisServer) -> bool {
         .is_ok_and(|status| status.success())
 }
 
+/// A server that logs its slow calls, and whether it has priority.
+struct Watched(RedisServer, bool);
+
+impl Watched {
+    fn start() -> Self {
+        let server = RedisServer::with(&["--slowlog-log-slower-than", SLOW, "--slowlog-max-len", "100000"]);
+        let has_priority = tasks().1 && prefer(&server);
+        Self(server, has_priority)
+    }
+
+    fn assert_no_slow_calls(&self) {
+        let (tasks, is_alone) = tasks();
+        let slow = self.0.command(&["SLOWLOG", "LEN"]);
+        let slow: usize = slow.trim_matches([':', '\r', '\n']).parse().expect("a number");
+        println!("{slow} calls took more than {SLOW} us");
+        // Beside other tests the server itself has to wait.
+        let interrupted = if self.1 { 0 } else { tasks / 10_000 };
+        assert!(!is_alone || slow <= interrupted, "{}", self.0.command(&["SLOWLOG", "GET", "3"]));
+    }
+}
+
 async fn open(client: &Ponos) -> Result<Pool> {
     client.pool_with("p", PoolOptions::default().lease(Duration::from_secs(2))).await
 }
@@ -53,15 +74,11 @@ async fn runs_them_for_ever() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
     let _alone = ALONE.lock().await;
-    let (tasks, is_alone) = tasks();
-    let server = RedisServer::start();
-    for (name, value) in [("slowlog-log-slower-than", SLOW), ("slowlog-max-len", "100000")] {
-        assert_eq!(server.command(&["CONFIG", "SET", name, value]), "+OK\r\n");
-    }
-    let has_priority = is_alone && prefer(&server);
-    let client = Ponos::open(&server.url()).await?;
+    let (tasks, _) = tasks();
+    let server = Watched::start();
+    let client = Ponos::open(&server.0.url()).await?;
     let pool = open(&client).await?;
-    let victim = Victim::start("many::runs_them_for_ever", &server.url());
+    let victim = Victim::start("many::runs_them_for_ever", &server.0.url());
     until("it works", async || Ok::<_, Error>(!pool.workers().await?.is_empty())).await?;
     let numbers: Vec<String> = (0..tasks).map(|number| number.to_string()).collect();
     for step in numbers.chunks(STEP) {
@@ -95,14 +112,51 @@ async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
     worker.close().await;
     let again = runs.iter().filter(|runs| runs.load(Ordering::Relaxed) != 1).count();
     assert_eq!(again, 0, "each runs once: the worker that died had not ended any");
-    let slow = server.command(&["SLOWLOG", "LEN"]);
-    let slow: usize = slow.trim_matches([':', '\r', '\n']).parse().expect("a number");
-    println!(
-        "{tasks} tasks ran {took:.1?} after their worker had died; {slow} calls took more than {SLOW} us"
-    );
-    // Beside other tests the server itself has to wait.
-    let interrupted = if has_priority { 0 } else { tasks / 10_000 };
-    assert!(!is_alone || slow <= interrupted, "{slow} calls kept the server busy for long");
+    println!("{tasks} tasks ran {took:.1?} after their worker had died");
+    server.assert_no_slow_calls();
     client.close().await;
+    Ok(())
+}
+
+#[tokio::test]
+#[ignore = "run by others, to be killed"]
+async fn runs_a_few() -> Result<()> {
+    let pool = open(&Ponos::open(&Victim::url()).await?).await?;
+    let _worker = pool.work(Handlers::new().on("count", |_: Job| std::future::pending::<Result<()>>())).await?;
+    std::future::pending().await
+}
+
+/// How long a new process takes until it runs this task, and its memory in bytes when it has worked for a second.
+async fn start_worker(url: &str, first: &Task) -> Result<(Duration, usize)> {
+    let (began, victim) = (Instant::now(), Victim::start("many::runs_a_few", url));
+    first.started(Duration::from_secs(30)).await?;
+    let took = began.elapsed();
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    Ok((took, victim.peak_memory()))
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_worker_starts_at_once_and_holds_nothing_of_what_waits_or_has_ended() -> Result<()> {
+    let _alone = ALONE.lock().await;
+    let ((tasks, is_alone), server, empty) = (tasks(), Watched::start(), RedisServer::start());
+    let only = open(&Ponos::open(&empty.url()).await?).await?.enqueue("count", "").await?;
+    let (_, least) = start_worker(&empty.url(), &only).await?;
+    let pool = open(&Ponos::open(&server.0.url()).await?).await?;
+    let echo = Handlers::new().on("echo", async |job: Job| Ok::<_, Error>(job.payload().to_vec()));
+    let worker = pool.work_with(echo, WorkOptions::default().keep_done(tasks, Duration::from_secs(3_600))).await?;
+    let (first, payloads) = (pool.enqueue("count", "").await?, vec![vec![7; 100]; STEP]);
+    for step in 0..tasks / STEP {
+        pool.enqueue_many("count", payloads.clone(), BatchOptions::default()).await?;
+        if step % 10 == 0 {
+            pool.enqueue_many("echo", payloads.clone(), BatchOptions::default()).await?.tasks[STEP - 1].result().await?;
+        }
+    }
+    worker.close().await;
+    assert_eq!(pool.tasks(TaskState::Done, tasks).await?.len(), tasks / 10);
+    let (took, memory) = start_worker(&server.0.url(), &first).await?;
+    println!("beside {tasks} tasks a new worker ran one after {took:.1?}, with {memory} bytes; {least} on an empty pool");
+    assert!(memory <= least + 20_000_000, "{memory} bytes, and {least} on an empty pool");
+    assert!(!is_alone || took < Duration::from_secs(1), "{took:?}");
+    server.assert_no_slow_calls();
     Ok(())
 }

@@ -15,7 +15,7 @@ use tracing::Instrument;
 use super::inbox::Mail;
 use super::job::{Done, Job};
 use super::runner::{Runner, State};
-use crate::error::Result;
+use crate::error::{ErrorKind, Result};
 use crate::model::call::CancelLevel;
 use crate::model::pool::command::{Claim, Claimed, End};
 use crate::model::pool::keys::{self, Fields, part};
@@ -230,8 +230,12 @@ impl Runner {
 
     /// Calls the handler, and waits for the writes that it has begun.
     async fn call(self: &Arc<Self>, run: &Arc<Run>) -> Outcome {
-        if (run.task.head.has_parts || run.task.is_resident()) && Box::pin(self.load(run)).await.is_err() {
-            return Outcome::Unstarted;
+        if run.task.head.has_parts || run.task.is_resident() {
+            match Box::pin(self.load(run)).await.map_err(|error| error.kind()) {
+                Ok(()) => {}
+                Err(ErrorKind::Internal) => return Outcome::GiveUp(unreadable(&run.task.id).message().to_owned()),
+                Err(_) => return Outcome::Unstarted,
+            }
         }
         let job = Job::new(self.clone(), run.clone());
         let mut handler = pin!(caught(async { self.handlers.call(job).await }).instrument(span("pool.work", self.pool.name())));

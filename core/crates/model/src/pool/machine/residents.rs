@@ -23,8 +23,9 @@ fn message(task: &Task, number: u64) -> Key {
 }
 
 impl Machine<'_> {
-    fn inbox(&self, task: &Task) -> Inbox {
-        self.record(&keys::parts(task).then(part::INBOX)).unwrap_or_default()
+    /// Nothing if it is damaged: to take it for empty would lose messages in silence.
+    fn inbox(&self, task: &Task) -> Option<Inbox> {
+        self.get(&keys::parts(task).then(part::INBOX)).map_or_else(|| Some(Inbox::default()), Inbox::decode)
     }
 
     fn save_inbox(&mut self, task: &mut Task, inbox: &Inbox) {
@@ -34,7 +35,7 @@ impl Machine<'_> {
 
     /// Whether it is a resident that was asked to stop, and has no messages left.
     pub(super) fn has_stopped(&self, task: &Task) -> bool {
-        task.is_resident() && Some(self.inbox(task)).is_some_and(|inbox| inbox.stopping && inbox.first == inbox.next)
+        task.is_resident() && self.inbox(task).is_some_and(|inbox| inbox.stopping && inbox.first == inbox.next)
     }
 
     pub(super) fn post(&mut self, post: &Post) -> Reply {
@@ -42,7 +43,8 @@ impl Machine<'_> {
             return reply;
         }
         let Some(mut task) = self.get(&post.resident).and_then(|id| self.task(id)) else { return NOT_FOUND };
-        let (mut inbox, size) = (self.inbox(&task), post.message.len() as u64);
+        let Some(mut inbox) = self.inbox(&task) else { return Reply::Unreadable(0) };
+        let size = post.message.len() as u64;
         if post.stop {
             inbox.stopping = true;
         } else if inbox.stopping {
@@ -69,7 +71,7 @@ impl Machine<'_> {
 
     pub(super) fn receive(&mut self, receive: &Receive) -> Reply {
         let Some(mut task) = self.claimed(&receive.claim, State::Running) else { return FENCED };
-        let mut inbox = self.inbox(&task);
+        let Some(mut inbox) = self.inbox(&task) else { return Reply::Unreadable(0) };
         if std::mem::take(&mut inbox.signalled) {
             self.save_inbox(&mut task, &inbox);
         }
@@ -88,7 +90,7 @@ impl Machine<'_> {
 
     pub(super) fn accept(&mut self, accept: &Accept) -> Reply {
         let Some(mut task) = self.claimed(&accept.claim, State::Running) else { return FENCED };
-        let mut inbox = self.inbox(&task);
+        let Some(mut inbox) = self.inbox(&task) else { return Reply::Unreadable(0) };
         let first = inbox.first + u64::from(accept.messages);
         if accept.turn != inbox.turns || first > inbox.next {
             return CONFLICT;

@@ -144,7 +144,7 @@ end
 
 local function add_tasks(add, is_limited)
   local spec = spec_of(add.spec)
-  if not spec then return '\10\0' end
+  if not spec then return DAMAGED end
   local task = new_task(spec, add.deadline)
   local reply = check(add, task, is_limited)
   if reply then return reply end

@@ -24,7 +24,7 @@ commands[1] = function(command)
     put('C', sub(command, 3))
   end
   local slots, lease, codec = record('>I4I8I2c0', get('C'))
-  return slots and pack('>BBI4I8', 2, header.migrating, slots, lease) .. name(codec) or '\10\0'
+  return slots and pack('>BBI4I8', 2, header.migrating, slots, lease) .. name(codec) or DAMAGED
 end
 
 commands[17] = function(command)

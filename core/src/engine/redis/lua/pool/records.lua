@@ -9,7 +9,7 @@ local RUNS, ENDED = { [RUNNING] = 1, [OPEN] = 1 }, { [DONE] = true, [CANCELLED] 
 local FAILED, CRASHED, EXPIRED, PREDECESSOR = 0, 1, 2, 3
 local SHARED, ORDERED, KEYED, RESIDENT = 0, 1, 2, 3
 local SUSPECTS, RESIDENTS, CLAIMS = 16, 200, 128
-local OK, FENCED, CONFLICT, NOT_FOUND = '\0', '\5', '\6', '\7'
+local OK, FENCED, CONFLICT, NOT_FOUND, DAMAGED = '\0', '\5', '\6', '\7', '\10\0'
 
 local now, header = tonumber(ARGV[2]), { format = 0 }
 -- The functions that more than one file calls.

@@ -1,11 +1,9 @@
 -- The twin of model/pool/machine/residents.rs.
 
 local function inbox_of(task)
-  local from, next, bytes, turns, stopping, signalled = record('>I8I8I8I8BB', get(parts_of(task) .. 'tx'))
-  return {
-    first = from or 0, next = next or 0, bytes = bytes or 0, turns = turns or 0, stopping = stopping or 0,
-    signalled = signalled or 0,
-  }
+  local stored = get(parts_of(task) .. 'tx') or string.rep('\0', 34)
+  local from, next, bytes, turns, stopping, signalled = record('>I8I8I8I8BB', stored)
+  return from and { first = from, next = next, bytes = bytes, turns = turns, stopping = stopping, signalled = signalled }
 end
 
 local function encode_inbox(inbox)
@@ -30,6 +28,7 @@ commands[9] = function(command)
   local task = id and task_by(id)
   if reply or not task then return reply or NOT_FOUND end
   local inbox = inbox_of(task)
+  if not inbox then return DAMAGED end
   if stop == 1 then
     inbox.stopping = 1
   elseif inbox.stopping == 1 then
@@ -57,6 +56,7 @@ commands[10] = function(command)
   local task = claimed(id, fence, RUNNING)
   if not task then return FENCED end
   local inbox, messages, bytes = inbox_of(task), {}, 0
+  if not inbox then return DAMAGED end
   if inbox.signalled == 1 then
     inbox.signalled = 0
     save_inbox(task, inbox)
@@ -76,6 +76,7 @@ commands[11] = function(command)
   local task = claimed(id, fence, RUNNING)
   if not task then return FENCED end
   local inbox = inbox_of(task)
+  if not inbox then return DAMAGED end
   if turn ~= inbox.turns or inbox.first + messages > inbox.next then return CONFLICT end
   for each = inbox.first, inbox.first + messages - 1 do delete_listed(message_of(task, each)) end
   inbox.first, inbox.turns, inbox.bytes = inbox.first + messages, inbox.turns + 1, max(0, inbox.bytes - bytes)

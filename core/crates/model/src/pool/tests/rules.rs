@@ -1,0 +1,191 @@
+//! Which task starts next, and where.
+
+use bytes::Bytes;
+
+use super::super::command::{Add, Claim, Command, End, Ending, Keep, Leave, Notice, Open, Reply, Sync};
+use super::super::keys;
+use super::super::limit::{Limit, Rate};
+use super::super::machine::{Applied, apply};
+use super::super::records::{Member, Routing, SUSPECTS, Served, Session, Settings, Spec, State};
+use super::super::traffic::Traffic;
+use super::super::wire::Wire;
+use super::super::{NEVER, WorkerId};
+
+struct Pool(Traffic);
+
+fn spec() -> Spec {
+    Spec { kind: "kind".into(), at_once: 1, crashes: 5, ..Spec::default() }
+}
+
+fn of(tenant: &str) -> Spec {
+    Spec { tenant: tenant.into(), ..spec() }
+}
+
+impl Pool {
+    /// A pool with the workers 1, 2 and so on.
+    fn new(workers: u64) -> Self {
+        let mut pool = Self(Traffic::new(0));
+        pool.apply(Command::Open(Open { migrating: false, settings: Settings { slots: 4, lease: 5_000, codec: "json".into() } }));
+        (1..=workers).for_each(|worker| pool.join(worker));
+        pool
+    }
+
+    fn apply(&mut self, command: Command) -> Applied {
+        apply(&mut self.0.store, self.0.now, &[&command])
+    }
+
+    fn join(&mut self, worker: WorkerId) {
+        let kinds = vec![Served { kind: "kind".into(), lowest: 0, highest: 0 }];
+        self.apply(Command::Join((worker, Member { group: "default".into(), weight: 1, kinds })));
+        self.apply(self.0.route());
+    }
+
+    /// Adds a task for each word.
+    fn add(&mut self, spec: &Spec, ids: &str) -> Vec<Notice> {
+        let tasks = ids.split(' ').map(|id| (id.into(), Bytes::new())).collect();
+        self.apply(Command::Add(Add { spec: spec.encode(), tasks, ..Add::default() })).notices
+    }
+
+    fn limit(&mut self, name: keys::Key, limit: Limit) {
+        self.apply(Command::Limit((name.into(), limit.bounds())));
+    }
+
+    fn end(&self, id: &str) -> End {
+        let fence = self.0.task(id.into()).expect("it exists").head.fence;
+        End { claim: Claim { id: id.into(), fence }, ending: Ending::Done, ..End::default() }
+    }
+
+    /// The ids that a worker claims after these ends.
+    fn sync(&mut self, worker: WorkerId, room: u32, ends: Vec<End>) -> String {
+        let number = self.0.record::<Session>(&keys::session(worker)).expect("a member").number + 1;
+        let (keep_done, keep_dead) = (Keep { count: 99, age: NEVER }, Keep { count: 99, age: NEVER });
+        let sync = Sync { worker, number, room, suspects: SUSPECTS, keep_done, keep_dead, ends, ..Sync::default() };
+        let Reply::Synced(synced) = self.apply(Command::Sync(sync)).replies.remove(0) else { panic!("it is refused") };
+        synced.claimed.iter().map(|task| task.id.as_str()).collect::<Vec<_>>().join(" ")
+    }
+
+    fn claim(&mut self, worker: WorkerId, room: u32) -> String {
+        self.sync(worker, room, Vec::new())
+    }
+
+    fn state(&self, id: &str) -> State {
+        self.0.task(id.into()).expect("it exists").head.state
+    }
+}
+
+#[test]
+fn tasks_start_by_priority_and_then_in_order_on_whichever_worker_asks() {
+    let mut pool = Pool::new(2);
+    pool.add(&spec(), "c b a");
+    pool.add(&Spec { priority: 1, ..spec() }, "z y");
+    assert_eq!([pool.claim(2, 1), pool.claim(1, 2), pool.claim(2, 9)], ["z", "y c", "b a"]);
+}
+
+#[test]
+fn half_a_minute_of_waiting_is_worth_one_level_of_priority() {
+    let mut pool = Pool::new(1);
+    pool.add(&spec(), "old");
+    for (wait, id) in [(29_000, "before"), (2_000, "behind")] {
+        pool.0.now += wait;
+        pool.add(&Spec { priority: 1, ..spec() }, id);
+    }
+    assert_eq!(pool.claim(1, 9), "before old behind");
+}
+
+#[test]
+fn tenants_take_turns_by_their_shares_across_workers() {
+    let mut pool = Pool::new(2);
+    pool.limit(keys::tenant_limit("a"), Limit { weight: 2, ..Limit::default() });
+    pool.add(&of("a"), "a1 a2 a3 a4 a5");
+    pool.add(&Spec { priority: 9, ..of("b") }, "b1 b2 b3");
+    assert_eq!([pool.claim(1, 1), pool.claim(2, 3), pool.claim(1, 9)], ["a1", "a2 b1 a3", "a4 b2 a5 b3"]);
+}
+
+#[test]
+fn a_new_task_wakes_one_idle_worker_and_that_one_wakes_the_next() {
+    let mut pool = Pool::new(3);
+    (1..=3).for_each(|worker| drop(pool.claim(worker, 1)));
+    assert_eq!(pool.add(&spec(), "a b"), [Notice::Wake(1), Notice::Standby(2)]);
+    assert_eq!(pool.claim(1, 1), "a");
+    assert_eq!(pool.add(&spec(), "c"), [Notice::Wake(3)], "the second was woken for b");
+}
+
+#[test]
+fn a_task_that_one_limit_blocks_takes_no_room_of_another() {
+    let mut pool = Pool::new(2);
+    pool.limit(keys::kind_limit("kind"), Limit { running: Some(3), ..Limit::default() });
+    pool.limit(keys::tenant_limit("a"), Limit { running: Some(1), ..Limit::default() });
+    pool.add(&of("a"), "a1 a2");
+    pool.add(&of("b"), "b1 b2 b3");
+    assert_eq!([pool.claim(1, 9), pool.claim(2, 9)], ["a1 b1 b2", ""]);
+    assert_eq!(pool.sync(1, 9, vec![pool.end("b1")]), "b3");
+    assert_eq!(pool.sync(1, 9, vec![pool.end("a1")]), "a2");
+}
+
+#[test]
+fn a_rate_spaces_starts_evenly_after_its_burst() {
+    for (burst, wanted) in [(1, ["a", "", "b", "c"]), (2, ["a b", "", "c", "d"])] {
+        let mut pool = Pool::new(1);
+        pool.limit(keys::kind_limit("kind"), Limit { rate: Some(Rate { count: 10, per: 1_000, burst }), ..Limit::default() });
+        pool.add(&spec(), "a b c d e");
+        let starts = [0, 50, 50, 100].map(|wait| {
+            pool.0.now += wait;
+            pool.claim(1, 9)
+        });
+        assert_eq!(starts, wanted);
+    }
+}
+
+#[test]
+fn a_key_moves_between_its_tasks_and_no_running_task_is_touched() {
+    let mut pool = Pool::new(1);
+    pool.add(&Spec { routing: Routing::Keyed, key: "k".into(), ..spec() }, "a b");
+    assert_eq!(pool.claim(1, 9), "a");
+    pool.join(2);
+    pool.apply(Command::Drain(1));
+    pool.apply(pool.0.route());
+    assert_eq!((pool.claim(2, 9), pool.state("a")), (String::new(), State::Running));
+    assert_eq!([pool.sync(1, 9, vec![pool.end("a")]), pool.claim(2, 9)], ["", "b"]);
+}
+
+#[test]
+fn a_handler_that_lingers_keeps_its_key_until_it_returns() {
+    let mut pool = Pool::new(2);
+    pool.add(&Spec { routing: Routing::Ordered, key: "k".into(), ..spec() }, "a b");
+    assert_eq!(pool.claim(1, 9), "a");
+    let end = End { ending: Ending::GiveUp, lingers: true, ..pool.end("a") };
+    let shadow = super::super::task::shadow(end.claim.fence);
+    assert_eq!([pool.sync(1, 0, vec![end]), pool.claim(2, 9)], ["", ""]);
+    assert_eq!([pool.sync(1, 0, vec![pool.end(&shadow)]), pool.claim(2, 9)], ["", "b"]);
+}
+
+#[test]
+fn only_the_task_that_kills_its_workers_becomes_a_dead_letter() {
+    let mut pool = Pool::new(0);
+    let others: Vec<_> = (0..60).map(|number| format!("t{number}")).collect();
+    pool.add(&spec(), &format!("poison {}", others.join(" ")));
+    for worker in 1..99 {
+        pool.join(worker);
+        let claimed = pool.claim(worker, 99);
+        let is_killed = claimed.split(' ').any(|id| id == "poison");
+        if !is_killed {
+            pool.sync(worker, 0, claimed.split_terminator(' ').map(|id| pool.end(id)).collect());
+        }
+        pool.apply(Command::Leave(Leave { worker, beat: NEVER, crashed: is_killed }));
+    }
+    assert_eq!(pool.state("poison"), State::Dead);
+    assert!(others.iter().all(|id| pool.state(id) == State::Done));
+}
+
+#[test]
+fn fences_rise_also_after_the_engine_has_lost_writes() {
+    let mut pool = Pool::new(1);
+    pool.add(&spec(), "a");
+    let saved = pool.0.store.clone();
+    pool.claim(1, 1);
+    let lost = pool.end("a");
+    (pool.0.store, pool.0.now) = (saved, pool.0.now + 1);
+    pool.claim(1, 1);
+    assert!(pool.end("a").claim.fence > lost.claim.fence);
+    assert_eq!(pool.apply(Command::End(lost)).replies, [Reply::Fenced(())]);
+}
