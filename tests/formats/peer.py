@@ -1,4 +1,4 @@
-"""One of two processes that share maps, a stream and a pool: `peer.py URL NAME OTHER`. Prints what it saw, as JSON."""
+"""One of two processes that share maps and a stream: `peer.py URL NAME`. Prints what it saw, as JSON."""
 
 import asyncio
 import json
@@ -30,11 +30,11 @@ async def write(name: str, totals: Any, names: Any, stream: Any) -> None:
         await stream.publish("t", "a duplicate", **options)
 
 
-async def main(url: str, name: str, other: str) -> dict[str, Any]:
+async def main(url: str, name: str) -> dict[str, Any]:
     async with ponos.open(url) as client:
         shop = client.scope("shop")
         totals, names = await shop.map("totals", codec=ponos.json), await shop.map("names", codec=ponos.text)
-        stream, pool = await shop.stream("both", codec=ponos.text), await shop.pool("both", codec=ponos.text)
+        stream = await shop.stream("both", codec=ponos.text)
         consumed = 0
 
         async def consume(sink: Any) -> None:
@@ -43,13 +43,9 @@ async def main(url: str, name: str, other: str) -> dict[str, Any]:
                 await event.ack_with(ponos.Step().map(totals.txn().incr("consumed")))
                 consumed += 1
 
-        async def greet(job: Any) -> str:
-            return f"{name} greets {job.payload}"
-
         async with (
             stream.sink("g", order="key") as sink,
             stream.reader(from_="first") as reader,
-            pool.work({name: greet}),
             asyncio.TaskGroup() as tasks,
         ):
             consumer = tasks.create_task(consume(sink))
@@ -57,7 +53,6 @@ async def main(url: str, name: str, other: str) -> dict[str, Any]:
             await until(lambda: totals["ready"] == 2)
             await write(name, totals, names, stream)
             read = [(await anext(reader)).value for _ in range(2 * COUNT)]
-            greeting = await (await pool.enqueue(other, name)).result()
             await totals.incr("finished")
             await until(lambda: totals["finished"] == 2 and totals.get("consumed") == 2 * COUNT)
             consumer.cancel()
@@ -67,7 +62,7 @@ async def main(url: str, name: str, other: str) -> dict[str, Any]:
             "names": dict(names),
             "read": read,
         }
-        return {"shared": shared, "consumed": consumed, "greeting": greeting}
+        return {"shared": shared, "consumed": consumed}
 
 
 print(json.dumps(asyncio.run(main(*sys.argv[1:]))))

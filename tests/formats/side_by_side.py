@@ -21,10 +21,10 @@ def server():
         yield running
 
 
-def test_2aa90445_shares_maps_streams_and_pools(server):
+def test_2aa90445_shares_maps_and_streams(server):
     commands = [
-        [python_of("2aa90445"), fixture.HERE / "peer.py", server.url, "old", "new"],
-        [sys.executable, fixture.HERE / "peer.py", server.url, "new", "old"],
+        [python_of("2aa90445"), fixture.HERE / "peer.py", server.url, "old"],
+        [sys.executable, fixture.HERE / "peer.py", server.url, "new"],
     ]
     peers = [subprocess.Popen(command, stdout=subprocess.PIPE) for command in commands]
     try:
@@ -37,7 +37,55 @@ def test_2aa90445_shares_maps_streams_and_pools(server):
     assert [sorted(new["shared"][part]) for part in ("list", "names", "read")] == [everything] * 3
     assert new["shared"]["writes"] == 400
     assert old["consumed"] > 0 and new["consumed"] > 0
-    assert (old["greeting"], new["greeting"]) == ("new greets old", "old greets new")
+
+
+def test_what_2aa90445_enqueues_while_its_pool_is_migrated_is_run_or_refused(server):
+    program = """if True:
+        import asyncio, itertools, json, sys, ponos
+
+        async def main():
+            client = await ponos.open(sys.argv[1])
+            pool, accepted = await client.pool("p", codec=ponos.json), {}
+
+            async def slow(job):
+                await asyncio.sleep(0.05)
+                return job.payload
+
+            async def caller(first):
+                try:
+                    for number in itertools.count(first, 4):
+                        options = {"key": str(number % 50)} if number % 3 else {}
+                        accepted[(await pool.enqueue("echo", number, **options)).id] = number
+                        if number == 2000:
+                            print("running", flush=True)
+                except ponos.InvalidError:
+                    pass
+
+            worker = await pool.work({"echo": slow}, concurrency=4)
+            await asyncio.gather(*map(caller, range(4)))
+            print(json.dumps(accepted), flush=True)
+            await asyncio.sleep(3600)
+
+        asyncio.run(main())
+    """
+
+    async def echo(job):
+        return job.payload
+
+    async def upgrade(old):
+        async with ponos.open(server.url) as client:
+            pool = await client.pool("p", codec=ponos.json)
+            accepted = json.loads(await asyncio.to_thread(old.stdout.readline))
+            async with pool.work({"echo": echo}):
+                assert len(accepted) > 1000
+                assert {task: await pool.task(task).result() for task in accepted} == accepted
+
+    with subprocess.Popen([python_of("2aa90445"), "-c", program, server.url], stdout=subprocess.PIPE) as old:
+        try:
+            assert old.stdout.readline() == b"running\n"
+            asyncio.run(asyncio.wait_for(upgrade(old), 120))
+        finally:
+            old.kill()
 
 
 def test_2aa90445_reads_and_writes_a_stream_that_this_release_has_migrated(server):

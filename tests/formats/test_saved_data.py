@@ -1,6 +1,8 @@
 """What each release has stored opens whole, and the work in it goes on."""
 
 import asyncio
+import contextlib
+import itertools
 import time
 
 import fixture
@@ -93,7 +95,7 @@ async def saved_pool(client):
     return pool, {name: pool.task(task) for name, task in ids.items()}
 
 
-@on_saved_data(2)
+@on_saved_data(2, 3)
 async def test_the_state_of_a_pool(client):
     pool, tasks = await saved_pool(client)
     for name in ("done", "dead", "parked", "running", "delayed"):
@@ -109,7 +111,7 @@ async def test_the_state_of_a_pool(client):
     ]
 
 
-@on_saved_data(2)
+@on_saved_data(2, 3)
 async def test_the_work_of_a_pool(client):
     pool, tasks = await saved_pool(client)
 
@@ -133,3 +135,45 @@ async def test_the_work_of_a_pool(client):
         assert [await tasks[name].result() for name in ("first", "big", "parked", "running")] == [21] * 4
         assert await tasks["batch"].result() == "end of the batch"
         assert [await pool.ask(key, None, within=30.0) for key in ("ann", "bob")] == [["pen"], ["wake up"]]
+
+
+@on_saved_data(2)
+async def test_an_id_that_was_used_before_the_migration_still_means_its_task(client):
+    pool, tasks = await saved_pool(client)
+    assert (await pool.enqueue("double", 0, task_id="done")).id == tasks["done"].id
+
+
+@pytest.mark.parametrize("requests", [3, 6, 9, 12, 15, 18])
+def test_clients_finish_a_migration_that_another_one_has_begun(requests):
+    async def forward(reader, writer, budget):
+        while (data := await reader.read(1 << 20)) and budget(data):
+            writer.write(data)
+
+    async def main(server):
+        scripts, cut = itertools.count(), asyncio.Event()
+
+        def budget(data):
+            if b"{shop}:w:jobs" in data and next(scripts) >= requests:
+                cut.set()
+            return not cut.is_set()
+
+        async def relay(reader, writer):
+            answers, server_side = await asyncio.open_connection("127.0.0.1", int(server.url.rsplit(":")[-1]))
+            with contextlib.closing(writer), contextlib.closing(server_side):
+                await asyncio.gather(forward(reader, server_side, budget), forward(answers, writer, bool))
+
+        proxy = await asyncio.start_server(relay, "127.0.0.1", 0)
+        first = await ponos.open(f"redis://127.0.0.1:{proxy.sockets[0].getsockname()[1]}")
+        begun = asyncio.ensure_future(first.scope("shop").pool("jobs", codec=ponos.json, slots=4))
+        await cut.wait()
+        begun.cancel()
+        async with ponos.open(server.url) as one, ponos.open(server.url) as other:
+            (pool, tasks), _ = await asyncio.gather(saved_pool(one), saved_pool(other))
+            for name in ("done", "dead", "parked", "running", "delayed"):
+                assert (await tasks[name].info()).state == name
+            assert len(await pool.tasks("queued")) == 6
+        proxy.close()
+
+    with fixture.running() as server:
+        server.restore(fixture.load(2))
+        asyncio.run(asyncio.wait_for(main(server), 60))

@@ -37,7 +37,8 @@ impl Shared {
         let mut beats = self.read(|| self.link.heartbeats()).await?;
         beats.sort_unstable();
         let keys: Vec<_> = beats.iter().flat_map(|(id, _)| [keys::member(*id), keys::session(*id)]).collect();
-        let records = self.get(&keys).await?;
+        // Without workers the read still finds out whether the pool has a later format.
+        let records = self.get(&if beats.is_empty() { vec![keys::HEADER.to_vec()] } else { keys }).await?;
         let stored = |((id, beat), records): ((WorkerId, u64), &[Option<bytes::Bytes>])| {
             let (member, session) = (Member::decode(records[0].clone()?)?, Session::decode(records[1].clone()?)?);
             Some(Stored { id, member, draining: session.draining, beat })

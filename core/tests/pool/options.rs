@@ -109,7 +109,9 @@ async fn a_hosted_handler_that_gives_up_and_then_fails_is_not_retried() -> Resul
 async fn stop_ends_a_resident_that_never_asks_for_messages() -> Result<()> {
     let pool = Ponos::open("memory://stop").await?.pool("p").await?;
     let polls = async |resident: Resident| {
-        resident.job().cancelled().await;
+        while resident.job().stop_reason().is_none() {
+            sleep(SECOND / 10).await;
+        }
         Ok::<_, Error>(())
     };
     let hangs = async |_: Resident| std::future::pending::<Result<()>>().await;

@@ -109,7 +109,7 @@ async fn others_take_over_from_an_event_loop_that_stays_blocked_and_it_joins_aga
         let _other =
             pool.work(Handlers::new().on("work", async |_: Job| Ok::<_, Infallible>("other"))).await?;
         assert_eq!(task.result().await?, "other");
-        assert_eq!(pool.workers().await?.len(), 1);
+        until("it is not listed", async || Ok::<_, Error>(pool.workers().await?.len() == 1)).await?;
         assert!(blocked.fetch(1).is_some(), "it has not ended");
         until("it is back", async || Ok::<_, Error>(pool.workers().await?.len() == 2)).await
     })

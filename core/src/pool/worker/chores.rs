@@ -35,7 +35,7 @@ impl Runner {
             self.spawn_chore(|runner| async move { runner.fail_open(id).await });
         }
         let given_up = std::mem::take(&mut synced.given_up);
-        if !given_up.is_empty() && tracing::enabled!(tracing::Level::WARN) {
+        if !given_up.is_empty() && tracing::event_enabled!(tracing::Level::WARN) {
             self.spawn_chore(|runner| async move { runner.report_given_up(given_up).await });
         }
         if let dropped @ 1.. = synced.dropped {

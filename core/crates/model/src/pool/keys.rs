@@ -1,4 +1,4 @@
-//! The keys of records and the entries of the index. `docs/internals/formats.md` has them as a table.
+//! The keys of records and the entries of the index.
 //!
 //! A key is a letter and fields. A number has eight bytes, and a name has its length in front unless it is last. So no name that
 //! a user chooses can be taken for a part of another, and entries with one prefix sort by their first number.

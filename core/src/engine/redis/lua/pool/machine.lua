@@ -70,7 +70,7 @@ for _, key in ipairs(classes) do
 end
 if header.due < due then report(notices, '\4' .. number(header.due)) end
 local encoded = encode_header()
-if encoded ~= stored then put('H', encoded) end
+if encoded ~= sub(stored or '', 1, #encoded) then put('H', encoded) end
 flush()
 publish()
 return replies
