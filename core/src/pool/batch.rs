@@ -9,10 +9,10 @@ use crate::error::{Error, Result};
 use crate::limits::{CALL, PARTS};
 use crate::model::pool::TaskId;
 use crate::model::pool::command::{Add, Command, Reply};
+use crate::model::pool::keys;
 use crate::model::pool::records::Spec;
 use crate::model::pool::task::{self, Options};
 use crate::model::pool::wire::Wire;
-use crate::model::pool::keys;
 
 /// Options of tasks that are added together.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
@@ -124,14 +124,24 @@ impl Pool {
             let last = self.prepare(&kind, vec![payload], options)?;
             let body = Options { batch: ids.len() as u32, ..last.options.stored() };
             let spec = Spec { ends_batch: true, ..self.template(&last, false).spec };
-            add = Add { last: id(&"then"), last_spec: spec.encode(), last_body: body.body(&last.payloads[0]), ..add };
+            add = Add {
+                last: id(&"then"),
+                last_spec: spec.encode(),
+                last_body: body.body(&last.payloads[0]),
+                ..add
+            };
             ids.push(add.last.clone());
         }
         let has_last = !add.last.is_empty();
         if let Reply::Existing(_) = self.add(new, Command::Add(add)).await? {
             // The batch was added in format 2, and has the ids of that format.
-            let aliases = self.shared.get(&ids.iter().map(|id| keys::alias(&**id)).collect::<Vec<_>>()).await?;
-            ids = ids.into_iter().zip(aliases).map(|(id, old)| old.map_or(id, |old| keys::text(&old))).collect();
+            let aliases =
+                self.shared.get(&ids.iter().map(|id| keys::alias(&**id)).collect::<Vec<_>>()).await?;
+            ids = ids
+                .into_iter()
+                .zip(aliases)
+                .map(|(id, old)| old.map_or(id, |old| keys::text(&old)))
+                .collect();
         }
         let mut tasks: Vec<Task> = ids.into_iter().map(|id| self.handle(id)).collect();
         let last = if has_last { tasks.pop() } else { None };

@@ -93,7 +93,10 @@ impl Pool {
             let _pass = self.shared.enter()?;
             self.add_one(self.prepare(kind, vec![payload.into()], options)?, false, Claim::default()).await
         };
-        added.instrument(span("pool.enqueue", self.name())).await.map_err(|error| error.at("pool.enqueue", self.name()))
+        added
+            .instrument(span("pool.enqueue", self.name()))
+            .await
+            .map_err(|error| error.at("pool.enqueue", self.name()))
     }
 
     /// The pool with middleware: `hook` sees every task, resident and schedule that is added through it, or by the handlers of its
@@ -110,13 +113,21 @@ impl Pool {
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     #[must_use]
-    pub fn before_enqueue(mut self, hook: impl Fn(&mut NewTasks) -> Result<()> + Send + Sync + 'static) -> Self {
+    pub fn before_enqueue(
+        mut self,
+        hook: impl Fn(&mut NewTasks) -> Result<()> + Send + Sync + 'static,
+    ) -> Self {
         self.middleware.0.push(Arc::new(hook));
         self
     }
 
     /// Runs the middleware, and checks what it leaves.
-    pub(super) fn prepare(&self, kind: &str, payloads: Vec<Bytes>, mut options: TaskOptions) -> Result<NewTasks> {
+    pub(super) fn prepare(
+        &self,
+        kind: &str,
+        payloads: Vec<Bytes>,
+        mut options: TaskOptions,
+    ) -> Result<NewTasks> {
         check_name("kind", kind)?;
         if options.tenant.is_empty() {
             options.tenant = self.tenant.to_string();
@@ -129,7 +140,9 @@ impl Pool {
             return Err(Error::invalid("the kind of a task must not be empty"));
         }
         if new.options.after.len() > PARTS {
-            return Err(Error::invalid(format!("a task waits for at most {PARTS} others: use a batch, or several steps")));
+            return Err(Error::invalid(format!(
+                "a task waits for at most {PARTS} others: use a batch, or several steps"
+            )));
         }
         new.options.after.iter().try_for_each(|id| self.task(id).map(drop))?;
         new.payloads.iter().try_for_each(|payload| self.shared.check_size("the payload", payload))?;
@@ -164,8 +177,10 @@ impl Pool {
         let (options, stored, now) = (&new.options, new.options.stored(), self.shared.engine.now());
         let after = |time| now.saturating_add(time::whole_ms(time)).min(NEVER);
         let delayed = if options.delay.is_zero() { 0 } else { after(options.delay) };
-        let tasks = ids.iter().cloned().zip(new.payloads.iter().map(|payload| stored.body(payload))).collect();
-        let add = self.template(new, is_resident).add(now, delayed.max(options.not_before.unwrap_or(0)), tasks);
+        let tasks =
+            ids.iter().cloned().zip(new.payloads.iter().map(|payload| stored.body(payload))).collect();
+        let add =
+            self.template(new, is_resident).add(now, delayed.max(options.not_before.unwrap_or(0)), tasks);
         let token = if add.on_taken == OnTaken::Refuse { Bytes::new() } else { self.shared.new_token() };
         Add { deadline: options.expires.map_or(0, after), token, after: stored.after, ..add }
     }
@@ -178,9 +193,15 @@ impl Pool {
         let explain = |error: Error| {
             let (options, key) = (&new.options, new.options.key.as_deref().unwrap_or_default());
             let message = match (error.kind(), &options.unique) {
-                (ErrorKind::Conflict, Some(unique)) => format!("another task has the unique name {:?}", unique.name),
-                (ErrorKind::Conflict, None) => format!("the key {key:?} has a resident already: notify it, or stop it first"),
-                (ErrorKind::NotFound, _) => "a task that it comes after is unknown, or not kept any more".to_owned(),
+                (ErrorKind::Conflict, Some(unique)) => {
+                    format!("another task has the unique name {:?}", unique.name)
+                }
+                (ErrorKind::Conflict, None) => {
+                    format!("the key {key:?} has a resident already: notify it, or stop it first")
+                }
+                (ErrorKind::NotFound, _) => {
+                    "a task that it comes after is unknown, or not kept any more".to_owned()
+                }
                 _ => return error,
             };
             Error::new(error.kind(), message).with_maybe_applied(error.maybe_applied())

@@ -97,7 +97,15 @@ impl TaskState {
     }
 
     fn of(state: State) -> Self {
-        let others = [Self::Delayed, Self::Running, Self::Retrying, Self::Parked, Self::Done, Self::Dead, Self::Cancelled];
+        let others = [
+            Self::Delayed,
+            Self::Running,
+            Self::Retrying,
+            Self::Parked,
+            Self::Done,
+            Self::Dead,
+            Self::Cancelled,
+        ];
         others.into_iter().find(|each| each.stored().contains(&state)).unwrap_or(Self::Queued)
     }
 
@@ -112,7 +120,9 @@ fn reason(task: &records::Task, error: Option<&str>) -> Option<String> {
         Cause::Failed => return None,
         Cause::Crashed => format!("{} workers died under it", task.head.crashes),
         Cause::Expired => "its time was over".to_owned(),
-        Cause::Predecessor => "a task that it waited for was cancelled, or dropped as a dead letter".to_owned(),
+        Cause::Predecessor => {
+            "a task that it waited for was cancelled, or dropped as a dead letter".to_owned()
+        }
     };
     Some(error.map_or_else(|| reason.clone(), |error| format!("{reason}; its last failure was: {error}")))
 }
@@ -133,7 +143,9 @@ impl Shared {
             (State::Cancelled, Some(why)) => format!("the task was cancelled: {why}"),
             (_, Some(why)) => format!("the task was given up: {why}"),
             (_, None) if failures == 1 => format!("the task was given up: it failed with: {said}"),
-            (_, None) => format!("the task was given up: it failed {failures} times, the last time with: {said}"),
+            (_, None) => {
+                format!("the task was given up: it failed {failures} times, the last time with: {said}")
+            }
         })
     }
 
@@ -149,7 +161,9 @@ impl Shared {
                     State::Blocked => blocked.push(before.id),
                     state @ (State::Dead | State::Parked) => {
                         let (id, state) = (before.id, TaskState::of(state).as_str());
-                        return Ok(Some(format!("it waits for the task {id:?}, which is {state}: resume that, or cancel this")));
+                        return Ok(Some(format!(
+                            "it waits for the task {id:?}, which is {state}: resume that, or cancel this"
+                        )));
                     }
                     _ => {}
                 }
@@ -159,16 +173,19 @@ impl Shared {
     }
 
     pub(super) async fn infos(&self, tasks: &[records::Task]) -> Result<Vec<TaskInfo>> {
-        let keys = |task: &records::Task| [part::ERROR, part::PROGRESS].map(|name| keys::parts(task).then(name));
+        let keys =
+            |task: &records::Task| [part::ERROR, part::PROGRESS].map(|name| keys::parts(task).then(name));
         let keys: Vec<_> = tasks.iter().filter(|task| task.head.has_parts).flat_map(keys).collect();
         let (mut parts, mut infos) = (self.get(&keys).await?.into_iter(), Vec::new());
         let any_waits = tasks.iter().any(|task| TaskState::of(task.head.state).waits());
         let workers = if any_waits { self.living_workers().await? } else { Vec::new() };
         for task @ records::Task { head, spec, .. } in tasks {
             let mut next = || if head.has_parts { parts.next().flatten() } else { None };
-            let (error, progress) = (next().map(|error| String::from_utf8_lossy(&error).into_owned()), next());
+            let (error, progress) =
+                (next().map(|error| String::from_utf8_lossy(&error).into_owned()), next());
             let is_blocked = head.state == State::Blocked && !spec.ends_batch;
-            let reason = if is_blocked { self.dead_predecessor(task).await? } else { reason(task, error.as_deref()) };
+            let reason =
+                if is_blocked { self.dead_predecessor(task).await? } else { reason(task, error.as_deref()) };
             let state = TaskState::of(head.state);
             infos.push(TaskInfo {
                 kind: spec.kind.to_string(),

@@ -51,7 +51,9 @@ impl Whose {
     pub(super) fn of_key(key: &[u8]) -> Option<Self> {
         let (letter, name) = key.split_first()?;
         let name = String::from_utf8_lossy(name).into_owned();
-        [Self::Tenant(name.clone()), Self::Kind(name.clone()), Self::Key(name), Self::Pool].into_iter().find(|whose| whose.key()[0] == *letter)
+        [Self::Tenant(name.clone()), Self::Kind(name.clone()), Self::Key(name), Self::Pool]
+            .into_iter()
+            .find(|whose| whose.key()[0] == *letter)
     }
 }
 
@@ -116,11 +118,13 @@ impl Pool {
         let counts = async {
             let _pass = self.shared.enter()?;
             let count = |(key, account): (Bytes, Bytes)| {
-                let whose = Whose::of_key(&key).filter(|whose| matches!(whose, Whose::Tenant(_) | Whose::Kind(_)))?;
+                let whose =
+                    Whose::of_key(&key).filter(|whose| matches!(whose, Whose::Tenant(_) | Whose::Kind(_)))?;
                 let Account { waiting, running, .. } = Account::decode(account)?;
                 (waiting + running > 0).then_some(Count { whose, waiting, running })
             };
-            let mut counts: Vec<Count> = self.shared.table(Table::Accounts).await?.into_iter().filter_map(count).collect();
+            let mut counts: Vec<Count> =
+                self.shared.table(Table::Accounts).await?.into_iter().filter_map(count).collect();
             counts.sort_by(|one, other| one.whose.cmp(&other.whose));
             Ok(counts)
         };

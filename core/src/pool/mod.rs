@@ -47,13 +47,13 @@ pub use crate::model::pool::schedule::{CatchUp, Overlap};
 pub use crate::model::pool::task::{Moves, Taken, Unique, While};
 pub use backlog::Backlog;
 pub use batch::{Batch, BatchCounts, BatchOptions};
+pub use enqueue::NewTasks;
+pub use info::{TaskInfo, TaskState};
 pub use limits::{Count, Whose};
 pub use options::{KindOptions, PoolOptions, TaskOptions, WorkOptions};
 pub use reconcile::Reconciled;
 pub use schedule::{ScheduleInfo, ScheduleOptions, When};
 pub use task::Task;
-pub use info::{TaskInfo, TaskState};
-pub use enqueue::NewTasks;
 pub use worker::{Done, Handlers, Job, Letter, Next, Resident, Turn, Worker};
 pub use workers::WorkerInfo;
 

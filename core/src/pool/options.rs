@@ -299,7 +299,9 @@ impl TaskOptions {
         check_time_limit(self.time_limit)?;
         let bytes: usize = self.headers.iter().map(|(name, value)| name.len() + value.len()).sum();
         if bytes > MAX_HEADERS {
-            return Err(Error::invalid(format!("the headers have {bytes} bytes and the limit is {MAX_HEADERS}")));
+            return Err(Error::invalid(format!(
+                "the headers have {bytes} bytes and the limit is {MAX_HEADERS}"
+            )));
         }
         let unique = self.unique.as_ref().map(|unique| ("unique", unique.name.as_str()));
         let names =

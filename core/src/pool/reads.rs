@@ -86,7 +86,8 @@ impl Shared {
     /// Those of these tasks that exist. An unreadable one is left out, with a warning.
     pub(super) async fn tasks(&self, ids: &[TaskId]) -> Result<Vec<Task>> {
         let heads = self.get(&ids.iter().map(|id| keys::head(&**id)).collect::<Vec<_>>()).await?;
-        let warn = |error: &Error| tracing::warn!(pool = self.id.name, %error, "an unreadable record is left out");
+        let warn =
+            |error: &Error| tracing::warn!(pool = self.id.name, %error, "an unreadable record is left out");
         Ok(ids.iter().zip(heads).filter_map(|(id, head)| decode(id, head).inspect_err(warn).ok()?).collect())
     }
 
@@ -96,12 +97,18 @@ impl Shared {
     }
 
     /// The same, if the visitor probably wants only `wanted` tasks.
-    pub(super) async fn each_task_up_to(&self, state: State, wanted: usize, mut visit: impl FnMut(Task) -> bool) -> Result<()> {
+    pub(super) async fn each_task_up_to(
+        &self,
+        state: State,
+        wanted: usize,
+        mut visit: impl FnMut(Task) -> bool,
+    ) -> Result<()> {
         let (prefix, limit, mut from) = ([state as u8], wanted.min(PAGE), Key::new());
         while limit > 0 {
             let entries = self.read(|| self.link.range(&prefix, &from, limit)).await?;
             let ids: Vec<TaskId> = entries.iter().filter_map(|entry| keys::task_of(entry)).collect();
-            let goes_on = self.tasks(&ids).await?.into_iter().filter(|task| task.head.state == state).all(&mut visit);
+            let goes_on =
+                self.tasks(&ids).await?.into_iter().filter(|task| task.head.state == state).all(&mut visit);
             match entries.get(limit - 1).filter(|_| goes_on) {
                 Some(last) => from = last.clone().then([0]),
                 None => break,
@@ -122,7 +129,13 @@ impl Pool {
     ) -> Result<T> {
         let own = keys::of_tenant(prefix, name, &self.tenant);
         let missing = match call(own.clone()).await {
-            Err(error) if error.kind() == ErrorKind::NotFound && self.tenant.is_empty() && !error.maybe_applied() => error,
+            Err(error)
+                if error.kind() == ErrorKind::NotFound
+                    && self.tenant.is_empty()
+                    && !error.maybe_applied() =>
+            {
+                error
+            }
             found => return found,
         };
         match &self.shared.read(|| self.shared.link.range(&own, &own, 2)).await?[..] {

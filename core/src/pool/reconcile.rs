@@ -6,8 +6,8 @@ use bytes::Bytes;
 
 use super::Pool;
 use super::options::TaskOptions;
-use super::resident::check_key;
 use super::reads::PAGE;
+use super::resident::check_key;
 use super::shared::after;
 use crate::error::{ErrorKind, Result};
 use crate::model::pool::keys;
@@ -69,10 +69,12 @@ impl Pool {
     async fn resident_keys(&self, kind: &str) -> Result<BTreeSet<String>> {
         let _pass = self.shared.enter()?;
         let mut entries = self.shared.entries(keys::RESIDENTS).await?;
-        entries.retain(|entry| keys::name_and_tenant(entry).is_some_and(|(_, tenant)| tenant == *self.tenant));
+        entries
+            .retain(|entry| keys::name_and_tenant(entry).is_some_and(|(_, tenant)| tenant == *self.tenant));
         let mut found = BTreeSet::new();
         for entries in entries.chunks(PAGE) {
-            let ids: Vec<_> = self.shared.get(entries).await?.iter().flatten().map(|id| keys::text(id)).collect();
+            let ids: Vec<_> =
+                self.shared.get(entries).await?.iter().flatten().map(|id| keys::text(id)).collect();
             let residents = self.shared.tasks(&ids).await?.into_iter().filter(|task| task.spec.kind == kind);
             found.extend(residents.map(|task| task.spec.key.to_string()));
         }

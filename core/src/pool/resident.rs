@@ -171,7 +171,11 @@ impl Pool {
             if has_ended {
                 return;
             }
-            has_ended = self.shared.task(id).await.is_ok_and(|task| task.is_none_or(|task| task.head.state.has_ended()));
+            has_ended = self
+                .shared
+                .task(id)
+                .await
+                .is_ok_and(|task| task.is_none_or(|task| task.head.state.has_ended()));
         }
     }
 
@@ -181,7 +185,8 @@ impl Pool {
             return error;
         }
         let whose = if self.tenant.is_empty() { "" } else { " of this tenant" };
-        Error::not_found(format!("the key {key:?} has no resident{whose}; `dispatch` starts one")).with_maybe_applied(error.maybe_applied())
+        Error::not_found(format!("the key {key:?} has no resident{whose}; `dispatch` starts one"))
+            .with_maybe_applied(error.maybe_applied())
     }
 
     /// Sends a message to a resident, or the request to stop. Returns the resident's id.
@@ -190,14 +195,21 @@ impl Pool {
         check_name("key", key)?;
         message.iter().try_for_each(|message| self.shared.check_size("the payload", &message.payload))?;
         let (token, stop) = (self.shared.new_token(), message.is_none());
-        let post = Post { token, stop, message: message.as_ref().map(Wire::encode).unwrap_or_default(), ..Post::default() };
-        let send = |resident: keys::Key| self.shared.apply(Command::Post(Post { resident: resident.into(), ..post.clone() }));
+        let post = Post {
+            token,
+            stop,
+            message: message.as_ref().map(Wire::encode).unwrap_or_default(),
+            ..Post::default()
+        };
+        let send = |resident: keys::Key| {
+            self.shared.apply(Command::Post(Post { resident: resident.into(), ..post.clone() }))
+        };
         match self.with_key(keys::RESIDENTS, key, send).await {
             Ok(Reply::Existing(id)) => Ok(id),
             Ok(_) => Err(Error::internal("the engine has not named the resident")),
-            Err(error) if error.kind() == ErrorKind::Conflict => {
-                Err(Error::conflict(format!("the resident of {key:?} was stopped, and takes no more messages")))
-            }
+            Err(error) if error.kind() == ErrorKind::Conflict => Err(Error::conflict(format!(
+                "the resident of {key:?} was stopped, and takes no more messages"
+            ))),
             Err(error) => Err(self.no_resident(key, error)),
         }
     }

@@ -183,7 +183,9 @@ impl Pool {
             let task = &new.options;
             let has_time = !task.delay.is_zero() || task.not_before.is_some() || task.expires.is_some();
             if task.id.is_some() || has_time || !task.after.is_empty() {
-                return Err(Error::invalid("a task of a schedule has no id, delay, end or predecessors of its own"));
+                return Err(Error::invalid(
+                    "a task of a schedule has no id, delay, end or predecessors of its own",
+                ));
             }
             let now = self.shared.engine.now();
             if !zone.is_empty() && matches!(when, When::Every(_)) {
@@ -197,12 +199,26 @@ impl Pool {
                 ));
             }
             let (rule, rules) = (rule(when, clock_changes, now)?, zones::zone(&zone, now)?);
-            let (name, template, body) = (name.to_owned(), self.template(&new, false), task.stored().body(&new.payloads[0]));
-            let mut schedule = Schedule { name, rule, zone, template, body, catch_up, overlap, paused, next: None, shown: 0 };
+            let (name, template, body) =
+                (name.to_owned(), self.template(&new, false), task.stored().body(&new.payloads[0]));
+            let mut schedule = Schedule {
+                name,
+                rule,
+                zone,
+                template,
+                body,
+                catch_up,
+                overlap,
+                paused,
+                next: None,
+                shown: 0,
+            };
             schedule.plan(rule.next(now, &rules), &rules);
             let declared = self.shared.apply(Command::Declare(schedule.declare(version))).await;
             declared.map(drop).map_err(|error| match error.kind() {
-                ErrorKind::Conflict => Error::conflict(format!("the schedule has a newer version than {version}")),
+                ErrorKind::Conflict => {
+                    Error::conflict(format!("the schedule has a newer version than {version}"))
+                }
                 _ => error,
             })
         };
@@ -244,7 +260,9 @@ impl Pool {
                 for (key, stored) in keys.iter().zip(self.shared.get(keys).await?) {
                     match stored.map(|stored| decode(key, stored)) {
                         Some(Ok(schedule)) => all.push(ScheduleInfo::new(schedule)),
-                        Some(Err(error)) => tracing::warn!(pool = self.name(), %error, "an unreadable record is left out"),
+                        Some(Err(error)) => {
+                            tracing::warn!(pool = self.name(), %error, "an unreadable record is left out")
+                        }
                         None => {}
                     }
                 }
@@ -280,7 +298,8 @@ impl Pool {
             for tick in ticks {
                 let add = schedule.add(self.shared.engine.now(), tick, true);
                 let id = add.tasks[0].0.clone();
-                let reply = self.shared.apply(Command::Add(add)).await.map_err(|error| after(tasks.len(), error))?;
+                let reply =
+                    self.shared.apply(Command::Add(add)).await.map_err(|error| after(tasks.len(), error))?;
                 tasks.push(self.handle(if let Reply::Existing(old) = reply { old } else { id }));
             }
             Ok(tasks)
@@ -297,7 +316,9 @@ impl Pool {
 
 fn missing(error: Error) -> Error {
     match error.kind() {
-        ErrorKind::NotFound => Error::not_found("there is no schedule of this name").with_maybe_applied(error.maybe_applied()),
+        ErrorKind::NotFound => {
+            Error::not_found("there is no schedule of this name").with_maybe_applied(error.maybe_applied())
+        }
         _ => error,
     }
 }

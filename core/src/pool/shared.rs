@@ -62,9 +62,12 @@ impl Shared {
     ) -> Result<Arc<Self>> {
         let waiters = Arc::new(Waiters::default());
         let sink: Arc<dyn PoolSink> = waiters.clone();
-        let link = time::within(time::now() + timeout, "opening", engine.pool(id.clone(), Arc::downgrade(&sink))).await?;
+        let link =
+            time::within(time::now() + timeout, "opening", engine.pool(id.clone(), Arc::downgrade(&sink)))
+                .await?;
         let (chance, gate, leave) = Default::default();
-        let shared = Self { id, options, engine, link, timeout, max_value, waiters, chance, gate, leave, client };
+        let shared =
+            Self { id, options, engine, link, timeout, max_value, waiters, chance, gate, leave, client };
         shared.create().await?;
         Ok(Arc::new(shared))
     }
@@ -126,7 +129,9 @@ impl Shared {
             match attempts.make("the answer", self.link.apply(command.clone())).await? {
                 // The server has lost the pool, or has its data of format 2 again.
                 Some(Reply::Closed(())) => drop(attempts.make("opening", Box::pin(self.create())).await?),
-                Some(reply) => return accepted(reply).map_err(|error| error.with_maybe_applied(attempts.repeats)),
+                Some(reply) => {
+                    return accepted(reply).map_err(|error| error.with_maybe_applied(attempts.repeats));
+                }
                 None => {}
             }
         }
@@ -154,7 +159,8 @@ impl Shared {
 
     /// What the engine recognises a request by while it may be repeated.
     pub(super) fn new_token(&self) -> Bytes {
-        let expiry = self.engine.now().saturating_add(time::whole_ms(self.timeout)).min(NEVER) + LATE_REQUESTS;
+        let expiry =
+            self.engine.now().saturating_add(time::whole_ms(self.timeout)).min(NEVER) + LATE_REQUESTS;
         [expiry, self.chance.next()].map(u64::to_be_bytes).concat().into()
     }
 }
@@ -175,7 +181,10 @@ pub(super) fn accepted(reply: Reply) -> Result<Reply> {
                 Some(Whose::Pool) => "tasks of the pool".to_owned(),
                 None => "messages to the resident".to_owned(),
             };
-            Error::new(ErrorKind::Limited, format!("the limit on waiting {whose} is reached: try again later"))
+            Error::new(
+                ErrorKind::Limited,
+                format!("the limit on waiting {whose} is reached: try again later"),
+            )
         }
         Reply::Unreadable(format) => unreadable(format.into()),
         reply => return Ok(reply),

@@ -41,7 +41,8 @@ impl Pool {
     pub fn task(&self, id: &str) -> Result<Task> {
         if !is_id(id) {
             let id = &id[..id.floor_char_boundary(300)];
-            let message = format!("{id:?} is no id of a task of this pool: use the one that `enqueue` has returned");
+            let message =
+                format!("{id:?} is no id of a task of this pool: use the one that `enqueue` has returned");
             return Err(Error::invalid(message).at("pool.task", self.name()));
         }
         Ok(self.handle(id.into()))
@@ -152,7 +153,9 @@ impl Task {
             let (task, body) = self.shared.task_with_body(&self.id).await?.ok_or_else(gone)?;
             match (task.head.state, task.head.starts == start) {
                 (State::Open, true) => return self.shared.complete(&task, &body, outcome).await,
-                (State::Running, true) if time::now() + EARLY <= deadline => time::sleep(time::jitter(EARLY)).await,
+                (State::Running, true) if time::now() + EARLY <= deadline => {
+                    time::sleep(time::jitter(EARLY)).await
+                }
                 _ => return Err(not_open()),
             }
         }
@@ -235,7 +238,8 @@ impl Task {
     pub async fn resume(&self, payload: Option<Bytes>) -> Result<()> {
         let resumed = async {
             let _pass = self.shared.enter()?;
-            let mut resume = Resume { token: self.shared.new_token(), id: self.id.clone(), body: Bytes::new() };
+            let mut resume =
+                Resume { token: self.shared.new_token(), id: self.id.clone(), body: Bytes::new() };
             if let Some(payload) = payload {
                 self.shared.check_size("the payload", &payload)?;
                 // If it has no body to keep, the engine says why it cannot be resumed.

@@ -54,14 +54,20 @@ impl Drop for Waiter<'_> {
 impl Shared {
     /// Calls `look` now and whenever a task changes, until it finds something. A notice may be lost, so it is also called after an
     /// eighth of the time that the caller has waited.
-    pub(super) async fn wait<T, F: Future<Output = Result<Option<T>>>>(&self, id: &TaskId, look: impl Fn() -> F) -> Result<T> {
+    pub(super) async fn wait<T, F: Future<Output = Result<Option<T>>>>(
+        &self,
+        id: &TaskId,
+        look: impl Fn() -> F,
+    ) -> Result<T> {
         drop(self.enter()?); // who waits does not keep the pool from closing
         let changed = self.waiters.0.lock().entry(id.clone()).or_default().subscribe();
         let mut waiter = Waiter { all: &self.waiters, id, changed: Some(changed) };
         self.read(|| self.link.listen(Topic::Callers)).await?;
         let (began, mut found) = (time::awake(), look().await?);
         loop {
-            let (None, Some(changed)) = (&found, &mut waiter.changed) else { return found.ok_or_else(|| self.closed()) };
+            let (None, Some(changed)) = (&found, &mut waiter.changed) else {
+                return found.ok_or_else(|| self.closed());
+            };
             let pause = time::jitter(((time::awake() - began) / 8).max(LOOK));
             tokio::select! {
                 biased;

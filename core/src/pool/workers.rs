@@ -26,7 +26,8 @@ pub(super) struct Stored {
 
 impl Stored {
     pub(super) fn serves(&self, Task { head, spec, .. }: &Task) -> bool {
-        let serves = |each: &Served| each.kind == spec.kind && (each.lowest..=each.highest).contains(&spec.version);
+        let serves =
+            |each: &Served| each.kind == spec.kind && (each.lowest..=each.highest).contains(&spec.version);
         !self.draining && self.member.group == head.group && self.member.kinds.iter().any(serves)
     }
 }
@@ -40,7 +41,8 @@ impl Shared {
         // Without workers the read still finds out whether the pool has a later format.
         let records = self.get(&if beats.is_empty() { vec![keys::HEADER.to_vec()] } else { keys }).await?;
         let stored = |((id, beat), records): ((WorkerId, u64), &[Option<bytes::Bytes>])| {
-            let (member, session) = (Member::decode(records[0].clone()?)?, Session::decode(records[1].clone()?)?);
+            let (member, session) =
+                (Member::decode(records[0].clone()?)?, Session::decode(records[1].clone()?)?);
             Some(Stored { id, member, draining: session.draining, beat })
         };
         Ok(beats.into_iter().zip(records.chunks(2)).filter_map(stored).collect())
@@ -79,7 +81,8 @@ impl Pool {
     pub async fn workers(&self) -> Result<Vec<WorkerInfo>> {
         let workers = async {
             let _pass = self.shared.enter()?;
-            let (workers, routes) = (self.shared.living_workers().await?, self.shared.table(Table::Routes).await?);
+            let (workers, routes) =
+                (self.shared.living_workers().await?, self.shared.table(Table::Routes).await?);
             let workers = workers.into_iter().map(|Stored { id, member, draining, .. }| WorkerInfo {
                 id,
                 group: member.group.into(),

@@ -31,13 +31,7 @@ impl StepBuilder {
         }
         self.check_size()?;
         let (pool, _passes) = (pool.to_owned(), self.enter()?);
-        Ok(Companion {
-            step: self,
-            home,
-            pool,
-            _passes,
-            known: OnceLock::new(),
-        })
+        Ok(Companion { step: self, home, pool, _passes, known: OnceLock::new() })
     }
 }
 
@@ -45,7 +39,8 @@ impl Companion {
     /// Does both, or nothing: what the pool says. Nothing is said if that is not known, or if the step was
     /// [refused](Companion::is_refused).
     pub(crate) async fn write(&self, command: Arc<Command>) -> Option<Reply> {
-        let step = Step { pool: Some((self.pool.clone(), command)), ..self.step.step(&self.home, None, None) };
+        let step =
+            Step { pool: Some((self.pool.clone(), command)), ..self.step.step(&self.home, None, None) };
         let known = match self.home.engine.step(step).await {
             Ok(Outcome::PoolRefuses(verdict)) => return Some(verdict),
             Ok(Outcome::Done { maps, .. }) => Ok(maps),

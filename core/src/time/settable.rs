@@ -45,7 +45,9 @@ impl Waiting {
     /// The time until the next timer of one of the first `clocks` clocks.
     fn next(&self, clocks: usize) -> Option<Duration> {
         let firsts = self.timers.iter().zip(CLOCKS).take(clocks);
-        firsts.filter_map(|(timers, now)| Some(timers.keys().next()?.0.saturating_duration_since(now()))).min()
+        firsts
+            .filter_map(|(timers, now)| Some(timers.keys().next()?.0.saturating_duration_since(now())))
+            .min()
     }
 }
 

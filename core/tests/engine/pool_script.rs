@@ -21,21 +21,29 @@ struct Script {
 impl Script {
     fn load(server: &RedisServer) -> Self {
         let mut connection = redis::Client::open(server.url()).unwrap().get_connection().unwrap();
-        let (_, text) = ponos::engine::redis::scripts().into_iter().find(|(name, _)| *name == "APPLY_POOL").unwrap();
+        let (_, text) =
+            ponos::engine::redis::scripts().into_iter().find(|(name, _)| *name == "APPLY_POOL").unwrap();
         let text = text.replace("'PUBLISH',", "'RPUSH', 'notices',");
         Self { hash: redis::cmd("SCRIPT").arg("LOAD").arg(text).query(&mut connection).unwrap(), connection }
     }
 
-    fn apply(&mut self, now: u64, commands: &[Command]) -> redis::RedisResult<(Vec<Reply>, Vec<(String, Notice)>)> {
+    fn apply(
+        &mut self,
+        now: u64,
+        commands: &[Command],
+    ) -> redis::RedisResult<(Vec<Reply>, Vec<(String, Notice)>)> {
         let encoded: Vec<_> = commands.iter().map(|command| command.encode().to_vec()).collect();
         let mut calls = redis::pipe();
         calls.cmd("EVALSHA").arg(&self.hash).arg(KEYS.len()).arg(&KEYS).arg("e").arg(now).arg(encoded);
         calls.cmd("LRANGE").arg("notices").arg(0).arg(-1).cmd("DEL").arg("notices").ignore();
-        let (replies, published): (Vec<Vec<u8>>, Vec<(String, Vec<u8>)>) = calls.query(&mut self.connection)?;
+        let (replies, published): (Vec<Vec<u8>>, Vec<(String, Vec<u8>)>) =
+            calls.query(&mut self.connection)?;
         let mut notices = Vec::new();
         for (channel, message) in published {
             let mut message = bytes::Bytes::from(message);
-            notices.extend(std::iter::from_fn(|| Notice::read(&mut message)).map(|notice| (channel.clone(), notice)));
+            notices.extend(
+                std::iter::from_fn(|| Notice::read(&mut message)).map(|notice| (channel.clone(), notice)),
+            );
         }
         Ok((replies.into_iter().map(|reply| Reply::decode(reply.into()).unwrap()).collect(), notices))
     }
@@ -43,20 +51,29 @@ impl Script {
     fn stored(&mut self) -> BTreeSet<String> {
         let mut store = MemoryStore::default();
         for (table, key) in store.tables.iter_mut().zip(KEYS) {
-            let rows: BTreeMap<Vec<u8>, Vec<u8>> = redis::cmd("HGETALL").arg(key).query(&mut self.connection).unwrap();
+            let rows: BTreeMap<Vec<u8>, Vec<u8>> =
+                redis::cmd("HGETALL").arg(key).query(&mut self.connection).unwrap();
             table.extend(rows.into_iter().map(|(key, value)| (key, value.into())));
         }
         store.index = redis::cmd("ZRANGE").arg(KEYS[4]).arg(0).arg(-1).query(&mut self.connection).unwrap();
-        let beats: Vec<(Vec<u8>, u64)> =
-            redis::cmd("ZRANGE").arg(KEYS[5]).arg(0).arg(-1).arg("WITHSCORES").query(&mut self.connection).unwrap();
-        store.heartbeats = beats.into_iter().map(|(id, beat)| (u64::from_be_bytes(id.try_into().unwrap()), beat)).collect();
+        let beats: Vec<(Vec<u8>, u64)> = redis::cmd("ZRANGE")
+            .arg(KEYS[5])
+            .arg(0)
+            .arg(-1)
+            .arg("WITHSCORES")
+            .query(&mut self.connection)
+            .unwrap();
+        store.heartbeats =
+            beats.into_iter().map(|(id, beat)| (u64::from_be_bytes(id.try_into().unwrap()), beat)).collect();
         lines(&store)
     }
 }
 
 fn lines(store: &MemoryStore) -> BTreeSet<String> {
     let tables = store.tables.iter().zip(KEYS);
-    let rows = tables.flat_map(|(table, name)| table.iter().map(move |(key, value)| format!("{name} {} {value:?}", key.escape_ascii())));
+    let rows = tables.flat_map(|(table, name)| {
+        table.iter().map(move |(key, value)| format!("{name} {} {value:?}", key.escape_ascii()))
+    });
     let entries = store.index.iter().map(|entry| format!("index {}", entry.escape_ascii()));
     rows.chain(entries).chain([format!("{:?}", store.heartbeats)]).collect()
 }
@@ -85,18 +102,26 @@ fn the_script_of_pools_replies_and_stores_as_the_machine_does() {
         for step in 1..=1_000 {
             let commands = traffic.step();
             let place = || format!("seed {seed}, step {step}: {commands:?}");
-            let applied = machine::apply(&mut traffic.store, traffic.now, &commands.iter().collect::<Vec<_>>());
-            let (replies, mut notices) = script.apply(traffic.now, &commands).unwrap_or_else(|error| panic!("{error} in {}", place()));
+            let applied =
+                machine::apply(&mut traffic.store, traffic.now, &commands.iter().collect::<Vec<_>>());
+            let (replies, mut notices) =
+                script.apply(traffic.now, &commands).unwrap_or_else(|error| panic!("{error} in {}", place()));
             assert_eq!(replies, applied.replies, "{}", place());
-            let mut wanted: Vec<_> = applied.notices.into_iter().map(|notice| (channel(&notice), notice)).collect();
+            let mut wanted: Vec<_> =
+                applied.notices.into_iter().map(|notice| (channel(&notice), notice)).collect();
             for list in [&mut wanted, &mut notices] {
                 list.sort_by(|one, other| one.0.cmp(&other.0));
             }
             assert_eq!(notices, wanted, "{}", place());
             if step % interval == 0 {
                 let (stored, wanted) = (script.stored(), lines(&traffic.store));
-                let (extra, missing): (Vec<_>, Vec<_>) = (stored.difference(&wanted).collect(), wanted.difference(&stored).collect());
-                assert!(stored == wanted, "only the script has {extra:#?}, only the machine has {missing:#?} after {}", place());
+                let (extra, missing): (Vec<_>, Vec<_>) =
+                    (stored.difference(&wanted).collect(), wanted.difference(&stored).collect());
+                assert!(
+                    stored == wanted,
+                    "only the script has {extra:#?}, only the machine has {missing:#?} after {}",
+                    place()
+                );
             }
         }
     }

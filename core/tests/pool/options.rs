@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use ponos::pool::{
-    BatchOptions, CatchUp, Done, Handlers, Job, KindOptions, Limit, Next, Rate, Resident, ScheduleOptions, TaskOptions, TaskState,
-    When, Whose, WorkOptions,
+    BatchOptions, CatchUp, Done, Handlers, Job, KindOptions, Limit, Next, Rate, Resident, ScheduleOptions,
+    TaskOptions, TaskState, When, Whose, WorkOptions,
 };
 use ponos::{Bytes, Error, ErrorKind, Ponos, Result};
 use ponos_test_support::{RedisServer, Spent, soon};
@@ -26,8 +26,10 @@ async fn echo(job: Job) -> Result<Vec<u8>> {
 
 #[tokio::test(start_paused = true)]
 async fn catching_up_on_all_runs_a_task_for_each_missed_tick() -> Result<()> {
-    let (pool, (handlers, started)) = (Ponos::open("memory://catch-up").await?.pool("p").await?, sleepers("k"));
-    pool.schedule("s", When::Every(MINUTE), "k", "1000", ScheduleOptions::default().catch_up(CatchUp::All)).await?;
+    let (pool, (handlers, started)) =
+        (Ponos::open("memory://catch-up").await?.pool("p").await?, sleepers("k"));
+    pool.schedule("s", When::Every(MINUTE), "k", "1000", ScheduleOptions::default().catch_up(CatchUp::All))
+        .await?;
     sleep(MINUTE * 10 + SECOND).await;
     let _worker = pool.work(handlers).await?;
     sleep(SECOND * 30).await;
@@ -81,7 +83,8 @@ async fn no_retry_comes_before_the_first_pause() -> Result<()> {
     let pool = Ponos::open("memory://pause").await?.pool("p").await?;
     let _worker = pool.work(Handlers::new().on("k", fail)).await?;
     for _ in 0..30 {
-        let (began, options) = (Instant::now(), TaskOptions::default().retries(1).backoff(SECOND * 10, MINUTE));
+        let (began, options) =
+            (Instant::now(), TaskOptions::default().retries(1).backoff(SECOND * 10, MINUTE));
         assert!(pool.enqueue_with("k", "", options).await?.result().await.is_err());
         assert!((SECOND * 10..SECOND * 21).contains(&began.elapsed()), "{:?}", began.elapsed());
     }
@@ -91,7 +94,8 @@ async fn no_retry_comes_before_the_first_pause() -> Result<()> {
 #[tokio::test]
 async fn a_hosted_handler_that_gives_up_and_then_fails_is_not_retried() -> Result<()> {
     let pool = Ponos::open("memory://give-up").await?.pool("p").await?;
-    let worker = pool.work_hosted(vec![("k".into(), 0..=0, KindOptions::default())], WorkOptions::default()).await?;
+    let worker =
+        pool.work_hosted(vec![("k".into(), 0..=0, KindOptions::default())], WorkOptions::default()).await?;
     let task = pool.enqueue("k", "").await?;
     let job = loop {
         worker.ready().await;
@@ -101,7 +105,9 @@ async fn a_hosted_handler_that_gives_up_and_then_fails_is_not_retried() -> Resul
     };
     job.means(Done::GiveUp("no such user".into()));
     worker.reply(vec![(0, Err("an error".into()))]);
-    assert!(soon("the end", task.result()).await.is_err_and(|error| error.message().ends_with("no such user")));
+    assert!(
+        soon("the end", task.result()).await.is_err_and(|error| error.message().ends_with("no such user"))
+    );
     Ok(())
 }
 
@@ -136,7 +142,9 @@ async fn a_task_behind_a_dead_letter_says_so_and_runs_when_that_is_resumed() {
         let third = pool.enqueue_with("k", "x", TaskOptions::default().after(&second)).await?;
         assert!(first.result().await.is_err());
         let info = third.info().await?;
-        assert!(info.state == TaskState::Queued && info.error.is_some_and(|error| error.contains(&first.id())));
+        assert!(
+            info.state == TaskState::Queued && info.error.is_some_and(|error| error.contains(&first.id()))
+        );
         let waited = third.result_within(Duration::from_millis(20)).await;
         assert_eq!(waited.map_err(|error| error.kind()), Err(ErrorKind::Timeout));
         first.resume(Some("x".into())).await?;
@@ -153,10 +161,14 @@ async fn a_task_gets_the_results_of_its_predecessors_and_of_its_batch() {
             let results = job.results().await?.into_iter().map(|result| result.unwrap_or(Bytes::from("-")));
             Ok::<_, Error>(results.collect::<Vec<_>>().concat())
         };
-        let hidden = pool.enqueue_with("echo", "a", TaskOptions::default().key("one").keep_result(false)).await?;
-        let batch = pool.enqueue_many("echo", ["b", "c", "d"], BatchOptions::default().then("join", "")).await?;
+        let hidden =
+            pool.enqueue_with("echo", "a", TaskOptions::default().key("one").keep_result(false)).await?;
+        let batch =
+            pool.enqueue_many("echo", ["b", "c", "d"], BatchOptions::default().then("join", "")).await?;
         let last = batch.last.expect("it follows the batch");
-        let joined = pool.enqueue_with("join", "", TaskOptions::default().key("other").after(&hidden).after(&last)).await?;
+        let joined = pool
+            .enqueue_with("join", "", TaskOptions::default().key("other").after(&hidden).after(&last))
+            .await?;
         batch.tasks[1].cancel().await?;
         let _worker = pool.work(Handlers::new().on("echo", echo).on("join", join)).await?;
         assert_eq!([joined.result().await?, hidden.result().await?], ["ab-d", ""]);
@@ -169,7 +181,8 @@ async fn a_task_gets_the_results_of_its_predecessors_and_of_its_batch() {
 async fn defaults_of_a_kind_apply_where_a_task_has_no_option_of_its_own() -> Result<()> {
     let pool = Ponos::open("memory://defaults").await?.pool("p").await?;
     let (handlers, mut started) = sleepers("k");
-    let _worker = pool.work(handlers.defaults("k", KindOptions::default().retries(1).time_limit(SECOND))).await?;
+    let _worker =
+        pool.work(handlers.defaults("k", KindOptions::default().retries(1).time_limit(SECOND))).await?;
     let plain = pool.enqueue("k", "2000").await?;
     assert_eq!(started.recv().await.and_then(|job| job.time_left()), Some(SECOND));
     assert!(plain.result().await.is_err_and(|error| error.message().contains("failed 2 times")));

@@ -4,7 +4,8 @@
 use std::time::Duration;
 
 use ponos::pool::{
-    BatchOptions, Handlers, Job, Limit, Pool, PoolOptions, Rate, Resident, TaskOptions, TaskState, Whose, WorkOptions, Worker,
+    BatchOptions, Handlers, Job, Limit, Pool, PoolOptions, Rate, Resident, TaskOptions, TaskState, Whose,
+    WorkOptions, Worker,
 };
 use ponos::{Error, Ponos, Result};
 use ponos_test_support::{RedisServer, Victim, soon, until};
@@ -15,7 +16,12 @@ use crate::{everywhere, sleepers};
 const SECOND: Duration = Duration::from_secs(1);
 const HOUR: &str = "3600000";
 
-async fn workers(pool: &Pool, count: usize, handlers: &Handlers, options: WorkOptions) -> Result<Vec<Worker>> {
+async fn workers(
+    pool: &Pool,
+    count: usize,
+    handlers: &Handlers,
+    options: WorkOptions,
+) -> Result<Vec<Worker>> {
     let mut workers = Vec::new();
     for _ in 0..count {
         workers.push(pool.work_with(handlers.clone(), options.clone()).await?);
@@ -49,7 +55,8 @@ async fn with_any_worker_a_key_gives_order_and_does_not_wait_for_one_worker() {
         pool.enqueue("k", HOUR).await?;
         started.recv().await;
         for key in 0..8 {
-            let options = BatchOptions::default().task(TaskOptions::default().key(key.to_string()).any_worker());
+            let options =
+                BatchOptions::default().task(TaskOptions::default().key(key.to_string()).any_worker());
             for task in pool.enqueue_many("k", ["3", "2", "1"], options).await?.tasks {
                 assert_eq!(started.recv().await.map(|job| job.id()), Some(task.id()));
             }
@@ -80,18 +87,27 @@ async fn workers_that_join_and_leave_cancel_no_running_task() -> Result<()> {
 
 #[tokio::test(start_paused = true)]
 async fn a_rate_and_priorities_hold_over_all_workers() -> Result<()> {
-    let (pool, (handlers, mut started)) = (Ponos::open("memory://rate").await?.pool("p").await?, sleepers("k"));
+    let (pool, (handlers, mut started)) =
+        (Ponos::open("memory://rate").await?.pool("p").await?, sleepers("k"));
     let rate = Some(Rate { count: 10, per: 5_000, burst: 1 });
     pool.limit(&Whose::Kind("k".into()), Limit { rate, ..Limit::default() }).await?;
     for (payload, priority) in [("0", 0), ("1", 9)] {
-        pool.enqueue_many("k", [payload; 20], BatchOptions::default().task(TaskOptions::default().priority(priority))).await?;
+        pool.enqueue_many(
+            "k",
+            [payload; 20],
+            BatchOptions::default().task(TaskOptions::default().priority(priority)),
+        )
+        .await?;
     }
     let (_workers, mut starts) = (workers(&pool, 4, &handlers, WorkOptions::default()).await?, Vec::new());
     for number in 0..40 {
         assert_eq!(started.recv().await.expect("a start").payload(), if number < 20 { b"1" } else { b"0" });
         starts.push(Instant::now());
     }
-    assert!(starts.windows(11).all(|eleven| (SECOND * 5..SECOND * 6).contains(&(eleven[10] - eleven[0]))), "{starts:?}");
+    assert!(
+        starts.windows(11).all(|eleven| (SECOND * 5..SECOND * 6).contains(&(eleven[10] - eleven[0]))),
+        "{starts:?}"
+    );
     Ok(())
 }
 
@@ -174,7 +190,8 @@ async fn a_task_that_kills_its_workers_is_the_only_dead_letter() -> Result<()> {
     let _supervisor = pool.work(handlers).await?;
     let mut options = TaskOptions::default();
     options.retry.crashes = 2;
-    let sound = pool.enqueue_many("k", ["200"; 4], BatchOptions::default().task(options.clone())).await?.tasks;
+    let sound =
+        pool.enqueue_many("k", ["200"; 4], BatchOptions::default().task(options.clone())).await?.tasks;
     let poison = pool.enqueue_with("poison", "", options).await?;
     for _ in 0..3 {
         let _victim = Victim::start("queue::dies_of_poison", &server.url());

@@ -6,8 +6,8 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos::pool::{
-    CatchUp, Handlers, Job, KindOptions, Overlap, Pool, PoolOptions, Resident, ScheduleOptions, TaskOptions, TaskState,
-    When, WorkOptions,
+    CatchUp, Handlers, Job, KindOptions, Overlap, Pool, PoolOptions, Resident, ScheduleOptions, TaskOptions,
+    TaskState, When, WorkOptions,
 };
 use ponos::{ErrorKind, Ponos, Result};
 use ponos_test_support::{RedisServer, soon};
@@ -177,7 +177,9 @@ async fn a_message_comes_once_though_its_reader_stops_waiting() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let pool = open(&client).await?;
-    let worker = pool.work_hosted(vec![("hosted".to_owned(), 0..=0, KindOptions::default())], WorkOptions::default()).await?;
+    let worker = pool
+        .work_hosted(vec![("hosted".to_owned(), 0..=0, KindOptions::default())], WorkOptions::default())
+        .await?;
     pool.dispatch("hosted", "k", "").await?;
     let job = loop {
         soon("a job", worker.ready()).await;

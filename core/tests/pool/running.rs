@@ -5,7 +5,8 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos::pool::{
-    BatchOptions, Handlers, Job, KindOptions, Limit, Pool, PoolOptions, TaskOptions, Whose, WorkOptions, Worker,
+    BatchOptions, Handlers, Job, KindOptions, Limit, Pool, PoolOptions, TaskOptions, Whose, WorkOptions,
+    Worker,
 };
 use ponos::{Error, ErrorKind, Ponos, Result};
 use ponos_test_support::{RedisServer, until};

@@ -14,9 +14,12 @@ async fn tenants_with_the_same_names_do_not_collide() {
         let mut tasks = Vec::new();
         for tenant in ["a", "a.b"] {
             let own = pool.for_tenant(tenant);
-            own.schedule("s", When::Every(Duration::from_secs(60)), tenant, "", ScheduleOptions::default()).await?;
+            own.schedule("s", When::Every(Duration::from_secs(60)), tenant, "", ScheduleOptions::default())
+                .await?;
             tasks.push(own.dispatch("r", "key", tenant).await?);
-            tasks.push(own.enqueue_with("k", tenant, TaskOptions::default().unique("name", While::Open)).await?);
+            tasks.push(
+                own.enqueue_with("k", tenant, TaskOptions::default().unique("name", While::Open)).await?,
+            );
             for id in ["c", "b.c"] {
                 tasks.push(own.enqueue_with("k", tenant, TaskOptions::default().id(id)).await?);
             }
@@ -27,7 +30,10 @@ async fn tenants_with_the_same_names_do_not_collide() {
         assert_eq!(pool.for_tenant("a").schedule_info("s").await?.kind, "a");
         assert_eq!(pool.for_tenant("a.b").resident("key").await?.id(), tasks[4].id());
         let errors = [pool.unschedule("s").await, pool.for_tenant("other").stop("key").await];
-        assert_eq!(errors.map(|error| error.map_err(|error| error.kind())), [Err(ErrorKind::Invalid), Err(ErrorKind::NotFound)]);
+        assert_eq!(
+            errors.map(|error| error.map_err(|error| error.kind())),
+            [Err(ErrorKind::Invalid), Err(ErrorKind::NotFound)]
+        );
         Ok(())
     })
     .await;

@@ -122,7 +122,8 @@ async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
 #[ignore = "run by others, to be killed"]
 async fn runs_a_few() -> Result<()> {
     let pool = open(&Ponos::open(&Victim::url()).await?).await?;
-    let _worker = pool.work(Handlers::new().on("count", |_: Job| std::future::pending::<Result<()>>())).await?;
+    let _worker =
+        pool.work(Handlers::new().on("count", |_: Job| std::future::pending::<Result<()>>())).await?;
     std::future::pending().await
 }
 
@@ -143,18 +144,23 @@ async fn a_new_worker_starts_at_once_and_holds_nothing_of_what_waits_or_has_ende
     let (_, least) = start_worker(&empty.url(), &only).await?;
     let pool = open(&Ponos::open(&server.0.url()).await?).await?;
     let echo = Handlers::new().on("echo", async |job: Job| Ok::<_, Error>(job.payload().to_vec()));
-    let worker = pool.work_with(echo, WorkOptions::default().keep_done(tasks, Duration::from_secs(3_600))).await?;
+    let worker =
+        pool.work_with(echo, WorkOptions::default().keep_done(tasks, Duration::from_secs(3_600))).await?;
     let (first, payloads) = (pool.enqueue("count", "").await?, vec![vec![7; 100]; STEP]);
     for step in 0..tasks / STEP {
         pool.enqueue_many("count", payloads.clone(), BatchOptions::default()).await?;
         if step % 10 == 0 {
-            pool.enqueue_many("echo", payloads.clone(), BatchOptions::default()).await?.tasks[STEP - 1].result().await?;
+            pool.enqueue_many("echo", payloads.clone(), BatchOptions::default()).await?.tasks[STEP - 1]
+                .result()
+                .await?;
         }
     }
     worker.close().await;
     assert_eq!(pool.tasks(TaskState::Done, tasks).await?.len(), tasks / 10);
     let (took, memory) = start_worker(&server.0.url(), &first).await?;
-    println!("beside {tasks} tasks a new worker ran one after {took:.1?}, with {memory} bytes; {least} on an empty pool");
+    println!(
+        "beside {tasks} tasks a new worker ran one after {took:.1?}, with {memory} bytes; {least} on an empty pool"
+    );
     assert!(memory <= least + 20_000_000, "{memory} bytes, and {least} on an empty pool");
     assert!(!is_alone || took < Duration::from_secs(1), "{took:?}");
     server.assert_no_slow_calls();

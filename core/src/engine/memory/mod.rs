@@ -137,7 +137,8 @@ impl Engine for Memory {
     fn map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>> {
         Box::pin(ready(self.store().map(|store| {
             let state = store.maps.lock().entry((id.scope.clone(), id.name.clone())).or_default().clone();
-            Arc::new(map::Attached::new(state, id, sink, self.clock, self.max_value, self.log_len)) as Arc<dyn MapEngine>
+            Arc::new(map::Attached::new(state, id, sink, self.clock, self.max_value, self.log_len))
+                as Arc<dyn MapEngine>
         })))
     }
 

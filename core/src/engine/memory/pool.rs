@@ -85,7 +85,8 @@ impl Drop for Attached {
 
 impl PoolEngine for Attached {
     fn open(&self, settings: Settings, _timeout: Duration) -> Reply<'_, Settings> {
-        let reply = self.state.lock().apply(self.clock.now(), &Command::Open(Open { migrating: false, settings }));
+        let reply =
+            self.state.lock().apply(self.clock.now(), &Command::Open(Open { migrating: false, settings }));
         Box::pin(ready(opened(reply).map(|open| open.settings)))
     }
 

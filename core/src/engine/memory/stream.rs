@@ -140,7 +140,12 @@ pub(super) struct Attached {
 }
 
 impl Attached {
-    pub(super) fn new(state: Arc<Mutex<StreamState>>, id: StreamId, sink: Weak<dyn StreamSink>, clock: Clock) -> Self {
+    pub(super) fn new(
+        state: Arc<Mutex<StreamState>>,
+        id: StreamId,
+        sink: Weak<dyn StreamSink>,
+        clock: Clock,
+    ) -> Self {
         let number = {
             let mut state = state.lock();
             state.attached += 1;
@@ -170,7 +175,8 @@ impl Attached {
         let consumer = time::random_u64();
         state.apply(&name, consumer, &Request::Join { beat: u64::MAX }, self.clock.now());
         let generation = state.log.generation();
-        let member = Membership { state: self.state.clone(), clock: self.clock.clone(), name, consumer, generation };
+        let member =
+            Membership { state: self.state.clone(), clock: self.clock.clone(), name, consumer, generation };
         Ok(Joined::Member(Arc::new(member)))
     }
 }

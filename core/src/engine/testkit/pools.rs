@@ -72,7 +72,15 @@ impl Client {
 
     async fn sync(&self, worker: WorkerId, number: u64, ends: Vec<End>) -> Result<Synced> {
         let keep = Keep { count: NEVER, age: NEVER };
-        let sync = Sync { worker, number, room: 2, keep_done: keep.clone(), keep_dead: keep, ends, ..Sync::default() };
+        let sync = Sync {
+            worker,
+            number,
+            room: 2,
+            keep_done: keep.clone(),
+            keep_dead: keep,
+            ends,
+            ..Sync::default()
+        };
         match self.link.apply(Arc::new(Command::Sync(sync))).await? {
             Reply::Synced(synced) => Ok(synced),
             other => panic!("a sync got {other:?}"),
@@ -108,14 +116,18 @@ async fn claims(bench: &Bench<'_>) -> Result<()> {
     }
     let ready = [State::Ready as u8];
     let entries = other.link.range(&ready, &ready, 9).await?;
-    assert_eq!(entries.iter().filter_map(|entry| keys::task_of(entry)).collect::<Vec<_>>(), ["t.c", "t.b", "t.a"]);
+    assert_eq!(
+        entries.iter().filter_map(|entry| keys::task_of(entry)).collect::<Vec<_>>(),
+        ["t.c", "t.b", "t.a"]
+    );
     assert_eq!(other.link.range(&ready, &entries[1], 1).await?, entries[1..2]);
     assert_eq!(other.link.table(Table::Accounts).await?.len(), 2, "one for the tenant, and one for the kind");
     for (client, worker, wanted) in [(&one, 1, &["t.c", "t.b"][..]), (&other, 2, &["t.a"])] {
         client.join(worker).await?;
         let claimed = client.sync(worker, 1, Vec::new()).await?.claimed;
         assert_eq!(claimed.iter().map(|task| task.id.as_str()).collect::<Vec<_>>(), wanted);
-        let stored = one.link.get(&[keys::head(wanted[0]), keys::body(wanted[0]), keys::head("t.none")]).await?;
+        let stored =
+            one.link.get(&[keys::head(wanted[0]), keys::body(wanted[0]), keys::head("t.none")]).await?;
         assert_eq!(stored, [Some(claimed[0].head.clone()), Some(Bytes::from_static(b"\0body")), None]);
     }
     Ok(())
@@ -145,7 +157,10 @@ async fn heartbeats(bench: &Bench<'_>) -> Result<()> {
     assert!(!client.link.renew(7, NEVER - 1).await?);
     client.join(7).await?;
     let joined = client.link.heartbeats().await?[0].1;
-    assert_eq!((client.link.renew(7, joined + 9).await?, client.link.renew(7, joined + 8).await?), (true, false));
+    assert_eq!(
+        (client.link.renew(7, joined + 9).await?, client.link.renew(7, joined + 8).await?),
+        (true, false)
+    );
     assert_eq!(client.link.heartbeats().await?, [(7, joined + 9)]);
     Ok(())
 }

@@ -16,8 +16,8 @@ use crate::model::pool::task::Outcome;
 use crate::model::pool::wire::Wire;
 use crate::model::pool::{TaskId, keys, routes};
 use crate::pool::{schedule, zones};
-use crate::time::settable::Busy;
 use crate::time;
+use crate::time::settable::Busy;
 
 /// How long a worker leaves the routes to the one that has changed the members.
 const ROUTING: Duration = Duration::from_millis(300);
@@ -39,7 +39,11 @@ impl Runner {
             self.spawn_chore(|runner| async move { runner.report_given_up(given_up).await });
         }
         if let dropped @ 1.. = synced.dropped {
-            tracing::warn!(pool = self.pool.name(), dropped, "dead letters are dropped: see keep_dead and keep_dead_for");
+            tracing::warn!(
+                pool = self.pool.name(),
+                dropped,
+                "dead letters are dropped: see keep_dead and keep_dead_for"
+            );
         }
         let runner = self.clone();
         if synced.draining && !self.is_closing() {
@@ -52,14 +56,18 @@ impl Runner {
             });
         }
         if synced.routed != routed {
-            let residents: Vec<_> = state.runs.values().filter(|run| run.task.is_resident()).cloned().collect();
+            let residents: Vec<_> =
+                state.runs.values().filter(|run| run.task.is_resident()).cloned().collect();
             if !residents.is_empty() {
                 self.tasks.spawn(self.clone().move_residents(state.session.me, residents));
             }
         }
     }
 
-    fn spawn_chore<F: Future<Output = Result<()>> + Send + 'static>(self: &Arc<Self>, chore: impl FnOnce(Arc<Self>) -> F) {
+    fn spawn_chore<F: Future<Output = Result<()>> + Send + 'static>(
+        self: &Arc<Self>,
+        chore: impl FnOnce(Arc<Self>) -> F,
+    ) {
         let (runner, chore, busy) = (self.clone(), chore(self.clone()), Busy::new());
         self.tasks.spawn(async move {
             // A conflict means that another worker was faster.
@@ -124,8 +132,13 @@ impl Runner {
         let shared = &self.pool.shared;
         for task in shared.tasks(&ids).await? {
             let why = shared.explain(&task).await?;
-            let (id, kind, reason) = (task.id.as_str(), task.spec.kind.as_str(), super::run::first_line(&why));
-            let what = if task.spec.parks && !task.head.state.has_ended() { "is parked" } else { "is a dead letter" };
+            let (id, kind, reason) =
+                (task.id.as_str(), task.spec.kind.as_str(), super::run::first_line(&why));
+            let what = if task.spec.parks && !task.head.state.has_ended() {
+                "is parked"
+            } else {
+                "is a dead letter"
+            };
             tracing::warn!(pool = self.pool.name(), ?id, ?kind, ?reason, "a task {what}");
         }
         Ok(())

@@ -153,7 +153,9 @@ impl Pool {
         let calls = Arc::new(Calls::default());
         let handlers = kinds.into_iter().fold(Handlers::new(), |handlers, (kind, versions, defaults)| {
             let calls = calls.clone();
-            handlers.on_versions(&kind, versions, move |job| calls.clone().run(Given::Task(job))).defaults(&kind, defaults)
+            handlers
+                .on_versions(&kind, versions, move |job| calls.clone().run(Given::Task(job)))
+                .defaults(&kind, defaults)
         });
         let worker = self.work_with(handlers, options).await?;
         worker.runner.tasks.spawn(calls.clone().watch(worker.runner.clone()));
@@ -416,7 +418,11 @@ impl Calls {
             if asked.is_due(now) {
                 let named = |(job, _): &Call| format!("{} {}", job.kind(), job.id());
                 let tasks: Vec<_> = self.state.lock().running.values().take(5).map(named).collect();
-                tracing::warn!(pool = runner.pool.name(), ?tasks, "a handler blocks its event loop: for a second, nothing else ran there");
+                tracing::warn!(
+                    pool = runner.pool.name(),
+                    ?tasks,
+                    "a handler blocks its event loop: for a second, nothing else ran there"
+                );
             } else if has_calls && clock - probed >= WATCH {
                 probed = clock;
                 asked.begin(now);
@@ -434,7 +440,9 @@ impl Calls {
     /// Returns whether the language has calls or owes a fetch, and whether it is stalled.
     fn give_back_unfetched(&self) -> (bool, bool) {
         let state = &mut *self.state.lock();
-        if !state.has_fetched && state.waiting.front().is_some_and(|(job, _)| time::machine() - job.offered >= UNFETCHED) {
+        if !state.has_fetched
+            && state.waiting.front().is_some_and(|(job, _)| time::machine() - job.offered >= UNFETCHED)
+        {
             state.is_stalled = true;
             state.waiting.drain(..).for_each(|(job, _)| job.give_back());
         }

@@ -56,7 +56,9 @@ impl Runner {
         let mut from = 0;
         run.control.send_modify(|control| (from, control.mail.has_news) = (control.mail.next, false));
         let receive = Command::Receive(Receive { claim: run.task.claim(), from, is_first });
-        let Reply::Received(Received { cancelled, inbox, mut kept, messages }) = self.commit(run, Arc::new(receive), None).await? else {
+        let Reply::Received(Received { cancelled, inbox, mut kept, messages }) =
+            self.commit(run, Arc::new(receive), None).await?
+        else {
             return Err(Error::internal("the engine has sent no messages"));
         };
         if cancelled {
@@ -69,7 +71,11 @@ impl Runner {
             }
             mail.next = from.max(inbox.first) + messages.len() as u64;
             // An unreadable message is handed on empty, so that those behind it are not stuck.
-            mail.messages.extend(messages.into_iter().map(|bytes| (Message::decode(bytes.clone()).unwrap_or_default(), bytes.len())));
+            mail.messages.extend(
+                messages
+                    .into_iter()
+                    .map(|bytes| (Message::decode(bytes.clone()).unwrap_or_default(), bytes.len())),
+            );
             mail.has_news |= mail.next < inbox.next;
             mail.drains |= cancelled;
             mail.stops = inbox.stopping && mail.next == inbox.next;

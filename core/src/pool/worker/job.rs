@@ -82,7 +82,8 @@ impl std::fmt::Debug for Job {
 impl Job {
     pub(super) fn new(runner: Arc<Runner>, run: Arc<Run>) -> Self {
         let (tasks, failed) = (u64::from(run.options.batch), u64::from(run.task.head.failed));
-        let batch = run.task.spec.ends_batch.then(|| BatchCounts { succeeded: tasks.saturating_sub(failed), failed });
+        let batch =
+            run.task.spec.ends_batch.then(|| BatchCounts { succeeded: tasks.saturating_sub(failed), failed });
         Self { batch, cancellation: run.cancellation(), runner, run }
     }
 
@@ -213,11 +214,18 @@ impl Job {
     pub async fn progress(&self, progress: impl Into<Bytes>) -> Result<()> {
         let progress = progress.into();
         self.check_size("job.progress", "the progress", &progress)?;
-        self.write_part(part::PROGRESS.to_vec(), progress).await.map_err(|error| error.at("job.progress", self.kind()))
+        self.write_part(part::PROGRESS.to_vec(), progress)
+            .await
+            .map_err(|error| error.at("job.progress", self.kind()))
     }
 
     async fn write_part(&self, part: keys::Key, value: Bytes) -> Result<()> {
-        self.write(Command::Write(Write { claim: self.run.task.claim(), part: part.into(), value }), None, |_, _| {}).await
+        self.write(
+            Command::Write(Write { claim: self.run.task.claim(), part: part.into(), value }),
+            None,
+            |_, _| {},
+        )
+        .await
     }
 
     /// Enqueues a child task in the same pool, unless another worker owns this task by now. It has the same tenant, if

@@ -24,11 +24,16 @@ impl Runner {
     /// Becomes a member under a new id.
     pub(super) async fn join(self: &Arc<Self>) -> Result<()> {
         let (shared, options) = (&self.pool.shared, &self.options);
-        let member = Member { group: options.group.as_str().into(), weight: options.weight, kinds: self.handlers.served() };
+        let member = Member {
+            group: options.group.as_str().into(),
+            weight: options.weight,
+            kinds: self.handlers.served(),
+        };
         let alike = shared.members().await?.into_iter().filter(|other| {
             !other.draining && other.member.group == member.group && other.member.kinds == member.kinds
         });
-        let others: Vec<_> = alike.map(|other| Candidate { node: other.id, weight: other.member.weight }).collect();
+        let others: Vec<_> =
+            alike.map(|other| Candidate { node: other.id, weight: other.member.weight }).collect();
         let me = balanced_id(0..shared.options.slots, &others, options.weight, time::random_u64());
         let before = {
             let state = &mut *self.state.lock();
@@ -104,7 +109,8 @@ impl Runner {
             session.beat = session.beat.max(shared.engine.now()) + 1;
             session.beat
         };
-        match time::within(time::now() + shared.options.lease, "the answer", self.link.renew(me, beat)).await {
+        match time::within(time::now() + shared.options.lease, "the answer", self.link.renew(me, beat)).await
+        {
             Ok(true) => self.extend_lease(me, sent),
             // The reply to a sync says whether it was evicted.
             Ok(false) => self.sync_now(),
@@ -154,7 +160,9 @@ impl Runner {
 
     /// Syncs if the pool has news that no notice has brought. It costs one command, and a sync about ten.
     async fn check_for_news(self: Arc<Self>, me: WorkerId) {
-        let Ok(mut records) = self.pool.shared.get(&[keys::HEADER.to_vec(), keys::session(me)]).await else { return };
+        let Ok(mut records) = self.pool.shared.get(&[keys::HEADER.to_vec(), keys::session(me)]).await else {
+            return;
+        };
         let stored = records.pop().flatten().and_then(records::Session::decode);
         let header = records.pop().flatten().and_then(Header::decode);
         let is_known = stored.zip(header).is_some_and(|(stored, header)| {
@@ -168,7 +176,10 @@ impl Runner {
 
     /// Ends a membership that the engine does not have any more, or of which it has lost writes.
     pub(super) fn lose_membership(&self) {
-        tracing::warn!(pool = self.pool.name(), "others have taken this worker for dead: it stops what runs and joins again");
+        tracing::warn!(
+            pool = self.pool.name(),
+            "others have taken this worker for dead: it stops what runs and joins again"
+        );
         self.state.lock().session.has_joined = false;
         self.lease_end.store(0, Ordering::SeqCst);
         self.fence_runs();

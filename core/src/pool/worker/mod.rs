@@ -22,8 +22,8 @@ use std::sync::Arc;
 pub(crate) use self::hosted::{Calls, Given, Source};
 pub use self::hosted::{FetchedJobs, HostedJob, HostedWorker};
 pub use self::job::{Done, Job};
-use self::runner::Runner;
 pub use self::resident::{Letter, Resident, Turn};
+use self::runner::Runner;
 use super::Pool;
 use super::options::{KindOptions, WorkOptions, check_name};
 use crate::error::{Error, Result};
@@ -162,7 +162,11 @@ impl Handlers {
     }
 
     fn served(&self) -> Vec<Served> {
-        let served = |(kind, Handler { versions: (lowest, highest), .. }): (&String, &Handler)| Served { kind: kind.into(), lowest: *lowest, highest: *highest };
+        let served = |(kind, Handler { versions: (lowest, highest), .. }): (&String, &Handler)| Served {
+            kind: kind.into(),
+            lowest: *lowest,
+            highest: *highest,
+        };
         self.kinds.iter().map(served).collect()
     }
 
@@ -171,7 +175,8 @@ impl Handlers {
     }
 
     async fn call(&self, job: Job) -> Result<Done, String> {
-        let handler = self.kinds.get(job.kind()).ok_or("this worker has no handler for the kind")?.call.clone();
+        let handler =
+            self.kinds.get(job.kind()).ok_or("this worker has no handler for the kind")?.call.clone();
         Next { middleware: self.middleware.clone(), at: 0, handler }.run(job).await
     }
 

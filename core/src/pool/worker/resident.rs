@@ -51,7 +51,11 @@ pub struct Turn {
 impl Turn {
     /// The messages and requests, in order.
     pub fn letters(&self) -> impl Iterator<Item = Letter> + use<> {
-        let letter = |(Message { id, asks, payload }, _): &(Message, usize)| Letter { id: id.to_string(), payload: payload.clone(), asks: *asks };
+        let letter = |(Message { id, asks, payload }, _): &(Message, usize)| Letter {
+            id: id.to_string(),
+            payload: payload.clone(),
+            asks: *asks,
+        };
         let letters: Vec<_> = self.messages.iter().map(letter).collect();
         letters.into_iter()
     }
@@ -89,7 +93,13 @@ impl Turn {
             (mail.drains || (mail.moves_when_idle && messages.is_empty())).then_some(Outcome::Postponed(0))
         };
         let is_due = is_first || last.is_some() || !messages.is_empty();
-        (is_due && !mail.is_accepting).then(|| Self { number: mail.turns, messages, last, answers: Vec::new(), kept: None })
+        (is_due && !mail.is_accepting).then(|| Self {
+            number: mail.turns,
+            messages,
+            last,
+            answers: Vec::new(),
+            kept: None,
+        })
     }
 }
 
@@ -152,7 +162,8 @@ impl Resident {
     }
 
     async fn accept(&mut self, turn: Turn, step: Option<StepBuilder>) -> Result<()> {
-        let (Job { runner, run, .. }, Turn { number, messages, last, answers, kept }) = (self.job.clone(), turn);
+        let (Job { runner, run, .. }, Turn { number, messages, last, answers, kept }) =
+            (self.job.clone(), turn);
         kept.iter().try_for_each(|state| runner.pool.shared.check_size("the state", state))?;
         answers.iter().try_for_each(|(_, answer)| runner.pool.shared.check_size("the answer", answer))?;
         run.until(|control| !control.mail.is_accepting).await;
@@ -161,7 +172,13 @@ impl Resident {
         }
         run.control.send_modify(|control| control.mail.is_accepting = true);
         let (count, bytes) = (messages.len(), messages.iter().map(|(_, size)| *size as u64).sum::<u64>());
-        let accept = Accept { claim: run.task.claim(), turn: number, messages: count as u32, bytes, kept: kept.iter().cloned().collect() };
+        let accept = Accept {
+            claim: run.task.claim(),
+            turn: number,
+            messages: count as u32,
+            bytes,
+            kept: kept.iter().cloned().collect(),
+        };
         let settle = move |control: &mut Control, is_done: bool| {
             control.mail.is_accepting = false;
             if !is_done {
@@ -172,7 +189,8 @@ impl Resident {
             runner.clone().tasks.spawn(async move {
                 runner.press_to_stop(&run);
                 for (message, _) in messages.into_iter().filter(|(message, _)| message.asks) {
-                    let said = answers.iter().find(|(to, _)| *to == message.id).map(|(_, said)| said.to_vec());
+                    let said =
+                        answers.iter().find(|(to, _)| *to == message.id).map(|(_, said)| said.to_vec());
                     let engine = runner.pool.shared.engine.clone();
                     runner.tasks.spawn(async move { answer(&*engine, message.id.into(), said).await });
                 }

@@ -175,7 +175,9 @@ impl Runner {
     /// Begins the run of a task that the engine has handed over.
     pub(super) fn start(self: &Arc<Self>, state: &mut State, Claimed { id, head, body }: Claimed) {
         let Some(task) = Task::decode(id, head) else { return };
-        let mut refuse = |outcome| state.ends.push(task.end(&Options::default(), outcome, self.pool.shared.engine.now(), 0));
+        let mut refuse = |outcome| {
+            state.ends.push(task.end(&Options::default(), outcome, self.pool.shared.engine.now(), 0))
+        };
         let Some((options, payload)) = Options::of_body(&body) else {
             return refuse(Outcome::GiveUp(unreadable(&task.id).message().to_owned()));
         };
@@ -183,7 +185,8 @@ impl Runner {
             return refuse(Outcome::Unstarted);
         }
         let options = options.or(&self.handlers.defaults_of(&task.spec.kind));
-        let deadline = options.time_limit.map(|limit| time::now() + Duration::from_millis(limit).min(CENTURY));
+        let deadline =
+            options.time_limit.map(|limit| time::now() + Duration::from_millis(limit).min(CENTURY));
         let (level, steps, control) = Default::default();
         let run = Arc::new(Run { task, options, payload, deadline, steps, level, control });
         state.tasks += usize::from(!run.task.is_resident());
@@ -233,12 +236,16 @@ impl Runner {
         if run.task.head.has_parts || run.task.is_resident() {
             match Box::pin(self.load(run)).await.map_err(|error| error.kind()) {
                 Ok(()) => {}
-                Err(ErrorKind::Internal) => return Outcome::GiveUp(unreadable(&run.task.id).message().to_owned()),
+                Err(ErrorKind::Internal) => {
+                    return Outcome::GiveUp(unreadable(&run.task.id).message().to_owned());
+                }
                 Err(_) => return Outcome::Unstarted,
             }
         }
         let job = Job::new(self.clone(), run.clone());
-        let mut handler = pin!(caught(async { self.handlers.call(job).await }).instrument(span("pool.work", self.pool.name())));
+        let mut handler = pin!(
+            caught(async { self.handlers.call(job).await }).instrument(span("pool.work", self.pool.name()))
+        );
         // After a pause of the process, the handler must not run before the loop of the lease has noticed it.
         let guarded = poll_fn(|context| {
             if self.has_lease() {
@@ -247,7 +254,9 @@ impl Runner {
             run.stop(CancelLevel::Fenced);
             Poll::Pending
         });
-        let mail = async { if run.task.is_resident() { Box::pin(self.fetch_mail(run)).await } else { pending().await } };
+        let mail = async {
+            if run.task.is_resident() { Box::pin(self.fetch_mail(run)).await } else { pending().await }
+        };
         let ended = tokio::select! {
             biased;
             ended = guarded => ended,
@@ -265,14 +274,16 @@ impl Runner {
         if run.task.head.starts > 1 {
             let keys = shared.entries(&prefix).await?;
             let steps = keys.iter().zip(shared.get(&keys).await?);
-            let steps = steps.filter_map(|(key, result)| Some((keys::text(&key[prefix.len()..]).into(), result?)));
+            let steps =
+                steps.filter_map(|(key, result)| Some((keys::text(&key[prefix.len()..]).into(), result?)));
             *run.steps.lock() = steps.collect();
         }
         if run.task.is_resident() { self.receive(run, true).await } else { Ok(()) }
     }
 
     fn outcome(&self, run: &Run, ended: Result<Result<Done, String>, String>) -> Outcome {
-        let (id, kind, attempt) = (run.task.id.as_str(), run.task.spec.kind.as_str(), run.task.head.failures + 1);
+        let (id, kind, attempt) =
+            (run.task.id.as_str(), run.task.spec.kind.as_str(), run.task.head.failures + 1);
         match ended {
             Ok(Ok(Done::Result(result))) => match self.pool.shared.check_size("the result", &result) {
                 Ok(()) => Outcome::Done(result),

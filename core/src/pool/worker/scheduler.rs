@@ -66,7 +66,10 @@ enum Next {
 }
 
 async fn pause(failures: u32) {
-    time::sleep_awake(time::awake() + time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures)))).await;
+    time::sleep_awake(
+        time::awake() + time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures))),
+    )
+    .await;
 }
 
 impl Runner {
@@ -164,7 +167,8 @@ impl Runner {
             let has_drained = state.runs.is_empty() || (session.is_past_grace && state.open == 0);
             return if has_drained { Next::Leave } else { Next::Wait(None) };
         }
-        let at = |time: u64| (time < NEVER).then(|| time::now() + Duration::from_millis(time.saturating_sub(now)));
+        let at =
+            |time: u64| (time < NEVER).then(|| time::now() + Duration::from_millis(time.saturating_sub(now)));
         let lag = if session.last.keeps_time { Duration::ZERO } else { SECOND_IN_LINE };
         // Each worker has its own lag, so that the first one to step in spares the others a call.
         let lag = lag + lag * (session.me % 16) as u32 / 32;
@@ -180,8 +184,10 @@ impl Runner {
     fn request(&self, state: &mut State, now: u64) -> Sync {
         (state.must_sync, state.standby, state.due) = (false, None, NEVER);
         let takes_work = self.has_lease() && !self.is_closing() && !state.is_stalled;
-        let runs_alone = state.suspects >= SUSPECTS && state.runs.values().any(|run| run.task.suspicion() == SUSPECTS);
-        let room = if takes_work && !runs_alone { self.options.concurrency.saturating_sub(state.tasks) } else { 0 };
+        let runs_alone =
+            state.suspects >= SUSPECTS && state.runs.values().any(|run| run.task.suspicion() == SUSPECTS);
+        let room =
+            if takes_work && !runs_alone { self.options.concurrency.saturating_sub(state.tasks) } else { 0 };
         let (keep_done, keep_dead) = self.options.retention(self.pool.shared.options.slots);
         let mut bytes = 0;
         let ends = state.ends.iter().take(ENDS.0).take_while(|end| {
@@ -214,7 +220,9 @@ impl Runner {
         let (ends, age) = (sync.ends.len(), sync.keep_done.age.min(sync.keep_dead.age));
         let (shared, call) = (&self.pool.shared, self.link.apply(Arc::new(Command::Sync(sync))));
         let reply = accepted(time::within(time::now() + shared.timeout, "the answer", call).await?)?;
-        let Reply::Synced(mut synced) = reply else { return Err(Error::internal("the engine has not synced")) };
+        let Reply::Synced(mut synced) = reply else {
+            return Err(Error::internal("the engine has not synced"));
+        };
         let (state, now) = (&mut *self.state.lock(), shared.engine.now());
         state.ends.drain(..ends);
         (state.must_sync, state.due) = (state.must_sync || synced.more, state.due.min(synced.due));

@@ -31,11 +31,14 @@ impl Job {
         settle: impl FnOnce(&mut Control, bool) + Send + 'static,
     ) -> Result<()> {
         let (Self { runner, run, .. }, (done, written)) = (self.clone(), oneshot::channel());
-        let companion = step.map(|step| step.beside(runner.pool.shared.home(), runner.pool.name())).transpose();
+        let companion =
+            step.map(|step| step.beside(runner.pool.shared.home(), runner.pool.name())).transpose();
         run.control.send_modify(|control| control.writes += 1);
         self.runner.tasks.spawn(async move {
             let (applied, companion) = match companion {
-                Ok(companion) => (runner.commit(&run, Arc::new(command), companion.as_ref()).await, companion),
+                Ok(companion) => {
+                    (runner.commit(&run, Arc::new(command), companion.as_ref()).await, companion)
+                }
                 Err(error) => (Err(error), None),
             };
             run.control.send_modify(|control| {
@@ -59,7 +62,12 @@ impl Runner {
         self.has_lease() && !run.control.borrow().is_over
     }
 
-    pub(super) async fn commit(&self, run: &Run, command: Arc<Command>, companion: Option<&Companion>) -> Result<Reply> {
+    pub(super) async fn commit(
+        &self,
+        run: &Run,
+        command: Arc<Command>,
+        companion: Option<&Companion>,
+    ) -> Result<Reply> {
         let mut failures = 0;
         while self.counts(run) {
             let attempt = self.attempt(run, &command, companion, failures > 0);
@@ -71,16 +79,29 @@ impl Runner {
                 () = run.until(|control| control.is_over) => break,
             };
             match outcome {
-                Ok(Some(reply)) => return accepted(reply).map_err(|error| error.with_maybe_applied(failures > 1)),
-                Err(error) if matches!(error.kind(), ErrorKind::Invalid | ErrorKind::Closed) => return Err(error),
-                _ => time::sleep(time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures)))).await,
+                Ok(Some(reply)) => {
+                    return accepted(reply).map_err(|error| error.with_maybe_applied(failures > 1));
+                }
+                Err(error) if matches!(error.kind(), ErrorKind::Invalid | ErrorKind::Closed) => {
+                    return Err(error);
+                }
+                _ => {
+                    time::sleep(time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures))))
+                        .await
+                }
             }
         }
         Err(fenced().with_maybe_applied(failures > 0))
     }
 
     /// The reply to a command, if it is known.
-    async fn attempt(&self, run: &Run, command: &Arc<Command>, companion: Option<&Companion>, is_repeat: bool) -> Result<Option<Reply>> {
+    async fn attempt(
+        &self,
+        run: &Run,
+        command: &Arc<Command>,
+        companion: Option<&Companion>,
+        is_repeat: bool,
+    ) -> Result<Option<Reply>> {
         let reply = match companion {
             Some(companion) if companion.is_refused() => Some(Reply::Conflict(())),
             Some(companion) => {

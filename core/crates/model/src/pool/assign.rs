@@ -12,7 +12,7 @@ use std::cmp::Ordering;
 use std::ops::Range;
 
 use super::super::hash::{mix, stable};
-use super::{WorkerId, SlotId};
+use super::{SlotId, WorkerId};
 
 /// How many slots a group of workers has if nobody says: fixed for the life of a pool.
 pub const SLOTS: SlotId = 1_024;

@@ -86,4 +86,3 @@ fn with_balanced_ids_that_holds_for_each_pool_and_not_only_on_average() {
         assert!(came <= 112 && went <= 122, "seed {seed}: {came} and {went} of {SLOTS} moved");
     }
 }
-

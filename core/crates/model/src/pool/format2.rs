@@ -70,7 +70,8 @@ impl Migration {
     /// Begins with a board; nothing if its settings are unreadable. A pool that has lost its board gets `settings`.
     #[must_use]
     pub fn new(board: &Cells, meters: Cells, settings: Settings) -> Option<Self> {
-        let (settings, groups) = board.get("g").map_or(Some((settings, Vec::new())), |cell| read_settings(cell))?;
+        let (settings, groups) =
+            board.get("g").map_or(Some((settings, Vec::new())), |cell| read_settings(cell))?;
         let (unreadable, blocked, batches) = Default::default();
         Some(Self { settings, unreadable, groups, meters, blocked, batches })
     }
@@ -111,7 +112,8 @@ impl Migration {
         let records::Schedule { rule, catch_up, overlap, paused, next, shown, missed, version, .. } = old;
         let (template, body) = (self.template(&old.job), tasks::options(&old.job).body(&old.job.payload));
         let (name, zone) = (name.to_owned(), old.zone);
-        let new = Schedule { name, rule, zone, template, body, catch_up, overlap, paused, next, shown }.declare(version);
+        let new = Schedule { name, rule, zone, template, body, catch_up, overlap, paused, next, shown }
+            .declare(version);
         let last = old.last.map(|last| format_smolstr!("{slot}.{last}")).unwrap_or_default();
         let (due, plan, timing, template) = (new.due, new.plan, new.timing, new.template);
         let record = Record { version, revision: 0, due, timer: due, missed, last, plan, timing, template };
@@ -123,7 +125,8 @@ impl Migration {
 }
 
 fn assignments(cell: &[u8]) -> Option<Vec<Row>> {
-    let tenants: BTreeMap<String, Vec<String>> = unpack(cell.get(8..)?).or_else(|| (cell.len() == 8).then(BTreeMap::new))?;
+    let tenants: BTreeMap<String, Vec<String>> =
+        unpack(cell.get(8..)?).or_else(|| (cell.len() == 8).then(BTreeMap::new))?;
     let assign = |(tenant, groups): (String, Vec<String>)| {
         Some(row(Table::Records, keys::assignment(tenant), groups.into_iter().next()?))
     };
@@ -149,7 +152,8 @@ fn unique_name(slot: SlotId, name: &str, cell: &[u8], cells: &Cells) -> Option<I
     if let Some(name) = name.strip_prefix("task/").filter(|_| until > 0) {
         let job = cells.get(&format!("j{holder}")).and_then(|cell| tasks::decode(cell));
         let tenant = job.map(|(_, job)| job.spec.tenant).unwrap_or_default();
-        let (key, until) = (keys::unique(&Spec { tenant, unique: name.into(), ..Spec::default() }), until.min(NEVER));
+        let (key, until) =
+            (keys::unique(&Spec { tenant, unique: name.into(), ..Spec::default() }), until.min(NEVER));
         import.entries.push(keys::timer(until, Timer::Name, &key).into());
         import.put(key, Holder { until, id: format_smolstr!("{slot}.{holder}") }.encode());
     }

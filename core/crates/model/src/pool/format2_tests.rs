@@ -11,7 +11,11 @@ use super::*;
 /// A record as the release 2aa90445 has written it. No two of its fields have the same value.
 fn saved(name: &str) -> Vec<u8> {
     let lines = include_str!("../../../../../tests/formats/pool-records-2.txt").lines();
-    let line = lines.filter_map(|line| line.split_once(' ')).find(|(front, _)| *front == name).expect("it is saved").1;
+    let line = lines
+        .filter_map(|line| line.split_once(' '))
+        .find(|(front, _)| *front == name)
+        .expect("it is saved")
+        .1;
     let (mut bytes, mut rest) = (Vec::new(), line.as_bytes());
     loop {
         let (byte, length) = match rest {
@@ -37,7 +41,8 @@ fn migrate(slot: &Cells) -> (Traffic, Migration) {
     let board = cells([("g", saved("g")), ("t", saved("t")), ("ltenant/tenant", saved("limit"))]);
     let mut migration = Migration::new(&board, Cells::new(), Settings::default()).expect("it is readable");
     let imports = [migration.board(&board), migration.slot(5, slot), migration.finish()].concat();
-    let (mut pool, open) = (Traffic::new(0), Command::Open(Open { migrating: true, settings: migration.settings.clone() }));
+    let (mut pool, open) =
+        (Traffic::new(0), Command::Open(Open { migrating: true, settings: migration.settings.clone() }));
     // Each import comes twice, as when two clients migrate at once.
     let imports = imports.iter().chain(&imports).cloned().map(Command::Import);
     let commands: Vec<_> = [open].into_iter().chain(imports).chain([Command::Migrated(())]).collect();
@@ -61,17 +66,36 @@ fn a_resident_keeps_every_field_its_state_and_its_messages() {
     let (spec, head) = (&task.spec, &task.head);
     assert_eq!([&spec.kind, &spec.tenant, &spec.key, &head.group], ["kind", "tenant", "key", "large"]);
     assert_eq!((spec.version, spec.at_once, spec.priority, spec.crashes, spec.parks), (2, 3, 4, 11, true));
-    assert_eq!((spec.routing, spec.hold, head.state, head.worker), (Routing::Resident, Hold::None, State::Running, OLD_WORKERS));
-    assert_eq!((head.deadline, head.at, head.starts, head.failures, head.crashes, head.cancelled), (6, 19, 20, 21, 22, true));
-    let (options, payload) = Options::of_body(&value(&pool, Table::Records, &keys::body("5.id"))).expect("a body");
+    assert_eq!(
+        (spec.routing, spec.hold, head.state, head.worker),
+        (Routing::Resident, Hold::None, State::Running, OLD_WORKERS)
+    );
+    assert_eq!(
+        (head.deadline, head.at, head.starts, head.failures, head.crashes, head.cancelled),
+        (6, 19, 20, 21, 22, true)
+    );
+    let (options, payload) =
+        Options::of_body(&value(&pool, Table::Records, &keys::body("5.id"))).expect("a body");
     let (after, moves) = (vec!["5.after".into()], Moves::Never);
-    let wanted = Options { retries: Some(8), backoff: Some((9, 10)), time_limit: Some(7), moves, after, batch: 15, ..Options::default() };
+    let wanted = Options {
+        retries: Some(8),
+        backoff: Some((9, 10)),
+        time_limit: Some(7),
+        moves,
+        after,
+        batch: 15,
+        ..Options::default()
+    };
     assert_eq!((options, payload), (wanted, "payload".into()));
     let part = |name: &[u8]| value(&pool, Table::Records, &keys::parts(&task).then(name));
     assert_eq!([b"e".as_slice(), b"g", b"tsstep", b"tk"].map(part), ["error", "progress", "kept", "state"]);
-    let messages = [0, 1].map(|at| Message::decode(part(&b"tm".to_vec().number(at))).map(|it| (it.asks, it.payload)));
+    let messages =
+        [0, 1].map(|at| Message::decode(part(&b"tm".to_vec().number(at))).map(|it| (it.asks, it.payload)));
     assert_eq!(messages, [Some((false, "tell".into())), Some((true, "ask".into()))]);
-    assert!(super::super::records::Inbox::decode(part(b"tx")).is_some_and(|inbox| inbox.stopping && inbox.next == 2));
+    assert!(
+        super::super::records::Inbox::decode(part(b"tx"))
+            .is_some_and(|inbox| inbox.stopping && inbox.next == 2)
+    );
 }
 
 #[test]
@@ -85,7 +109,16 @@ fn each_state_has_its_match() {
         found.push((head.state, head.cause));
     }
     // A task that is blocked by nothing is ready.
-    let states = [State::Ready, State::Delayed, State::Ready, State::Open, State::Retrying, State::Parked, State::Done, State::Cancelled];
+    let states = [
+        State::Ready,
+        State::Delayed,
+        State::Ready,
+        State::Open,
+        State::Retrying,
+        State::Parked,
+        State::Done,
+        State::Cancelled,
+    ];
     let dead = [Cause::Failed, Cause::Crashed, Cause::Expired].map(|cause| (State::Dead, cause));
     assert_eq!(found, [&states.map(|state| (state, Cause::Failed))[..], &dead].concat());
 }
@@ -95,13 +128,20 @@ fn schedules_limits_and_assignments_are_kept() {
     let both = saved("schedules");
     let mut every = &both[..];
     <records::Schedule as super::super::pack::Pack>::unpack(&mut every).expect("the first");
-    let (pool, _) = migrate(&cells([("scron", both[..both.len() - every.len()].to_vec()), ("severy", every.to_vec())]));
+    let (pool, _) =
+        migrate(&cells([("scron", both[..both.len() - every.len()].to_vec()), ("severy", every.to_vec())]));
     let cron = Rule::Cron("*/5 3 L * mon-fri".parse().expect("an expression"));
     for (name, rule) in [("cron", cron), ("every", Rule::Every { period: 35, from: 36 })] {
         let record: Record = pool.record(&keys::of_tenant(keys::SCHEDULES, name, "")).expect("it is there");
         let new = Schedule::decode(name, &record).expect("it is readable");
-        assert_eq!((new.rule, &*new.zone, new.catch_up, new.overlap, new.paused), (rule, "zone", CatchUp::All, Overlap::Cancel, true));
-        assert_eq!((record.version, new.next, new.shown, &*record.last, record.missed), (31, Some(32), 33, "5.last", 34));
+        assert_eq!(
+            (new.rule, &*new.zone, new.catch_up, new.overlap, new.paused),
+            (rule, "zone", CatchUp::All, Overlap::Cancel, true)
+        );
+        assert_eq!(
+            (record.version, new.next, new.shown, &*record.last, record.missed),
+            (31, Some(32), 33, "5.last", 34)
+        );
     }
     let rate = Some(super::super::limit::Rate { count: 50, per: 51_000, burst: 52 });
     let limit = Limit { running: Some(53), rate, waiting: Some(54), paused: true, weight: 55 };
@@ -114,7 +154,10 @@ fn schedules_limits_and_assignments_are_kept() {
 fn the_fields_that_are_left_out_have_the_defaults_of_format_2() {
     let (pool, _) = migrate(&cells([("jid", job(&[0]))]));
     let task = pool.task("5.id".into()).expect("a record without fields");
-    assert_eq!((task.head.state, task.spec.routing, task.spec.at_once, task.spec.crashes), (State::Ready, Routing::Shared, 1, 5));
+    assert_eq!(
+        (task.head.state, task.spec.routing, task.spec.at_once, task.spec.crashes),
+        (State::Ready, Routing::Shared, 1, 5)
+    );
     assert_eq!(value(&pool, Table::Records, &keys::body("5.id")), Options::default().body(b""));
     let retry = super::super::retry::Retry::default();
     assert_eq!((retry.limit, retry.first, retry.longest), (5, 1_000, 300_000));
@@ -123,6 +166,9 @@ fn the_fields_that_are_left_out_have_the_defaults_of_format_2() {
 #[test]
 fn an_unreadable_cell_is_kept_and_named_and_its_neighbours_migrate() {
     let (pool, migration) = migrate(&cells([("jbad", b"?".into()), ("jgood", job(&[0]))]));
-    assert_eq!((migration.unreadable, value(&pool, Table::Records, b"?5.jbad")), (vec!["5.jbad".to_owned()], "?".into()));
+    assert_eq!(
+        (migration.unreadable, value(&pool, Table::Records, b"?5.jbad")),
+        (vec!["5.jbad".to_owned()], "?".into())
+    );
     assert!(pool.task("5.good".into()).is_some());
 }

@@ -19,8 +19,6 @@ fn a_node_counts_its_lease_from_when_it_asked_and_stops_before_it_ends() {
     assert_eq!(life.until(), 5_250, "an answer that was overtaken changes nothing");
 }
 
-
-
 /// When it renews and when it looks within ten seconds, if the engine's clock is so far ahead of its own.
 fn plan(life: &mut Lease, ahead: u64) -> (Vec<u64>, Vec<u64>) {
     let (mut renewals, mut looks) = (Vec::new(), Vec::new());

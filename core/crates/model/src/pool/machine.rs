@@ -219,8 +219,11 @@ impl Machine<'_> {
 
     /// The task of a run, if that run still counts.
     fn claimed(&self, claim: &Claim, state: State) -> Option<Task> {
-        let task = self.task(&*claim.id).filter(|task| (task.head.state, task.head.fence) == (state, claim.fence));
-        task.filter(|task| state == State::Open || self.record::<Session>(&keys::session(task.head.worker)).is_some())
+        let task =
+            self.task(&*claim.id).filter(|task| (task.head.state, task.head.fence) == (state, claim.fence));
+        task.filter(|task| {
+            state == State::Open || self.record::<Session>(&keys::session(task.head.worker)).is_some()
+        })
     }
 
     /// Writes a part of a task. The caller saves the task.

@@ -299,4 +299,3 @@ impl<K: Pack + Ord, V: Pack> Pack for BTreeMap<K, V> {
         unpack_all(from)
     }
 }
-

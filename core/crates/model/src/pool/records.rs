@@ -39,7 +39,20 @@ pub enum State {
     Dead = b'x',
 }
 
-codes!(State { Ready, Running, Done, Blocked, Delayed, Retrying, InLine, Held, Open, Parked, Cancelled, Dead });
+codes!(State {
+    Ready,
+    Running,
+    Done,
+    Blocked,
+    Delayed,
+    Retrying,
+    InLine,
+    Held,
+    Open,
+    Parked,
+    Cancelled,
+    Dead
+});
 
 impl State {
     /// Whether it is final, unless somebody resumes the task.

@@ -32,12 +32,17 @@ pub fn compute(slots: SlotId, members: &[(WorkerId, Member)]) -> Vec<(Bytes, Byt
     for (worker, Member { group, weight, kinds: served }) in members {
         let candidate = Candidate { node: *worker, weight: *weight };
         for each in served {
-            kinds.entry(kind_key(group, &each.kind)).or_default().push((candidate, each.lowest, each.highest));
+            kinds.entry(kind_key(group, &each.kind)).or_default().push((
+                candidate,
+                each.lowest,
+                each.highest,
+            ));
         }
     }
     let (mut tables, mut rows) = (Vec::<Vec<Candidate>>::new(), Vec::new());
     for (key, workers) in kinds {
-        let edges = workers.iter().flat_map(|(_, lowest, highest)| [u64::from(*lowest), u64::from(*highest) + 1]);
+        let edges =
+            workers.iter().flat_map(|(_, lowest, highest)| [u64::from(*lowest), u64::from(*highest) + 1]);
         let edges: Vec<u64> = edges.collect::<BTreeSet<_>>().into_iter().collect();
         let mut ranges: Vec<Range> = Vec::new();
         for pair in edges.windows(2) {
@@ -55,7 +60,9 @@ pub fn compute(slots: SlotId, members: &[(WorkerId, Member)]) -> Vec<(Bytes, Byt
         }
         rows.push((key.into(), ranges.encode()));
     }
-    rows.extend((0..).zip(&tables).map(|(number, workers)| (table_key(number).into(), table(slots, workers))));
+    rows.extend(
+        (0..).zip(&tables).map(|(number, workers)| (table_key(number).into(), table(slots, workers))),
+    );
     rows
 }
 
@@ -73,7 +80,8 @@ fn table(slots: SlotId, workers: &[Candidate]) -> Bytes {
 /// The worker that has a task's key. `get` reads the table of routes.
 pub fn owner(get: impl Fn(&[u8]) -> Option<Bytes>, task: &Task) -> Option<WorkerId> {
     let ranges = Vec::<Range>::decode(get(&kind_key(&task.head.group, &task.spec.kind))?)?;
-    let (_, number) = ranges.iter().find(|((lowest, highest), _)| (lowest..=highest).contains(&&task.spec.version))?;
+    let (_, number) =
+        ranges.iter().find(|((lowest, highest), _)| (lowest..=highest).contains(&&task.spec.version))?;
     let table = get(&table_key(*number))?;
     let short = |at: usize| Some(usize::from(u16::from_be_bytes(*table.get(at..)?.first_chunk()?)));
     let place = short(2 + 8 * short(0)? + 2 * task.spec.slot as usize)?;

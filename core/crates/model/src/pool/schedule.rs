@@ -148,7 +148,18 @@ impl Schedule {
         }
         let ((template, body), ((catch_up, overlap), paused)) = Wire::decode(record.template.clone())?;
         let next = Some(record.due).filter(|due| *due < NEVER);
-        Some(Self { name: name.to_owned(), rule, zone, template, body, catch_up, overlap, paused, next, shown })
+        Some(Self {
+            name: name.to_owned(),
+            rule,
+            zone,
+            template,
+            body,
+            catch_up,
+            overlap,
+            paused,
+            next,
+            shown,
+        })
     }
 
     /// The command that stores it. The start of a period is no part of the timing, so declaring it again does not move its ticks.

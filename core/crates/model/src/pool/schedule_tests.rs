@@ -6,7 +6,8 @@ const EVERY: Rule = Rule::Every { period: 100, from: 1_000 };
 
 fn with_rule(rule: Rule, zone: &Zone) -> Schedule {
     let (name, template, body, catch_up, overlap, paused, next, shown) = Default::default();
-    let mut schedule = Schedule { name, rule, zone: "UTC".into(), template, body, catch_up, overlap, paused, next, shown };
+    let mut schedule =
+        Schedule { name, rule, zone: "UTC".into(), template, body, catch_up, overlap, paused, next, shown };
     schedule.plan(rule.next(0, zone), zone);
     schedule
 }
@@ -41,7 +42,10 @@ fn missed_ticks_are_left_out_made_up_for_once_or_all_made_up_for() {
 fn ticks_that_are_made_up_for_all_run_one_after_the_other() {
     let tick = schedule(CatchUp::All).tick(0, 1_250, &Zone::UTC, None);
     let routing = |add: &Add| records::Spec::decode(add.spec.clone()).map(|spec| spec.routing);
-    assert_eq!((tick.adds.iter().map(routing).collect::<Vec<_>>(), tick.missed), (vec![Some(Routing::Ordered); 3], 0));
+    assert_eq!(
+        (tick.adds.iter().map(routing).collect::<Vec<_>>(), tick.missed),
+        (vec![Some(Routing::Ordered); 3], 0)
+    );
 }
 
 #[test]
@@ -50,8 +54,7 @@ fn very_many_missed_ticks_come_a_bounded_number_at_a_time_and_cost_little_to_lea
     let mut all = schedule(CatchUp::All);
     assert_eq!((due(&mut all, year).len(), due(&mut all, year).first()), (AT_ONCE, Some(&11_000)));
     let seconds = Rule::Cron("* * * * * *".parse().expect("each second"));
-    let mut once =
-        Schedule { catch_up: CatchUp::Once, ..with_rule(seconds, &Zone::UTC) };
+    let mut once = Schedule { catch_up: CatchUp::Once, ..with_rule(seconds, &Zone::UTC) };
     assert_eq!((due(&mut once, year), once.next), (vec![year], Some(year + 1_000)));
 }
 

@@ -4,11 +4,13 @@ use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::command::{
-    Accept, Add, Claim, Command, Declare, End, Ending, Import, Keep, Leave, OnTaken, Open, Post, Receive, Resume, Row,
-    Sync, Tick, Write,
+    Accept, Add, Claim, Command, Declare, End, Ending, Import, Keep, Leave, OnTaken, Open, Post, Receive,
+    Resume, Row, Sync, Tick, Write,
 };
 use super::keys::{self, Fields, part};
-use super::records::{Bounds, Head, Header, Hold, Inbox, Member, Routing, SUSPECTS, Schedule, Served, Session};
+use super::records::{
+    Bounds, Head, Header, Hold, Inbox, Member, Routing, SUSPECTS, Schedule, Served, Session,
+};
 use super::records::{Settings, Spec, State, Task};
 use super::store::{MemoryStore, Store, Table};
 use super::wire::Wire;
@@ -74,9 +76,12 @@ impl Traffic {
     /// The command that makes the routes fit the workers.
     #[must_use]
     pub fn route(&self) -> Command {
-        let is_active = |worker: &WorkerId| self.record::<Session>(&keys::session(*worker)).is_some_and(|it| !it.draining);
+        let is_active = |worker: &WorkerId| {
+            self.record::<Session>(&keys::session(*worker)).is_some_and(|it| !it.draining)
+        };
         let workers = self.store.heartbeats.keys().copied().filter(is_active);
-        let members: Vec<_> = workers.filter_map(|worker| Some((worker, self.record(&keys::member(worker))?))).collect();
+        let members: Vec<_> =
+            workers.filter_map(|worker| Some((worker, self.record(&keys::member(worker))?))).collect();
         let header: Header = self.record(keys::HEADER).unwrap_or_default();
         Command::Route((header.members, routes::compute(SLOTS, &members)))
     }
@@ -124,12 +129,16 @@ impl Traffic {
 
     fn id_in(&mut self, states: &[u8]) -> TaskId {
         let state = self.pick(states);
-        self.task_in(&[state]).map(|task| task.id).filter(|id| !task::is_shadow(id)).unwrap_or_else(|| "t.none".into())
+        self.task_in(&[state])
+            .map(|task| task.id)
+            .filter(|id| !task::is_shadow(id))
+            .unwrap_or_else(|| "t.none".into())
     }
 
     fn claim_of(&mut self, task: Option<&Task>) -> Claim {
         let is_stale = self.one_in(12);
-        let claim = task.map(|task| Claim { id: task.id.clone(), fence: task.head.fence - u64::from(is_stale) });
+        let claim =
+            task.map(|task| Claim { id: task.id.clone(), fence: task.head.fence - u64::from(is_stale) });
         claim.unwrap_or_else(|| Claim { id: "t.none".into(), fence: 1 })
     }
 
@@ -145,8 +154,14 @@ impl Traffic {
     }
 
     fn spec(&mut self) -> Spec {
-        let routing =
-            self.pick(&[Routing::Shared, Routing::Shared, Routing::Ordered, Routing::Keyed, Routing::Keyed, Routing::Resident]);
+        let routing = self.pick(&[
+            Routing::Shared,
+            Routing::Shared,
+            Routing::Ordered,
+            Routing::Keyed,
+            Routing::Keyed,
+            Routing::Resident,
+        ]);
         let key = if routing == Routing::Shared { SmolStr::default() } else { self.name("k", 5) };
         let is_unique = routing != Routing::Resident && self.one_in(4);
         Spec {
@@ -169,9 +184,14 @@ impl Traffic {
     fn add(&mut self) -> Add {
         let spec = self.spec();
         let is_alone = spec.routing == Routing::Resident || spec.hold != Hold::None;
-        let count = if is_alone { 1 } else { self.pick(&[1, 1, 1, 1, 1, 3, if self.seed % 5 == 2 { 90 } else { 6 }]) };
+        let count = if is_alone {
+            1
+        } else {
+            self.pick(&[1, 1, 1, 1, 1, 3, if self.seed % 5 == 2 { 90 } else { 6 }])
+        };
         let first = if self.one_in(10) { self.name("own", 20) } else { self.name("n", 1 << 40) };
-        let tasks = (0..count).map(|at| (task::id(&spec.tenant, &format!("{first}-{at}")), self.value())).collect();
+        let tasks =
+            (0..count).map(|at| (task::id(&spec.tenant, &format!("{first}-{at}")), self.value())).collect();
         let mut add = Add {
             parent: if self.one_in(8) { self.claim(State::Running) } else { Claim::default() },
             due: self.time(),
@@ -187,8 +207,10 @@ impl Traffic {
             (add.span, add.token) = (self.below(5_000), self.token());
         }
         if !is_alone && self.one_in(4) {
-            let last = Spec { ends_batch: true, kind: self.name("kind", 3), tenant: spec.tenant, ..Spec::default() };
-            (add.last, add.last_spec, add.last_body) = (self.name("t.last", 1 << 40), last.encode(), self.value());
+            let last =
+                Spec { ends_batch: true, kind: self.name("kind", 3), tenant: spec.tenant, ..Spec::default() };
+            (add.last, add.last_spec, add.last_body) =
+                (self.name("t.last", 1 << 40), last.encode(), self.value());
         }
         add
     }
@@ -197,7 +219,14 @@ impl Traffic {
         use Ending::{Discard, Done, GiveUp, Open, Requeue, Unstarted};
         let ending = self.pick(&[Done, Done, Done, Done, Discard, Requeue, Requeue, Unstarted, GiveUp, Open]);
         let at = if ending == Open { self.now + self.below(3_000) } else { self.time() };
-        End { claim, ending, at, failures: self.below(3) as u32, lingers: self.one_in(10), value: self.value() }
+        End {
+            claim,
+            ending,
+            at,
+            failures: self.below(3) as u32,
+            lingers: self.one_in(10),
+            value: self.value(),
+        }
     }
 
     fn sync(&mut self) -> Sync {
@@ -233,7 +262,11 @@ impl Traffic {
 
     fn member(&mut self) -> Member {
         let kinds = (0..3).filter_map(|kind| {
-            let served = Served { kind: format_smolstr!("kind{kind}"), lowest: self.pick(&[0, 0, 1]), highest: self.pick(&[1, u32::MAX]) };
+            let served = Served {
+                kind: format_smolstr!("kind{kind}"),
+                lowest: self.pick(&[0, 0, 1]),
+                highest: self.pick(&[1, u32::MAX]),
+            };
             (!self.one_in(4)).then_some(served)
         });
         let kinds = kinds.collect();
@@ -257,7 +290,10 @@ impl Traffic {
             paused: self.one_in(8),
         };
         match self.below(8) {
-            0 => Command::Limit((keys::POOL.into(), Bounds { running: NEVER, waiting: 500, ..Bounds::default() }.encode())),
+            0 => Command::Limit((
+                keys::POOL.into(),
+                Bounds { running: NEVER, waiting: 500, ..Bounds::default() }.encode(),
+            )),
             1..4 => Command::Limit((self.pick(&names).into(), Bytes::new())),
             _ => Command::Limit((self.pick(&names).into(), bounds.encode())),
         }
@@ -266,10 +302,17 @@ impl Traffic {
     fn for_resident(&mut self) -> Command {
         let resident = self.pick(&self.entries(keys::RESIDENTS));
         let task = self.store.get(Table::Records, &resident).and_then(|id| self.task(keys::text(&id)));
-        let inbox: Inbox = task.as_ref().and_then(|task| self.record(&keys::parts(task).then(part::INBOX))).unwrap_or_default();
+        let inbox: Inbox = task
+            .as_ref()
+            .and_then(|task| self.record(&keys::parts(task).then(part::INBOX)))
+            .unwrap_or_default();
         let claim = self.claim_of(task.filter(|task| task.head.fence > 0).as_ref());
         match self.below(4) {
-            0 => Command::Receive(Receive { claim, from: self.below(inbox.next + 1), is_first: self.one_in(2) }),
+            0 => Command::Receive(Receive {
+                claim,
+                from: self.below(inbox.next + 1),
+                is_first: self.one_in(2),
+            }),
             1 => Command::Accept(Accept {
                 claim,
                 turn: inbox.turns + u64::from(self.one_in(9)),
@@ -290,29 +333,57 @@ impl Traffic {
         match self.below(7) {
             0 => Command::Unschedule(key),
             1..3 => {
-                let (version, timing, template) = (self.below(2) as u32, self.pick(&["a", "b"]).into(), self.value());
+                let (version, timing, template) =
+                    (self.below(2) as u32, self.pick(&["a", "b"]).into(), self.value());
                 Command::Declare(Declare { key, version, due, plan, timing, template })
             }
             _ => {
                 let revision = self.record::<Schedule>(&key).map_or(0, |schedule| schedule.revision);
                 let adds = (0..self.below(3)).map(|_| self.add()).collect();
-                Command::Tick(Tick { key, revision, due, plan, missed: self.below(2), cancels: self.one_in(4), adds })
+                Command::Tick(Tick {
+                    key,
+                    revision,
+                    due,
+                    plan,
+                    missed: self.below(2),
+                    cancels: self.one_in(4),
+                    adds,
+                })
             }
         }
     }
 
     fn import(&mut self) -> Command {
         let spec = Spec { alias: self.name("t:t0.own", 20).into(), hold: Hold::None, ..self.spec() };
-        let spec = Spec { routing: if spec.routing == Routing::Resident { Routing::Keyed } else { spec.routing }, ..spec };
-        let state = self.pick(&[State::Ready, State::Ready, State::Delayed, State::Done, State::Dead, State::Blocked]);
-        let (state, worker) = if spec.key.is_empty() && self.one_in(2) { (State::Running, 1) } else { (state, 0) };
+        let spec = Spec {
+            routing: if spec.routing == Routing::Resident { Routing::Keyed } else { spec.routing },
+            ..spec
+        };
+        let state = self.pick(&[
+            State::Ready,
+            State::Ready,
+            State::Delayed,
+            State::Done,
+            State::Dead,
+            State::Blocked,
+        ]);
+        let (state, worker) =
+            if spec.key.is_empty() && self.one_in(2) { (State::Running, 1) } else { (state, 0) };
         let (order, group) = (self.now * 1_000 - self.below(1 << 20), task::DEFAULT_GROUP.into());
         let at = if state.has_ended() { order } else { self.now + 500 };
-        let head = Head { state, at, order, fence: order, worker, group, spec: spec.encode(), ..Head::default() };
+        let head =
+            Head { state, at, order, fence: order, worker, group, spec: spec.encode(), ..Head::default() };
         let id = self.name("3.old", 100);
         let row = |key: keys::Key, value| Row { table: Table::Records, key: key.into(), value };
-        let rows = vec![row(keys::body(&*id), self.value()), row(keys::alias(&*spec.alias), id.to_string().into())];
-        Command::Import(Import { id, head: head.encode(), after: vec![self.id_in(b"rd")], rows, entries: Vec::new() })
+        let rows =
+            vec![row(keys::body(&*id), self.value()), row(keys::alias(&*spec.alias), id.to_string().into())];
+        Command::Import(Import {
+            id,
+            head: head.encode(),
+            after: vec![self.id_in(b"rd")],
+            rows,
+            entries: Vec::new(),
+        })
     }
 
     fn for_workers(&mut self) -> Command {
@@ -324,7 +395,11 @@ impl Traffic {
             0 => Command::Drain(worker),
             1..3 => {
                 let beat = self.store.heartbeat(worker).unwrap_or(0);
-                Command::Leave(Leave { worker, beat: self.pick(&[NEVER, beat, beat, 7]), crashed: !self.one_in(3) })
+                Command::Leave(Leave {
+                    worker,
+                    beat: self.pick(&[NEVER, beat, beat, 7]),
+                    crashed: !self.one_in(3),
+                })
             }
             _ => self.route(),
         }
@@ -339,7 +414,9 @@ impl Traffic {
             77..81 => self.for_schedule(),
             81..85 => self.limit(),
             85..89 => Command::Cancel(self.id_in(b"rudylkbapo")),
-            89..92 => Command::Resume(Resume { token: self.token(), id: self.id_in(b"xxppyr"), body: self.value() }),
+            89..92 => {
+                Command::Resume(Resume { token: self.token(), id: self.id_in(b"xxppyr"), body: self.value() })
+            }
             92..95 => {
                 let part = self.pick(&[part::PROGRESS, b"tsone", b"tstwo"]).into();
                 Command::Write(Write { claim: self.claim(State::Running), part, value: self.value() })

@@ -169,7 +169,8 @@ impl Router {
 
 fn tell_pools(sinks: &[Arc<dyn PoolSink>], mut notices: Bytes) -> Result<()> {
     while !notices.is_empty() {
-        let notice = Notice::read(&mut notices).ok_or_else(|| codec::message::corrupt("no notice of a pool"))?;
+        let notice =
+            Notice::read(&mut notices).ok_or_else(|| codec::message::corrupt("no notice of a pool"))?;
         sinks.iter().for_each(|sink| sink.notice(&notice));
     }
     Ok(())

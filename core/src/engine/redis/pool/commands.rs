@@ -81,7 +81,10 @@ impl BatchKind for Commands {
     }
 
     fn pack(&self, commands: &[&Arc<Command>]) -> (bool, Args) {
-        (commands.iter().any(|command| command.needs_room()), arguments(&self.keys, self.link.now(), commands))
+        (
+            commands.iter().any(|command| command.needs_room()),
+            arguments(&self.keys, self.link.now(), commands),
+        )
     }
 
     fn unpack(&self, _: bool, answer: Value, commands: &[&Arc<Command>]) -> Option<Result<Done<Self>>> {

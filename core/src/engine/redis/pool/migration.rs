@@ -51,7 +51,9 @@ fn slot_keys(pool: &RedisPool, slot: SlotId) -> [Vec<u8>; 2] {
 /// Deletes the keys of both formats.
 pub(super) async fn destroy(pool: &RedisPool) -> Result<bool> {
     let slots = match used_slots(pool).await {
-        Err(error) if answers::refusal(&error).is_some_and(|refusal| refusal.code() == "WRONGTYPE") => Vec::new(),
+        Err(error) if answers::refusal(&error).is_some_and(|refusal| refusal.code() == "WRONGTYPE") => {
+            Vec::new()
+        }
         slots => slots?,
     };
     let mut keys = pool.keys.names.to_vec();
@@ -115,14 +117,19 @@ impl Opening<'_> {
             self.run(&FREEZE_SLOTS, keys).await?;
         }
         let board = self.hash("b").await?;
-        let mut migration = Migration::new(&board, self.hash("q").await?, settings).ok_or_else(|| unreadable(0))?;
+        let mut migration =
+            Migration::new(&board, self.hash("q").await?, settings).ok_or_else(|| unreadable(0))?;
         self.import(migration.board(&board)).await?;
         for (slot, keys) in slots.into_iter().zip(slot_keys.chunks(2)) {
             self.import(migration.slot(slot, &self.scan(&keys[1]).await?)).await?;
         }
         self.import(migration.finish()).await?;
         for cell in &migration.unreadable {
-            tracing::warn!(pool = name, ?cell, "an unreadable record is not migrated; it is kept as the record \"?\" and its name");
+            tracing::warn!(
+                pool = name,
+                ?cell,
+                "an unreadable record is not migrated; it is kept as the record \"?\" and its name"
+            );
         }
         self.clean_up(&slot_keys, &board).await?;
         self.call(pool.apply(Arc::new(Command::Migrated(())))).await.map(drop)
@@ -143,7 +150,8 @@ impl Opening<'_> {
     }
 
     async fn import(&self, imports: Vec<Import>) -> Result<()> {
-        let (pool, mut imports) = (self.pool, imports.into_iter().map(|import| Arc::new(Command::Import(import))).peekable());
+        let (pool, mut imports) =
+            (self.pool, imports.into_iter().map(|import| Arc::new(Command::Import(import))).peekable());
         while imports.peek().is_some() {
             let (mut batch, mut size) = (Vec::new(), 0);
             while let Some(import) = imports.next_if(|_| batch.len() < STEP.0 && size < STEP.1) {
@@ -163,9 +171,11 @@ impl Opening<'_> {
         }
         let keys = &self.pool.keys;
         self.run(&DESTROY_POOL, &["n", "q", "p"].map(|part| keys.in_format_2(part))).await?;
-        let cells: Vec<&String> = board.keys().filter(|name| !["f", "v", "t"].contains(&name.as_str())).collect();
+        let cells: Vec<&String> =
+            board.keys().filter(|name| !["f", "v", "t"].contains(&name.as_str())).collect();
         for cells in cells.chunks(10 * STEP.0) {
-            self.call(self.pool.link.call(redis::cmd("HDEL").arg(keys.in_format_2("b")).arg(cells).clone())).await?;
+            self.call(self.pool.link.call(redis::cmd("HDEL").arg(keys.in_format_2("b")).arg(cells).clone()))
+                .await?;
         }
         Ok(())
     }

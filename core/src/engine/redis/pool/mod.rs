@@ -59,7 +59,15 @@ impl RedisPool {
     pub(super) fn new(link: Arc<Link>, keys: PoolKeys, sink: Weak<dyn PoolSink>) -> Self {
         let batcher = || Batcher::new(link.clone(), Commands { link: link.clone(), keys: keys.clone() });
         let (growing, others) = (batcher(), batcher());
-        Self { link, keys, sink, growing, others, listening: Mutex::default(), beats_on_pushes: AtomicBool::default() }
+        Self {
+            link,
+            keys,
+            sink,
+            growing,
+            others,
+            listening: Mutex::default(),
+            beats_on_pushes: AtomicBool::default(),
+        }
     }
 
     fn channel(&self, topic: Topic) -> Vec<u8> {
@@ -73,7 +81,11 @@ impl RedisPool {
 
     /// Runs a command that returns a list.
     async fn list(&self, command: redis::Cmd) -> Result<Vec<Value>> {
-        if let Value::Array(values) = self.link.read(command).await? { Ok(values) } else { Err(unexpected_reply()) }
+        if let Value::Array(values) = self.link.read(command).await? {
+            Ok(values)
+        } else {
+            Err(unexpected_reply())
+        }
     }
 
     async fn hash(&self, key: &[u8]) -> Result<Vec<(Bytes, Bytes)>> {
@@ -95,7 +107,8 @@ impl PoolEngine for RedisPool {
             if self.listening.lock().contains_key(&topic) {
                 return Ok(());
             }
-            let subscribed = self.link.subscribe(&self.channel(topic), Subscriber::Pool(self.sink.clone())).await?;
+            let subscribed =
+                self.link.subscribe(&self.channel(topic), Subscriber::Pool(self.sink.clone())).await?;
             // Two may have asked at once: the one before ends after this one has begun.
             let before = self.listening.lock().insert(topic, subscribed);
             drop(before);
@@ -125,17 +138,27 @@ impl PoolEngine for RedisPool {
 
     fn range(&self, prefix: &[u8], from: &[u8], limit: usize) -> Reply<'_, Vec<Key>> {
         let mut command = redis::cmd("ZRANGEBYLEX");
-        command.arg(self.keys.index()).arg([b"[", from.max(prefix)].concat()).arg([b"(", prefix, LAST].concat());
+        command
+            .arg(self.keys.index())
+            .arg([b"[", from.max(prefix)].concat())
+            .arg([b"(", prefix, LAST].concat());
         command.arg("LIMIT").arg(0).arg(limit);
-        Box::pin(async { Ok(self.list(command).await?.into_iter().filter_map(bytes).map(Vec::from).collect()) })
+        Box::pin(async {
+            Ok(self.list(command).await?.into_iter().filter_map(bytes).map(Vec::from).collect())
+        })
     }
 
     fn renew(&self, worker: WorkerId, beat: u64) -> Reply<'_, bool> {
         Box::pin(async move {
             let mut raise = redis::cmd("ZADD");
-            raise.arg(self.keys.heartbeats()).arg(&["XX", "GT", "CH"]).arg(beat).arg(&worker.to_be_bytes()[..]);
+            raise
+                .arg(self.keys.heartbeats())
+                .arg(&["XX", "GT", "CH"])
+                .arg(beat)
+                .arg(&worker.to_be_bytes()[..]);
             // In turn, so that each connection shows that it lives and need not be asked.
-            let role = if self.beats_on_pushes.fetch_not(Ordering::Relaxed) { Role::Pushes } else { Role::Commands };
+            let role =
+                if self.beats_on_pushes.fetch_not(Ordering::Relaxed) { Role::Pushes } else { Role::Commands };
             let raised = match self.link.call_over(role, raise).await {
                 // Without a lease no task would end, and a server that is full of tasks would stay full.
                 Err(error) if error.kind() == ErrorKind::Limited => {
@@ -155,7 +178,8 @@ impl PoolEngine for RedisPool {
             let mut read = redis::cmd("ZRANGE");
             read.arg(self.keys.heartbeats()).arg(0).arg(-1).arg("WITHSCORES");
             let beats = codec::answer::scores(&self.list(read).await?)?;
-            let beats = beats.iter().map(|(worker, beat)| Some((u64::from_be_bytes(*worker.first_chunk()?), *beat)));
+            let beats =
+                beats.iter().map(|(worker, beat)| Some((u64::from_be_bytes(*worker.first_chunk()?), *beat)));
             beats.collect::<Option<_>>().ok_or_else(unexpected_reply)
         })
     }

@@ -95,7 +95,8 @@ impl Migration {
                 Some(((place, job), inbox)) => jobs.push((place, name, job, inbox)),
                 None => {
                     imports.push(self.keep_unreadable(format!("{slot}.j{name}"), cell));
-                    imports.extend(stored.map(|inbox| self.keep_unreadable(format!("{slot}.i{name}"), inbox)));
+                    imports
+                        .extend(stored.map(|inbox| self.keep_unreadable(format!("{slot}.i{name}"), inbox)));
                 }
             }
         }
@@ -110,7 +111,10 @@ impl Migration {
             if let Some(Batch::Part(batch)) = &job.spec.batch {
                 let position = name.rsplit('-').next().and_then(|number| number.parse().ok()).unwrap_or(0);
                 let has_failed = matches!(task.head.state, State::Dead | State::Cancelled);
-                self.batches.entry(batch.clone()).or_default().insert(position, (task.id.clone(), has_failed));
+                self.batches
+                    .entry(batch.clone())
+                    .or_default()
+                    .insert(position, (task.id.clone(), has_failed));
             }
             match (task.head.state, job.spec.batch) {
                 (State::Blocked, Some(Batch::End(name, size))) => {
@@ -203,7 +207,9 @@ fn import(slot: SlotId, task: &mut Task, job: &Job, inbox: old::Inbox) -> Import
     let mut parts: Vec<(keys::Key, Bytes)> = Vec::new();
     parts.extend(job.history.last().map(|failure| (part::ERROR.to_vec(), failure.error.clone().into())));
     parts.extend((!job.progress.is_empty()).then(|| (part::PROGRESS.to_vec(), job.progress.clone().into())));
-    parts.extend(job.steps.iter().map(|(name, result)| (part::STEP.to_vec().then(name), result.clone().into())));
+    parts.extend(
+        job.steps.iter().map(|(name, result)| (part::STEP.to_vec().then(name), result.clone().into())),
+    );
     if inbox != old::Inbox::default() {
         parts.extend(inbox_parts(inbox));
     }

@@ -2,12 +2,12 @@
 
 use bytes::Bytes;
 
+use super::super::TaskId;
 use super::super::command::{Add, OnTaken};
 use super::super::keys::{self, Fields, Timer, part};
 use super::super::records::{Cause, Head, Hold, Holder, Routing, Spec, State, Task};
 use super::super::task::DEFAULT_GROUP;
 use super::super::wire::Wire;
-use super::super::TaskId;
 use super::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, PAGE, Reply, limits};
 
 impl Machine<'_> {
@@ -35,7 +35,8 @@ impl Machine<'_> {
         let group = self.get(&keys::assignment(&*spec.tenant));
         let head = Head {
             deadline,
-            counts_for_key: spec.routing != Routing::Shared && self.bounds(&keys::key_limit(&*spec.key)).is_some(),
+            counts_for_key: spec.routing != Routing::Shared
+                && self.bounds(&keys::key_limit(&*spec.key)).is_some(),
             counts_for_pool: self.bounds(keys::POOL).is_some(),
             group: group.map_or_else(|| DEFAULT_GROUP.into(), |group| keys::text(&group)),
             spec: encoded.clone(),
@@ -53,11 +54,15 @@ impl Machine<'_> {
             if self.get(&keys::head(&**id)).is_some() {
                 return Some(DONE);
             }
-            if self.header.has_aliases && let Some(old) = self.get(&keys::alias(&**id)) {
+            if self.header.has_aliases
+                && let Some(old) = self.get(&keys::alias(&**id))
+            {
                 return Some(Reply::Existing(keys::text(&old)));
             }
         }
-        if add.on_taken != OnTaken::Refuse && let Some(reply) = self.repeated(&add.token) {
+        if add.on_taken != OnTaken::Refuse
+            && let Some(reply) = self.repeated(&add.token)
+        {
             return Some(reply);
         }
         if add.after.iter().any(|id| self.task(&**id).is_none()) {
@@ -67,9 +72,14 @@ impl Machine<'_> {
             return Some(self.replace(add, &holder));
         }
         let is_full = |name: &keys::Key| {
-            self.bounds(name).is_some_and(|bounds| self.account(name).waiting + add.tasks.len() as u64 > bounds.waiting)
+            self.bounds(name)
+                .is_some_and(|bounds| self.account(name).waiting + add.tasks.len() as u64 > bounds.waiting)
         };
-        limits::names(template).into_iter().filter(|_| is_limited).find(is_full).map(|name| Reply::Limited(name.into()))
+        limits::names(template)
+            .into_iter()
+            .filter(|_| is_limited)
+            .find(is_full)
+            .map(|name| Reply::Limited(name.into()))
     }
 
     /// The task that has this task's unique name, or that is the resident of its key.
@@ -182,7 +192,8 @@ impl Machine<'_> {
             self.store.remove(entry);
             let (position, rest) = keys::split(&all.clone().then([0]), entry);
             let (order, id) = keys::split(b"", rest);
-            let task = self.task(id).filter(|task| (task.head.state, task.head.order) == (State::Blocked, order));
+            let task =
+                self.task(id).filter(|task| (task.head.state, task.head.order) == (State::Blocked, order));
             let Some(mut task) = task else { continue };
             if state == State::Done {
                 self.copy_result(&before, &mut task, position);

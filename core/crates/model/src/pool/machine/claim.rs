@@ -49,7 +49,9 @@ impl Machine<'_> {
                 turn = turn.take().into_iter().chain(front).min_by_key(|(turn, _)| *turn);
                 has_task
             });
-            let Some((_, tenant)) = turn.filter(|_| candidates.iter().any(|each| !each.is_foreign)) else { return };
+            let Some((_, tenant)) = turn.filter(|_| candidates.iter().any(|each| !each.is_foreign)) else {
+                return;
+            };
             let is_long = self.synced.claimed.len() >= CLAIMS || bytes >= BYTES;
             if is_long || self.effort <= 0 {
                 self.synced.more = true;
@@ -86,7 +88,9 @@ impl Machine<'_> {
         for lane in [keys::worker_lane(worker), keys::group_lane(&session.group)] {
             let prefix = keys::turns(&lane);
             let mut from = prefix.clone();
-            while let Some(class) = self.store.range(&prefix, &from, 1).pop().and_then(|entry| Class::parse(&entry[1..])) {
+            while let Some(class) =
+                self.store.range(&prefix, &from, 1).pop().and_then(|entry| Class::parse(&entry[1..]))
+            {
                 from = keys::turns(&class.key).then([u8::MAX]);
                 if self.serves(worker, &class) {
                     // What this worker leaves is for the next idle one. For its own lane that would be itself, without end.

@@ -123,7 +123,9 @@ impl Machine<'_> {
         let Some(mut task) = self.task(&*resume.id) else { return NOT_FOUND };
         match task.head.state {
             State::Parked | State::Retrying => {}
-            State::Dead if self.name_holder(&task).is_some_and(|holder| holder != task.id) => return CONFLICT,
+            State::Dead if self.name_holder(&task).is_some_and(|holder| holder != task.id) => {
+                return CONFLICT;
+            }
             State::Dead if task.spec.hold == Hold::Time => {}
             State::Dead => self.take_names(&task, 0),
             _ => return CONFLICT,

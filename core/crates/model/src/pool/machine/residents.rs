@@ -35,7 +35,8 @@ impl Machine<'_> {
 
     /// Whether it is a resident that was asked to stop, and has no messages left.
     pub(super) fn has_stopped(&self, task: &Task) -> bool {
-        task.is_resident() && self.inbox(task).is_some_and(|inbox| inbox.stopping && inbox.first == inbox.next)
+        task.is_resident()
+            && self.inbox(task).is_some_and(|inbox| inbox.stopping && inbox.first == inbox.next)
     }
 
     pub(super) fn post(&mut self, post: &Post) -> Reply {
@@ -85,7 +86,12 @@ impl Machine<'_> {
             messages.push(message);
         }
         let kept = self.get(&keys::parts(&task).then(part::KEPT)).filter(|_| receive.is_first);
-        Reply::Received(Received { cancelled: task.head.cancelled, inbox, kept: kept.into_iter().collect(), messages })
+        Reply::Received(Received {
+            cancelled: task.head.cancelled,
+            inbox,
+            kept: kept.into_iter().collect(),
+            messages,
+        })
     }
 
     pub(super) fn accept(&mut self, accept: &Accept) -> Reply {

@@ -47,7 +47,8 @@ impl Machine<'_> {
     }
 
     pub(super) fn tick(&mut self, tick: &Tick) -> Reply {
-        let schedule = self.record::<Schedule>(&tick.key).filter(|schedule| schedule.revision == tick.revision);
+        let schedule =
+            self.record::<Schedule>(&tick.key).filter(|schedule| schedule.revision == tick.revision);
         let Some(mut schedule) = schedule else { return CONFLICT };
         if tick.cancels {
             self.cancel(&schedule.last);

@@ -26,7 +26,9 @@ impl Machine<'_> {
         }
         // A timer may handle a whole page, so only a few of those run in one step.
         let mut left = PAGE;
-        while left > 0 && let Some((at, rest)) = self.first(keys::TIMERS).filter(|(at, _)| *at <= now) {
+        while left > 0
+            && let Some((at, rest)) = self.first(keys::TIMERS).filter(|(at, _)| *at <= now)
+        {
             self.store.remove(&keys::TIMERS.to_vec().number(at).then(&rest));
             let timer = Timer::decode(Bytes::copy_from_slice(&rest));
             left = left.saturating_sub(timer.map_or(1, |timer| self.fire(timer, &rest[1..])));
@@ -88,13 +90,15 @@ impl Machine<'_> {
         }
         let entries = self.store.range(keys::ROUTED, &self.header.cursor, PAGE);
         for id in entries.iter().filter_map(|entry| keys::task_of(entry)) {
-            let is_misrouted = |task: &Task| task.head.state == State::Ready && self.route(task) != task.head.worker;
+            let is_misrouted =
+                |task: &Task| task.head.state == State::Ready && self.route(task) != task.head.worker;
             if let Some(mut task) = self.task(&*id).filter(is_misrouted) {
                 let rank = task.head.at;
                 self.make_ready(&mut task, rank);
             }
         }
-        self.header.cursor = entries.get(PAGE - 1).map(|last| last.clone().then([0])).unwrap_or_default().into();
+        self.header.cursor =
+            entries.get(PAGE - 1).map(|last| last.clone().then([0])).unwrap_or_default().into();
         self.header.passes -= u8::from(self.header.cursor.is_empty());
         if self.header.passes > 0 {
             self.set_timer(self.now, Timer::Reroute, "");
@@ -124,7 +128,9 @@ impl Machine<'_> {
                 return NEVER;
             }
             let firsts = states.iter().filter_map(|state| Some((*state, self.first(&[*state as u8])?)));
-            let Some((state, (stamp, id))) = firsts.min_by_key(|(_, (stamp, _))| *stamp) else { return NEVER };
+            let Some((state, (stamp, id))) = firsts.min_by_key(|(_, (stamp, _))| *stamp) else {
+                return NEVER;
+            };
             let expiry = stamp / 1_000 + keep.age;
             if !is_over && expiry > self.now {
                 return expiry;

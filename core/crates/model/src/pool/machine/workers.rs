@@ -40,9 +40,15 @@ impl Machine<'_> {
 
     pub(super) fn join(&mut self, worker: WorkerId, member: &Member) -> Reply {
         if self.session(worker).is_none() {
-            self.put(&keys::session(worker), Session { group: member.group.clone(), ..Session::default() }.encode());
+            self.put(
+                &keys::session(worker),
+                Session { group: member.group.clone(), ..Session::default() }.encode(),
+            );
             self.put_listed(keys::member(worker), member.encode());
-            member.kinds.iter().for_each(|served| self.put(&keys::served(worker, &served.kind), served.encode()));
+            member
+                .kinds
+                .iter()
+                .for_each(|served| self.put(&keys::served(worker, &served.kind), served.encode()));
             self.store.set_heartbeat(worker, Some(self.now));
             self.change_members(worker);
         }
@@ -210,7 +216,8 @@ impl Machine<'_> {
         let mut from = prefix.clone();
         loop {
             let entries = self.store.range(&prefix, &from, 8);
-            let workers = entries.iter().map(|entry| keys::split(b"", &entry[entry.len().saturating_sub(8)..]).0);
+            let workers =
+                entries.iter().map(|entry| keys::split(b"", &entry[entry.len().saturating_sub(8)..]).0);
             found.extend(workers.filter(can_start).take(most - found.len()));
             match entries.get(7).filter(|_| found.len() < most) {
                 Some(last) => from = last.clone().then([0]),

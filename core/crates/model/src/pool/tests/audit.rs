@@ -30,10 +30,15 @@ pub(super) fn check(pool: &Traffic) {
     let (tasks, header) = (tasks(pool), pool.record::<Header>(keys::HEADER).unwrap_or_default());
     let mut entries: Vec<Key> = tasks.iter().map(keys::entry).collect();
     entries.sort();
-    assert!(entries.iter().eq(pool.store.index.iter().filter(|entry| b"bdylkruapocx".contains(&entry[0]))), "one entry each");
-    let count = |states: &[State]| tasks.iter().filter(|task| states.contains(&task.head.state)).count() as u64;
+    assert!(
+        entries.iter().eq(pool.store.index.iter().filter(|entry| b"bdylkruapocx".contains(&entry[0]))),
+        "one entry each"
+    );
+    let count =
+        |states: &[State]| tasks.iter().filter(|task| states.contains(&task.head.state)).count() as u64;
     assert_eq!((header.done, header.dead), (count(&[State::Done, State::Cancelled]), count(&[State::Dead])));
-    let (mut accounts, mut queues, mut lines) = <(BTreeMap<Key, (u64, u64)>, BTreeMap<Key, u64>, BTreeMap<Key, u32>)>::default();
+    let (mut accounts, mut queues, mut lines) =
+        <(BTreeMap<Key, (u64, u64)>, BTreeMap<Key, u64>, BTreeMap<Key, u32>)>::default();
     for task in &tasks {
         let state = task.head.state;
         for name in limits_of(task).into_iter().filter(|_| !state.has_ended()) {
@@ -50,13 +55,19 @@ pub(super) fn check(pool: &Traffic) {
             assert!(header.due <= task.head.at, "no timer is forgotten: {task:?}");
         }
     }
-    let stored = pool.store.tables[Table::Accounts as usize].keys().map(|name| (name.clone(), limit(pool, name).1));
+    let stored =
+        pool.store.tables[Table::Accounts as usize].keys().map(|name| (name.clone(), limit(pool, name).1));
     let stored = stored.map(|(name, account)| (name, (account.waiting, account.running)));
     assert_eq!(stored.filter(|(_, counts)| *counts != (0, 0)).collect::<BTreeMap<_, _>>(), accounts);
-    let records = |letter| pool.store.tables[Table::Records as usize].iter().filter(move |(key, _)| key[0] == letter);
-    let size = |(key, value): (&Key, &bytes::Bytes)| (key.clone(), Queue::decode(value.clone()).expect("a queue").size);
+    let records =
+        |letter| pool.store.tables[Table::Records as usize].iter().filter(move |(key, _)| key[0] == letter);
+    let size = |(key, value): (&Key, &bytes::Bytes)| {
+        (key.clone(), Queue::decode(value.clone()).expect("a queue").size)
+    };
     assert_eq!(records(b'r').map(size).collect::<BTreeMap<_, _>>(), queues);
-    let holders = |(key, value): (&Key, &bytes::Bytes)| (key.clone(), Line::decode(value.clone()).expect("a line").holders);
+    let holders = |(key, value): (&Key, &bytes::Bytes)| {
+        (key.clone(), Line::decode(value.clone()).expect("a line").holders)
+    };
     assert_eq!(records(b'l').map(holders).collect::<BTreeMap<_, _>>(), lines);
     for task in tasks.iter().filter(|task| task.head.state == State::InLine) {
         assert!(lines.get(&keys::line(&task.spec)) >= Some(&task.spec.at_once), "its key is free: {task:?}");
@@ -68,16 +79,25 @@ pub(super) fn check(pool: &Traffic) {
 pub(super) fn unused_room(pool: &Traffic) -> Option<(Task, u64)> {
     let is_free = |name: &Key| {
         let (bounds, account) = limit(pool, name);
-        bounds.is_none_or(|it| !it.paused && account.running < it.running && account.next <= pool.now * 1_000 + it.tolerance)
+        bounds.is_none_or(|it| {
+            !it.paused && account.running < it.running && account.next <= pool.now * 1_000 + it.tolerance
+        })
     };
     let can_start = |task: &Task, worker: u64| {
         let class = Class::parse(&Class::key_of(task)).expect("a class");
         let session: Session = pool.record(&keys::session(worker)).unwrap_or_default();
-        let served = pool.record::<super::super::records::Served>(&keys::key(b'K').number(worker).then(&*class.kind));
+        let served =
+            pool.record::<super::super::records::Served>(&keys::key(b'K').number(worker).then(&*class.kind));
         let is_its_lane = class.worker.map_or(class.group == session.group, |owner| owner == worker);
         let has_room = !session.idle.is_empty() && (class.mode == RESIDENT || class.mode <= session.suspects);
-        is_its_lane && has_room && served.is_some_and(|served| (served.lowest..=served.highest).contains(&class.version))
+        is_its_lane
+            && has_room
+            && served.is_some_and(|served| (served.lowest..=served.highest).contains(&class.version))
     };
-    let mut ready = tasks(pool).into_iter().filter(|task| task.head.state == State::Ready && limits_of(task).iter().all(is_free));
-    ready.find_map(|task| Some((task.clone(), pool.store.heartbeats.keys().copied().find(|worker| can_start(&task, *worker))?)))
+    let mut ready = tasks(pool)
+        .into_iter()
+        .filter(|task| task.head.state == State::Ready && limits_of(task).iter().all(is_free));
+    ready.find_map(|task| {
+        Some((task.clone(), pool.store.heartbeats.keys().copied().find(|worker| can_start(&task, *worker))?))
+    })
 }

@@ -6,7 +6,9 @@ use bytes::Bytes;
 
 use super::super::command::OnTaken;
 use super::super::keys::{self, Timer, part};
-use super::super::records::{self, Account, Bounds, Cause, Head, Header, Hold, Holder, Inbox, Line, Member, Queue};
+use super::super::records::{
+    self, Account, Bounds, Cause, Head, Header, Hold, Holder, Inbox, Line, Member, Queue,
+};
 use super::super::records::{Routing, Served, Session, Settings, Spec, State, Task};
 use super::super::routes;
 use super::super::schedule::{CatchUp, Overlap, Rule, Schedule};
@@ -17,24 +19,86 @@ use super::super::wire::Wire;
 fn spec() -> Spec {
     let [kind, tenant, key, unique, alias] = ["kind", "tenant", "key", "unique", "alias"].map(Into::into);
     let (routing, hold, parks, ends_batch) = (Routing::Keyed, Hold::Time, true, false);
-    Spec { kind, version: 6, tenant, priority: 7, crashes: 8, parks, ends_batch, routing, key, slot: 9, at_once: 10, hold, unique, alias }
+    Spec {
+        kind,
+        version: 6,
+        tenant,
+        priority: 7,
+        crashes: 8,
+        parks,
+        ends_batch,
+        routing,
+        key,
+        slot: 9,
+        at_once: 10,
+        hold,
+        unique,
+        alias,
+    }
 }
 
 fn task(state: State) -> Task {
     let [at, order, since, fence, worker, deadline] = [1, 2, 3, 4, 5, 6];
     let [size, starts, failures, crashes, pending, failed] = [7, 8, 9, 10, 11, 12];
-    let head = Head { state, at, order, since, fence, worker, deadline, size, starts, failures, crashes, pending, failed, ..Head::default() };
-    Task { id: "id".into(), head: Head { cause: Cause::Expired, group: "group".into(), spec: "spec".into(), ..head }, spec: spec() }
+    let head = Head {
+        state,
+        at,
+        order,
+        since,
+        fence,
+        worker,
+        deadline,
+        size,
+        starts,
+        failures,
+        crashes,
+        pending,
+        failed,
+        ..Head::default()
+    };
+    Task {
+        id: "id".into(),
+        head: Head { cause: Cause::Expired, group: "group".into(), spec: "spec".into(), ..head },
+        spec: spec(),
+    }
 }
 
 /// The records that the machine reads.
 fn machine_records() -> Vec<(&'static str, Bytes)> {
     let [stamp, due, members, routed, woken, done, dead, timekeeper] = [4, 5, 6, 7, 8, 9, 10, 11];
     let (migrating, has_aliases, cursor) = (false, true, "cursor".into());
-    let header = Header { format: 3, migrating, has_aliases, stamp, due, members, routed, woken, done, dead, timekeeper, passes: 2, cursor };
-    let member = Member { group: "group".into(), weight: 1, kinds: vec![Served { kind: "kind".into(), lowest: 2, highest: 3 }] };
+    let header = Header {
+        format: 3,
+        migrating,
+        has_aliases,
+        stamp,
+        due,
+        members,
+        routed,
+        woken,
+        done,
+        dead,
+        timekeeper,
+        passes: 2,
+        cursor,
+    };
+    let member = Member {
+        group: "group".into(),
+        weight: 1,
+        kinds: vec![Served { kind: "kind".into(), lowest: 2, highest: 3 }],
+    };
     let [plan, timing, template] = ["plan", "timing", "template"].map(Bytes::from);
-    let schedule = records::Schedule { version: 1, revision: 2, due: 3, timer: 4, missed: 5, last: "last".into(), plan, timing, template };
+    let schedule = records::Schedule {
+        version: 1,
+        revision: 2,
+        due: 3,
+        timer: 4,
+        missed: 5,
+        last: "last".into(),
+        plan,
+        timing,
+        template,
+    };
     let flags: [fn(&mut Head) -> &mut bool; 7] = [
         |head| &mut head.cancelled,
         |head| &mut head.holds_key,
@@ -58,31 +122,70 @@ fn machine_records() -> Vec<(&'static str, Bytes)> {
         ("routings", vec![Routing::Shared, Routing::Ordered, Routing::Keyed, Routing::Resident].encode()),
         ("holds", vec![Hold::None, Hold::Start, Hold::End, Hold::Time].encode()),
         ("account", Account { waiting: 1, running: 2, next: 3 }.encode()),
-        ("bounds", Bounds { running: 2, waiting: 3, interval: 4, tolerance: 5, share: 6, paused: true }.encode()),
+        (
+            "bounds",
+            Bounds { running: 2, waiting: 3, interval: 4, tolerance: 5, share: 6, paused: true }.encode(),
+        ),
         ("queue", Queue { size: 2, turn: 3, used: 4, held: true }.encode()),
         ("line", Line { holders: 1, rank: 2 }.encode()),
         ("holder", Holder { until: 1, id: "id".into() }.encode()),
         ("member", member.encode()),
         ("routes", routes::compute(2, &[(4, member)]).encode()),
-        ("session", Session { number: 2, draining: true, suspects: 3, group: "group".into(), idle: "idle".into() }.encode()),
+        (
+            "session",
+            Session { number: 2, draining: true, suspects: 3, group: "group".into(), idle: "idle".into() }
+                .encode(),
+        ),
         ("inbox", Inbox { first: 2, next: 3, bytes: 4, turns: 5, stopping: true, signalled: false }.encode()),
         ("schedule", schedule.encode()),
     ]
 }
 
 fn all_keys() -> Vec<keys::Key> {
-    use State::{Blocked, Cancelled, Dead, Delayed, Done, Held, InLine, Open, Parked, Ready, Retrying, Running};
+    use State::{
+        Blocked, Cancelled, Dead, Delayed, Done, Held, InLine, Open, Parked, Ready, Retrying, Running,
+    };
     use Timer::{Deadline, Followers, Garbage, Limit, Name, Reroute, Worker};
-    let states = [Blocked, Delayed, Retrying, InLine, Held, Ready, Running, Open, Parked, Done, Cancelled, Dead];
+    let states =
+        [Blocked, Delayed, Retrying, InLine, Held, Ready, Running, Open, Parked, Done, Cancelled, Dead];
     let mut all = states.map(|state| keys::entry(&task(state))).to_vec();
-    all.extend([Routing::Shared, Routing::Resident].map(|routing| keys::entry(&Task { spec: Spec { routing, ..spec() }, ..task(Ready) })));
-    let named = [keys::head, keys::body, keys::alias, keys::assignment, keys::token, keys::tenant_limit, keys::kind_limit, keys::key_limit];
+    all.extend(
+        [Routing::Shared, Routing::Resident]
+            .map(|routing| keys::entry(&Task { spec: Spec { routing, ..spec() }, ..task(Ready) })),
+    );
+    let named = [
+        keys::head,
+        keys::body,
+        keys::alias,
+        keys::assignment,
+        keys::token,
+        keys::tenant_limit,
+        keys::kind_limit,
+        keys::key_limit,
+    ];
     all.extend(named.map(|key: fn(&'static str) -> keys::Key| key("name")));
-    all.extend([keys::member(1), keys::session(1), keys::served(1, "kind"), keys::signals(1), keys::idle("group")]);
-    all.extend([keys::unique(&spec()), keys::parts(&task(Ready)), keys::followers("id"), keys::turns(b"class"), keys::holds(b"limit")]);
+    all.extend([
+        keys::member(1),
+        keys::session(1),
+        keys::served(1, "kind"),
+        keys::signals(1),
+        keys::idle("group"),
+    ]);
+    all.extend([
+        keys::unique(&spec()),
+        keys::parts(&task(Ready)),
+        keys::followers("id"),
+        keys::turns(b"class"),
+        keys::holds(b"limit"),
+    ]);
     all.extend([keys::RESIDENTS, keys::SCHEDULES].map(|prefix| keys::of_tenant(prefix, "name", "tenant")));
-    let parts = [part::ERROR, part::PROGRESS, part::STEP, part::INPUT, part::MESSAGE, part::KEPT, part::INBOX];
-    all.extend([parts.join(&b' '), [keys::HEADER, keys::SETTINGS, keys::POOL].concat(), keys::timer(1, Timer::Schedule, "subject")]);
+    let parts =
+        [part::ERROR, part::PROGRESS, part::STEP, part::INPUT, part::MESSAGE, part::KEPT, part::INBOX];
+    all.extend([
+        parts.join(&b' '),
+        [keys::HEADER, keys::SETTINGS, keys::POOL].concat(),
+        keys::timer(1, Timer::Schedule, "subject"),
+    ]);
     all.push([Deadline, Followers, Garbage, Limit, Name, Reroute, Worker].map(|timer| timer as u8).to_vec());
     all
 }
@@ -111,10 +214,18 @@ fn client_records() -> Vec<(&'static str, Bytes)> {
         next: Some(14),
         shown: 15,
     };
-    let (cron, every) = (schedule.declare(0), Schedule { rule: Rule::Every { period: 16, from: 17 }, ..schedule }.declare(0));
+    let (cron, every) =
+        (schedule.declare(0), Schedule { rule: Rule::Every { period: 16, from: 17 }, ..schedule }.declare(0));
     let message = Message { id: "id".into(), asks: true, payload: "payload".into() }.encode();
     let body = options.body(b"payload");
-    vec![("body", body), ("message", message), ("cron", cron.timing), ("every", every.timing), ("plan", every.plan), ("template", every.template)]
+    vec![
+        ("body", body),
+        ("message", message),
+        ("cron", cron.timing),
+        ("every", every.timing),
+        ("plan", every.plan),
+        ("template", every.template),
+    ]
 }
 
 #[test]
@@ -125,5 +236,8 @@ fn records_and_keys_have_the_bytes_of_format_3() {
         writeln!(text, "{name} {}", bytes.escape_ascii()).expect("a string takes any text");
     }
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/formats/pool-records-3.txt");
-    assert!(text == std::fs::read_to_string(file).unwrap_or_default(), "{file} has other bytes than:\n{text}");
+    assert!(
+        text == std::fs::read_to_string(file).unwrap_or_default(),
+        "{file} has other bytes than:\n{text}"
+    );
 }

@@ -24,24 +24,40 @@ impl Watched {
         let applied = apply(&mut self.pool.store, self.pool.now, &commands.iter().collect::<Vec<_>>());
         for (command, reply) in commands.iter().zip(&applied.replies) {
             let (Command::Sync(sync), Reply::Synced(synced)) = (command, reply) else { continue };
-            if synced.more { self.called.insert(sync.worker) } else { self.called.remove(&sync.worker) };
+            if synced.more {
+                self.called.insert(sync.worker)
+            } else {
+                self.called.remove(&sync.worker)
+            };
             let claimed = synced.claimed.iter().filter(|_| !sync.recovers);
-            let tasks: Vec<_> = claimed.filter_map(|task| Task::decode(task.id.clone(), task.head.clone())).collect();
+            let tasks: Vec<_> =
+                claimed.filter_map(|task| Task::decode(task.id.clone(), task.head.clone())).collect();
             assert!(tasks.iter().filter(|task| !task.is_resident()).count() <= sync.room as usize);
             for task in tasks {
                 assert!(task.head.fence > std::mem::replace(&mut self.fence, task.head.fence), "fences rise");
-                for name in audit::limits_of(&task).iter().filter(|name| commands.len() == 1 && *name != keys::POOL) {
+                for name in
+                    audit::limits_of(&task).iter().filter(|name| commands.len() == 1 && *name != keys::POOL)
+                {
                     let (bounds, account) = audit::limit(&self.pool, name);
-                    assert!(bounds.is_none_or(|it| !it.paused && account.running <= it.running), "{task:?} breaks a limit");
+                    assert!(
+                        bounds.is_none_or(|it| !it.paused && account.running <= it.running),
+                        "{task:?} breaks a limit"
+                    );
                 }
             }
         }
-        self.called.extend(applied.notices.iter().filter_map(|notice| if let Notice::Wake(worker) = notice { Some(*worker) } else { None }));
+        self.called.extend(
+            applied
+                .notices
+                .iter()
+                .filter_map(|notice| if let Notice::Wake(worker) = notice { Some(*worker) } else { None }),
+        );
         applied
     }
 
     fn sync(&mut self, worker: WorkerId, sync: Sync) {
-        let number = self.pool.record::<Session>(&keys::session(worker)).map_or(0, |session| session.number) + 1;
+        let number =
+            self.pool.record::<Session>(&keys::session(worker)).map_or(0, |session| session.number) + 1;
         let sync = Sync { worker, number, suspects: SUSPECTS, residents: true, signalled: NEVER, ..sync };
         self.called.remove(&worker);
         self.apply(&[Command::Sync(sync)]);
@@ -55,8 +71,17 @@ impl Watched {
         for is_first in [true, false] {
             loop {
                 let header: Header = self.pool.record(keys::HEADER).unwrap_or_default();
-                let is_active = |worker: &u64| self.pool.record::<Session>(&keys::session(*worker)).is_some_and(|it| !it.draining);
-                let timekeeper = self.pool.store.heartbeats.keys().copied().find(is_active).filter(|_| header.due <= self.pool.now);
+                let is_active = |worker: &u64| {
+                    self.pool.record::<Session>(&keys::session(*worker)).is_some_and(|it| !it.draining)
+                };
+                let timekeeper = self
+                    .pool
+                    .store
+                    .heartbeats
+                    .keys()
+                    .copied()
+                    .find(is_active)
+                    .filter(|_| header.due <= self.pool.now);
                 let Some(worker) = self.called.first().copied().or(timekeeper) else { break };
                 self.sync(worker, sync(2));
             }
@@ -70,13 +95,21 @@ impl Watched {
     /// Replaces the workers by ones that run everything, lifts the limits, and lets all tasks end and be deleted.
     fn empty(&mut self) {
         let workers = self.pool.store.heartbeats.keys();
-        let mut commands: Vec<_> = workers.map(|worker| Command::Leave(Leave { worker: *worker, beat: NEVER, crashed: true })).collect();
+        let mut commands: Vec<_> = workers
+            .map(|worker| Command::Leave(Leave { worker: *worker, beat: NEVER, crashed: true }))
+            .collect();
         let limits = self.pool.store.tables[Table::Limits as usize].keys();
         commands.extend(limits.map(|name| Command::Limit((name.clone().into(), "".into()))));
-        commands.extend(self.pool.entries(keys::SCHEDULES).into_iter().map(|key| Command::Unschedule(key.into())));
-        let kinds: Vec<_> = (0..3).map(|at| Served { kind: format!("kind{at}").into(), lowest: 0, highest: 9 }).collect();
+        commands.extend(
+            self.pool.entries(keys::SCHEDULES).into_iter().map(|key| Command::Unschedule(key.into())),
+        );
+        let kinds: Vec<_> =
+            (0..3).map(|at| Served { kind: format!("kind{at}").into(), lowest: 0, highest: 9 }).collect();
         for (worker, group) in [(10, "default"), (11, "other")] {
-            commands.push(Command::Join((worker, Member { group: group.into(), weight: 1, kinds: kinds.clone() })));
+            commands.push(Command::Join((
+                worker,
+                Member { group: group.into(), weight: 1, kinds: kinds.clone() },
+            )));
         }
         self.apply(&commands);
         self.apply(&[self.pool.route()]);
@@ -86,11 +119,23 @@ impl Watched {
             let stuck = tasks.iter().filter(|task| matches!(task.head.state, State::Parked | State::Open));
             self.apply(&stuck.map(|task| Command::Cancel(task.id.clone())).collect::<Vec<_>>());
             for worker in [10, 11] {
-                let own = tasks.iter().filter(|task| task.head.state == State::Running && task.head.worker == worker);
-                let end = |task: &Task| End { claim: Claim { id: task.id.clone(), fence: task.head.fence }, ending: Ending::Done, ..End::default() };
-                self.sync(worker, Sync { room: 500, sweeps: true, ends: own.map(end).collect(), ..Sync::default() });
+                let own = tasks
+                    .iter()
+                    .filter(|task| task.head.state == State::Running && task.head.worker == worker);
+                let end = |task: &Task| End {
+                    claim: Claim { id: task.id.clone(), fence: task.head.fence },
+                    ending: Ending::Done,
+                    ..End::default()
+                };
+                self.sync(
+                    worker,
+                    Sync { room: 500, sweeps: true, ends: own.map(end).collect(), ..Sync::default() },
+                );
             }
-            if tasks.is_empty() && self.pool.entries(keys::TIMERS).is_empty() && self.pool.entries(b"O").is_empty() {
+            if tasks.is_empty()
+                && self.pool.entries(keys::TIMERS).is_empty()
+                && self.pool.entries(b"O").is_empty()
+            {
                 return;
             }
         }
@@ -99,7 +144,8 @@ impl Watched {
 }
 
 fn run(seed: u64) -> BTreeSet<u8> {
-    let (mut watched, mut seen) = (Watched { pool: Traffic::new(seed), fence: 0, called: BTreeSet::new() }, BTreeSet::new());
+    let (mut watched, mut seen) =
+        (Watched { pool: Traffic::new(seed), fence: 0, called: BTreeSet::new() }, BTreeSet::new());
     for step in 0..400 {
         let commands = watched.pool.step();
         match commands.first() {
@@ -114,7 +160,8 @@ fn run(seed: u64) -> BTreeSet<u8> {
     watched.empty();
     audit::check(&watched.pool);
     // Only the header, the settings, the assignments and the workers are left.
-    let records = watched.pool.store.tables[Table::Records as usize].keys().filter(|key| !b"HCaKMw".contains(&key[0]));
+    let records =
+        watched.pool.store.tables[Table::Records as usize].keys().filter(|key| !b"HCaKMw".contains(&key[0]));
     let entries = watched.pool.store.index.iter().filter(|entry| !b"Mi".contains(&entry[0]));
     let left: Vec<_> = records.chain(entries).map(|key| key.escape_ascii().to_string()).collect();
     assert_eq!((left, watched.pool.store.tables[Table::Accounts as usize].len()), (Vec::new(), 0));
@@ -126,7 +173,9 @@ fn random_commands_keep_the_store_consistent_and_all_tasks_end_without_a_trace()
     let seeds = std::env::var("PONOS_POOL_SEEDS").map_or(40, |seeds| seeds.parse().expect("a number"));
     let mut seen = BTreeSet::new();
     for seed in 0..seeds {
-        seen.extend(std::panic::catch_unwind(|| run(seed)).unwrap_or_else(|_| panic!("with the seed {seed}")));
+        seen.extend(
+            std::panic::catch_unwind(|| run(seed)).unwrap_or_else(|_| panic!("with the seed {seed}")),
+        );
     }
     assert!(b"bdylruapocxhfsRS".iter().all(|letter| seen.contains(letter)), "the commands reach every state");
 }

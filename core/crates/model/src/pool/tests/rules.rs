@@ -25,7 +25,10 @@ impl Pool {
     /// A pool with the workers 1, 2 and so on.
     fn new(workers: u64) -> Self {
         let mut pool = Self(Traffic::new(0));
-        pool.apply(Command::Open(Open { migrating: false, settings: Settings { slots: 4, lease: 5_000, codec: "json".into() } }));
+        pool.apply(Command::Open(Open {
+            migrating: false,
+            settings: Settings { slots: 4, lease: 5_000, codec: "json".into() },
+        }));
         (1..=workers).for_each(|worker| pool.join(worker));
         pool
     }
@@ -59,8 +62,11 @@ impl Pool {
     fn sync(&mut self, worker: WorkerId, room: u32, ends: Vec<End>) -> String {
         let number = self.0.record::<Session>(&keys::session(worker)).expect("a member").number + 1;
         let (keep_done, keep_dead) = (Keep { count: 99, age: NEVER }, Keep { count: 99, age: NEVER });
-        let sync = Sync { worker, number, room, suspects: SUSPECTS, keep_done, keep_dead, ends, ..Sync::default() };
-        let Reply::Synced(synced) = self.apply(Command::Sync(sync)).replies.remove(0) else { panic!("it is refused") };
+        let sync =
+            Sync { worker, number, room, suspects: SUSPECTS, keep_done, keep_dead, ends, ..Sync::default() };
+        let Reply::Synced(synced) = self.apply(Command::Sync(sync)).replies.remove(0) else {
+            panic!("it is refused")
+        };
         synced.claimed.iter().map(|task| task.id.as_str()).collect::<Vec<_>>().join(" ")
     }
 
@@ -126,7 +132,10 @@ fn a_task_that_one_limit_blocks_takes_no_room_of_another() {
 fn a_rate_spaces_starts_evenly_after_its_burst() {
     for (burst, wanted) in [(1, ["a", "", "b", "c"]), (2, ["a b", "", "c", "d"])] {
         let mut pool = Pool::new(1);
-        pool.limit(keys::kind_limit("kind"), Limit { rate: Some(Rate { count: 10, per: 1_000, burst }), ..Limit::default() });
+        pool.limit(
+            keys::kind_limit("kind"),
+            Limit { rate: Some(Rate { count: 10, per: 1_000, burst }), ..Limit::default() },
+        );
         pool.add(&spec(), "a b c d e");
         let starts = [0, 50, 50, 100].map(|wait| {
             pool.0.now += wait;
