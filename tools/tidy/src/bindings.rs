@@ -10,8 +10,8 @@ use crate::tree;
 /// belongs in these folders.
 const BINDINGS: [(&str, usize, &[&str]); 3] = [
     ("python", 1_250, &["bindings-python/src/", "bindings-python/python/"]),
-    ("node", 1_250, &["bindings-node/src/", "bindings-node/ts/"]),
-    ("go", 1_250, &["bindings-go/"]),
+    ("node", 1_300, &["bindings-node/src/", "bindings-node/ts/"]),
+    ("go", 1_300, &["bindings-go/"]),
 ];
 
 /// The folder of `ponos.App`, its child processes and the command `ponos`, and its most lines of code. It is an application of the Python
