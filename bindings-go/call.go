@@ -121,9 +121,10 @@ func local[T any](on *handle, op string, read func(*answer) T, args ...any) T {
 
 // run gets the packed answer. What waits is delivered at once if the context is done.
 func (c *call) run(ctx context.Context, on *handle, op string) {
+	cancelable := ctx.Done() != nil // before the lock: the context of a handler calls the core
 	on.calling.Lock()
 	reply := C.ponos_submit(on.id, (*C.uint8_t)(unsafe.StringData(op)), C.size_t(len(op)),
-		(*C.uint8_t)(unsafe.SliceData(c.args)), C.size_t(len(c.args)), C.uint64_t(c.number), C.bool(ctx.Done() != nil),
+		(*C.uint8_t)(unsafe.SliceData(c.args)), C.size_t(len(c.args)), C.uint64_t(c.number), C.bool(cancelable),
 		(*C.uint8_t)(&c.room[0]), C.size_t(len(c.room)))
 	on.calling.Unlock()
 	runtime.KeepAlive(on)

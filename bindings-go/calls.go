@@ -43,10 +43,12 @@ func (c *Client) Status() ClientStatus {
 // everything that is due by then has happened, in order: keys expire, delays, backoff, timeouts and AckWait end. Time
 // also passes by itself.
 //
-// All clients of the process share this clock, so run tests that move it one at a time.
+// All open clients of the process share this clock, so run tests that move it one at a time. A store that is opened
+// later begins with the true time.
 //
 // Errors: [ErrInvalid] if the client was not opened with "memory://?clock=test".
-// Cost: some microseconds for each timer that fires; a client has a few in each second.
+// Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each task that
+// starts.
 func (c *Client) Advance(ctx context.Context, by time.Duration) error {
 	return tell(ctx, c.client, "client.advance", by)
 }
@@ -431,10 +433,11 @@ func (d Delivery[T]) Progress() error {
 
 // Enqueue adds a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
 //
-// Errors: [ErrConflict] if its Unique name is taken; [ErrLimited] if too many wait.
+// Errors: [ErrConflict] if its Unique name is taken; [ErrLimited] if too many wait; [ErrNotFound] if a task in After is
+// not kept any more.
 // Consistency: when this returns, the task is stored until it has ended. If the error says MaybeApplied, call it again
 // with the same TaskID.
-// Cost: one round trip, which concurrent calls share; about 110 bytes at the engine, plus the payload.
+// Cost: one round trip, which concurrent calls share; about 400 bytes at the engine, plus the payload.
 func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (*Task[T], error) {
 	add := func(ctx context.Context, options []TaskOption) (*Task[T], error) {
 		encoded, err := p.of("pool.enqueue").Encode(payload)
@@ -465,7 +468,7 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 }
 
 // EnqueueBatch adds tasks as EnqueueMany does, and one of the kind Then that starts when all of them have ended.
-// BatchSucceeded and BatchFailed tell its handler how they ended.
+// BatchSucceeded and BatchFailed tell its handler how they ended, and Results what they returned.
 //
 // Errors: as EnqueueMany.
 // Cost: one round trip for all.
@@ -523,9 +526,9 @@ func (p *Pool[T]) Dispatch(ctx context.Context, kind string, key string, payload
 // others of this tenant. Without keys it stops all.
 //
 // Call it from the handler of a schedule to follow a list that changes. A key is skipped while its resident is still
-// stopping, or is of another kind or tenant.
+// stopping, or is of another kind.
 // Consistency: not atomic; after an error, call it again.
-// Cost: it reads all tasks of the pool; then a Stop or a Dispatch for each difference.
+// Cost: it reads all residents of the pool; then a Stop or a Dispatch for each difference.
 func (p *Pool[T]) Reconcile(ctx context.Context, kind string, keys []string, payload T, options ...TenantOption) (Reconciled, error) {
 	encoded, err := p.of("pool.reconcile").Encode(payload)
 	if err != nil {
@@ -539,7 +542,7 @@ func (p *Pool[T]) Reconcile(ctx context.Context, kind string, keys []string, pay
 // Errors: [ErrNotFound] if there is none; [ErrConflict] if it was stopped; [ErrLimited] if too many messages wait for
 // it.
 // Consistency: when this returns, the message is stored until the resident has processed it.
-// Cost: two round trips; one more for the first message of a client to a key.
+// Cost: one round trip, which concurrent calls share.
 func (p *Pool[T]) Notify(ctx context.Context, key string, payload T, options ...TenantOption) error {
 	encoded, err := p.of("pool.notify").Encode(payload)
 	if err != nil {
@@ -564,7 +567,8 @@ func (p *Pool[T]) Ask(ctx context.Context, key string, payload T, within time.Du
 	return p.of("pool.ask").Decode(reply)
 }
 
-// Stop stops the resident of a key, after it has processed all earlier messages.
+// Stop stops the resident of a key, after it has processed all earlier messages. A handler that does not ask for
+// messages is cancelled after the Grace of its worker.
 //
 // Errors: [ErrNotFound] if there is none.
 // Cost: as Notify.
@@ -573,12 +577,13 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 }
 
 // Schedule creates a schedule, which adds a task of this kind at each of its times, however many workers there are. It
-// replaces a schedule of the same name; tasks that this one has added are not added again.
+// replaces its tenant's schedule of the same name. The same call again changes nothing, so a program can make it at
+// each start.
 //
 // Errors: [ErrInvalid] without Cron and Every, for an invalid expression, or for an unknown Zone; [ErrConflict] if it
 // has a higher ScheduleVersion.
 // Consistency: it adds tasks while there is a worker.
-// Cost: three round trips; each task costs one.
+// Cost: one round trip, and four for each task.
 func (p *Pool[T]) Schedule(ctx context.Context, name string, kind string, payload T, options ...ScheduleOption) error {
 	encoded, err := p.of("pool.schedule").Encode(payload)
 	if err != nil {
@@ -593,7 +598,7 @@ func (p *Pool[T]) Schedule(ctx context.Context, name string, kind string, payloa
 //
 // Errors: [ErrNotFound] if there is none; [ErrInvalid] for more than 1,000 times.
 // Consistency: not atomic; a time whose task is still kept gets no second one; see KeepDone of the workers.
-// Cost: two round trips, and one for each task.
+// Cost: one round trip, and one for each task.
 func (p *Pool[T]) Backfill(ctx context.Context, name string, start time.Time, end time.Time, options ...TenantOption) (Batch, error) {
 	return do(ctx, p.handle, "pool.backfill", readBatch, name, start.UnixMilli(), end.UnixMilli(), named(options))
 }
@@ -601,16 +606,16 @@ func (p *Pool[T]) Backfill(ctx context.Context, name string, start time.Time, en
 // Unschedule removes a schedule, and its task if that has not started.
 //
 // Errors: [ErrNotFound] if there is none.
-// Cost: three round trips.
+// Cost: one round trip.
 func (p *Pool[T]) Unschedule(ctx context.Context, name string, options ...TenantOption) error {
 	return tell(ctx, p.handle, "pool.unschedule", name, named(options))
 }
 
 // LimitTenant limits the tasks of a tenant. This replaces all earlier limits of the tenant. A task that waits for a
 // limit does not fail.
-// Consistency: workers hear of it within milliseconds after this returns, and start nothing more that exceeds it;
-// running tasks continue.
-// Cost: two round trips.
+// Consistency: when this returns, no worker starts anything that exceeds it; running tasks continue. The same limits
+// again change nothing.
+// Cost: one round trip.
 func (p *Pool[T]) LimitTenant(ctx context.Context, tenant string, options ...LimitOption) error {
 	return tell(ctx, p.handle, "pool.limit_tenant", tenant, named(options))
 }
@@ -622,8 +627,6 @@ func (p *Pool[T]) LimitKind(ctx context.Context, kind string, options ...LimitOp
 
 // LimitKey limits the tasks of a key, as LimitTenant does. It applies to tasks that are added while the key has a
 // limit. Without options it removes the limit.
-//
-// Errors: [ErrLimited] if 1,000 keys have limits.
 func (p *Pool[T]) LimitKey(ctx context.Context, key string, options ...LimitOption) error {
 	return tell(ctx, p.handle, "pool.limit_key", key, named(options))
 }
@@ -631,7 +634,7 @@ func (p *Pool[T]) LimitKey(ctx context.Context, key string, options ...LimitOpti
 // LimitQueue limits how many tasks and residents may wait in the whole pool. It counts those that are added while the
 // pool has a limit. Without options it removes the limit.
 // Consistency: when this returns, it holds for all programs; only schedules and retries may exceed it.
-// Cost: two round trips.
+// Cost: one round trip.
 func (p *Pool[T]) LimitQueue(ctx context.Context, options ...QueueOption) error {
 	return tell(ctx, p.handle, "pool.limit_queue", named(options))
 }
@@ -640,7 +643,7 @@ func (p *Pool[T]) LimitQueue(ctx context.Context, options ...QueueOption) error 
 //
 // Errors: [ErrInvalid] for another state.
 // Consistency: not atomic; a task is skipped if it has changed meanwhile, or if its unique name is taken.
-// Cost: that of Tasks, and two round trips for each.
+// Cost: that of Tasks, and one round trip for each.
 func (p *Pool[T]) ResumeAll(ctx context.Context, state TaskState, max int) (int, error) {
 	return do(ctx, p.handle, "pool.resume_all", (*answer).int, string(state), max)
 }
@@ -648,14 +651,10 @@ func (p *Pool[T]) ResumeAll(ctx context.Context, state TaskState, max int) (int,
 // AssignTenant assigns a tenant to a group of workers: from now on, only workers of this group run its new tasks and
 // residents. The group "default" serves all tenants that were never assigned.
 //
-// The tasks, residents and schedules that the tenant has already stay with its old group; create a schedule again to
-// move it. If the group has no workers, tasks wait for one: Counts returns how many, and Workers which groups have
-// workers.
-//
-// Errors: [ErrLimited] if the pool has 64 groups.
-// Consistency: when this returns, no program adds a task of the tenant to another group. Tasks with the same key run in
-// order within a group, but not across the old and the new one.
-// Cost: two round trips.
+// The tasks and residents that the tenant has already stay with its old group; its schedules add tasks to the new one.
+// If the group has no workers, tasks wait for one: Counts returns how many, and Workers which groups have workers.
+// Consistency: when this returns, no program adds a task of the tenant to another group.
+// Cost: one round trip.
 func (p *Pool[T]) AssignTenant(ctx context.Context, tenant string, group string) error {
 	return tell(ctx, p.handle, "pool.assign_tenant", tenant, group)
 }
@@ -677,7 +676,7 @@ func (p *Pool[T]) Task(id string) (*Task[T], error) {
 // Resident returns the resident of a key, whether it runs or waits for a worker.
 //
 // Errors: [ErrNotFound] if there is none; [ErrClosed], [ErrTimeout], [ErrUnavailable].
-// Cost: two round trips.
+// Cost: one round trip.
 func (p *Pool[T]) Resident(ctx context.Context, key string, options ...TenantOption) (*Task[T], error) {
 	return do(ctx, p.handle, "pool.resident", p.readTask, key, named(options))
 }
@@ -686,7 +685,7 @@ func (p *Pool[T]) Resident(ctx context.Context, key string, options ...TenantOpt
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: each task as it was at some moment of the search.
-// Cost: it reads the tasks of the pool, some hundreds at a time, until it has found enough.
+// Cost: a few round trips for some hundreds, however many other tasks there are.
 func (p *Pool[T]) Tasks(ctx context.Context, state TaskState, max int) ([]TaskInfo, error) {
 	return do(ctx, p.handle, "pool.tasks", all(readTaskInfo), string(state), max)
 }
@@ -694,7 +693,7 @@ func (p *Pool[T]) Tasks(ctx context.Context, state TaskState, max int) ([]TaskIn
 // ScheduleInfo returns the state of a schedule.
 //
 // Errors: [ErrNotFound] if there is none; [ErrClosed], [ErrTimeout], [ErrUnavailable].
-// Cost: two round trips.
+// Cost: one round trip.
 func (p *Pool[T]) ScheduleInfo(ctx context.Context, name string, options ...TenantOption) (ScheduleInfo, error) {
 	return do(ctx, p.handle, "pool.schedule_info", readScheduleInfo, name, named(options))
 }
@@ -703,7 +702,7 @@ func (p *Pool[T]) ScheduleInfo(ctx context.Context, name string, options ...Tena
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: each as it was at some moment of the search.
-// Cost: it reads all tasks of the pool, some hundreds at a time.
+// Cost: two round trips for some hundreds.
 func (p *Pool[T]) Schedules(ctx context.Context) ([]ScheduleInfo, error) {
 	return do(ctx, p.handle, "pool.schedules", all(readScheduleInfo))
 }
@@ -721,7 +720,7 @@ func (p *Pool[T]) Counts(ctx context.Context) ([]TaskCount, error) {
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: each task as it was at some moment of the search.
-// Cost: it reads all tasks of the pool, some hundreds at a time; Counts takes one round trip.
+// Cost: it reads all waiting tasks without their payloads, some hundreds at a time; Counts takes one round trip.
 func (p *Pool[T]) Backlog(ctx context.Context) ([]Backlog, error) {
 	return do(ctx, p.handle, "pool.backlog", all(readBacklog))
 }
@@ -729,22 +728,22 @@ func (p *Pool[T]) Backlog(ctx context.Context) ([]Backlog, error) {
 // Workers returns the workers of the pool in all programs. One that died is listed until its lease ends.
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
-// Cost: one round trip.
+// Cost: three round trips.
 func (p *Pool[T]) Workers(ctx context.Context) ([]WorkerInfo, error) {
 	return do(ctx, p.handle, "pool.workers", all(readWorkerInfo))
 }
 
 // Work starts a worker: it runs tasks with these handlers, one for each kind, until it is closed. What a handler
 // returns is the result of the task; if it fails, the task is retried. Any number of programs can do this, also with
-// handlers for other kinds. If some tasks take minutes and others must start at once, use two pools.
+// handlers for other kinds. A task without a key starts on any worker that has room.
 //
 // Each call of a handler has a goroutine of its own, and a context with the values of ctx that is canceled when the
 // handler is to stop. Errors and panics are told to [slog.Default]. When ctx is done, the worker is closed.
 //
 // Errors: [ErrInvalid] without handlers; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: at least once: the tasks of a killed program run elsewhere after the lease.
-// Cost: some round trips to join; an idle worker sends about one command a second. It keeps the waiting tasks of its
-// share in memory, about 2 KB each.
+// Cost: some round trips to join; an idle worker sends about one command a second. It holds only the tasks that it
+// runs.
 func (p *Pool[T]) Work(ctx context.Context, handlers map[string]TaskHandler[T], options ...WorkOption) (*Worker, error) {
 	return p.work(ctx, "pool.work", p.handleThrough(handlers), named(options))
 }
@@ -759,7 +758,7 @@ func (t *Task[T]) ID() string {
 }
 
 // Info returns its state.
-// Cost: one round trip; two if it waits.
+// Cost: one round trip; up to four if it waits, has failed or has reported progress.
 func (t *Task[T]) Info(ctx context.Context) (TaskInfo, error) {
 	return do(ctx, t.handle, "task.info", readTaskInfo)
 }
@@ -785,7 +784,8 @@ func (t *Task[T]) Payload(ctx context.Context) (T, error) {
 
 // Result waits until it has ended, and returns what its handler returned.
 //
-// Errors: [ErrConflict] if it was given up or cancelled, with the reason.
+// Errors: [ErrConflict] if it was given up or cancelled, with the reason; [ErrTimeout] if the time to wait is over: the
+// task goes on.
 // Cost: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in the
 // first hour.
 func (t *Task[T]) Result(ctx context.Context) (T, error) {
@@ -897,11 +897,58 @@ func (j *Job[T]) BatchFailed() uint64 {
 	return local(j.handle, "job.batch_failed", (*answer).u64)
 }
 
-// Fence returns a fencing token: a number that is higher for each later owner of the task. Send it with writes to other
-// systems. If they keep the highest one, they can refuse writes of a worker that has lost the task. Compare it only
-// among tasks of one key.
+// Fence returns a fencing token: a number that is higher for each later run in the pool. Send it with writes to other
+// systems. If they keep the highest one for each task or key, they can refuse writes of a worker that has lost the
+// task.
 func (j *Job[T]) Fence() uint64 {
 	return local(j.handle, "job.fence", (*answer).u64)
+}
+
+// Headers returns the headers that its task was added with, sorted by name.
+func (j *Job[T]) Headers() []HeaderField {
+	return local(j.handle, "job.headers", all(readHeader))
+}
+
+// Header returns the header of this name as text; empty if there is none.
+func (j *Job[T]) Header(name string) string {
+	return local(j.handle, "job.header", (*answer).text, name)
+}
+
+// TimeLeft returns the time until its TimeLimit ends, if it has one.
+func (j *Job[T]) TimeLeft() (time.Duration, bool) {
+	if left := local(j.handle, "job.time_left", maybe((*answer).duration)); left != nil {
+		return *left, true
+	}
+	return 0, false
+}
+
+// StopReason returns why its handler should stop, if it should: the worker closes and it may finish ("draining"), the
+// task was cancelled or its grace is over ("cancelled"), its time limit has ended ("deadline"), or the worker has lost
+// it ("fenced").
+//
+// It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect that must
+// not be repeated.
+func (j *Job[T]) StopReason() StopReason {
+	return local(j.handle, "job.stop_reason", word[StopReason])
+}
+
+// Results returns the results of the tasks that it came After, or of its batch, in their order. There is nothing in the
+// place of a task that has failed, was cancelled or has returned nothing.
+//
+// Errors: [ErrFenced] if another worker has the task by now: stop; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: one round trip.
+func (j *Job[T]) Results(ctx context.Context) ([]*T, error) {
+	replies, err := do(ctx, j.handle, "job.results", all(readReply))
+	if err != nil {
+		return nil, err
+	}
+	return convert(replies, func(reply []byte) (*T, error) {
+		if reply == nil {
+			return nil, nil
+		}
+		value, err := j.of("job.results").Decode(reply)
+		return &value, err
+	})
 }
 
 // Progress reports the progress of the task; Info and WatchProgress of the task show it.
@@ -914,10 +961,9 @@ func (j *Job[T]) Progress(ctx context.Context, text string) error {
 }
 
 // Enqueue adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has
-// the same tenant, if the options name none. Unique and After do not apply.
+// the same tenant, if the options name none.
 //
-// Errors: [ErrFenced] if another worker has the task by now: stop; [ErrInvalid], [ErrLimited], [ErrTimeout],
-// [ErrUnavailable].
+// Errors: [ErrFenced] if another worker has the task by now: stop; those of the pool's Enqueue.
 // Consistency: when this returns, the child is stored. If this task is retried, it adds its children again: give each a
 // TaskID to get it once.
 // Cost: one round trip.
@@ -1028,7 +1074,7 @@ func (j *Job[T]) Kept() (T, error) {
 	return j.of("job.kept").Decode(reply)
 }
 
-// GiveUp gives the task up for this reason when the handler returns: it is not retried.
+// GiveUp gives the task up for this reason when the handler returns or fails: it is not retried.
 func (j *Job[T]) GiveUp(reason string) error {
 	return tell(context.Background(), j.handle, "job.give_up", reason)
 }
@@ -1698,7 +1744,7 @@ func (p *Pool[T]) String() string { return fmt.Sprintf("ponos.Pool(%q, %s)", p.N
 // Task is a task of a pool.
 //
 // Errors: [ErrNotFound] if it has ended long ago; [ErrClosed], [ErrTimeout], [ErrUnavailable].
-// Cost: one round trip to read it, two to change it.
+// Cost: one round trip.
 type Task[T any] struct{ coded[T] }
 
 func (p *Pool[T]) readTask(a *answer) *Task[T] {

@@ -444,8 +444,8 @@ func MaxAge(d time.Duration) StreamOption { return option{"max_age", d} }
 // gets a gap. Reject keeps them, and a publish fails with [ErrLimited] at once.
 func WhenBehind(what Behind) StreamOption { return option{"when_behind", string(what)} }
 
-// Slots: the number of slots, a power of two. Each task belongs to a slot, and each slot to one worker, so more workers
-// than slots have nothing to do. Default: 1,024.
+// Slots: into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default:
+// 1,024.
 func Slots(n int) PoolOption { return option{"slots", n} }
 
 // Lease: how long a worker keeps its tasks without a heartbeat. Default: 5 s.
@@ -493,10 +493,11 @@ func Seen(versions ...string) ReplaceOption { return option{"seen", listed(versi
 // while.
 func StandIn() EditOption { return option{"stand_in", true} }
 
-// TaskID: its id. If it is added again with the same id, it is the same task. Default: a random id.
+// TaskID: its id. If its tenant adds it again with the same id, it is the same task. Default: a random id.
 func TaskID(name string) JobOption { return option{"task_id", name} }
 
-// Key: tasks with the same key run one after the other, in the order in which they were added.
+// Key: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's
+// worker.
 func Key(name string) Place { return option{"key", name} }
 
 // AtOnce: how many tasks of its key may run at the same time. Default: 1.
@@ -519,17 +520,18 @@ func NotBefore(t time.Time) TaskOption { return option{"not_before", t.UnixMilli
 // handler: see TimeLimit. Default: no limit.
 func Expires(d time.Duration) TaskOption { return option{"expires", d} }
 
-// TimeLimit: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Default: no
-// limit.
+// TimeLimit: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler
+// returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 func TimeLimit(d time.Duration) TaskOption { return option{"time_limit", d} }
 
-// Retries: how often it is retried after a failure. Default: 5.
+// Retries: how often it is retried after a failure. Default: as its kind says, or 5.
 func Retries(n int) TaskOption { return option{"retries", n} }
 
-// RetryAfter: the pause after the first failure. It doubles with each failure, up to 5 minutes. Default: 1 s.
+// RetryAfter: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+// Default: as its kind says, or 1 s.
 func RetryAfter(d time.Duration) JobOption { return option{"retry_after", d} }
 
-// Unique: a unique name: until this task has ended, another task with the same name is refused.
+// Unique: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 func Unique(name string) TaskOption { return option{"unique", name} }
 
 // UniqueUntilStart: its Unique name is free again as soon as it starts.
@@ -556,21 +558,26 @@ func AtVersion(n int) JobOption { return option{"version", n} }
 // not served in order. Default: it fails at once.
 func WaitForRoom(d time.Duration) JobOption { return option{"wait_for_room", d} }
 
-// After: the ids of tasks that have to be done first. To wait for one task, leave out Key or give the same one. To wait
-// for several tasks, give all of them the same Key.
+// After: the ids of tasks that have to be done first. Its handler gets their Results.
 func After(ids ...string) TaskOption { return option{"after", listed(ids)} }
 
-// Moving: when it may move to another worker while it runs, because workers have joined: always (Always, the default:
-// its handler is cancelled after the Grace of its worker), or never (Never). When its worker closes, it moves in any
-// case.
+// Moving: it matters only for residents: a running task never moves because workers join or leave.
 func Moving(when Moves) JobOption { return option{"moves", string(when)} }
+
+// AnyWorker: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+func AnyWorker() TaskOption { return option{"any_worker", true} }
+
+// KeepResult: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+// says, or yes.
+func KeepResult(keep bool) TaskOption { return option{"keep_result", keep} }
 
 // WaitForStart: how long the call waits for a worker to start it. After a timeout it is still stored, and starts later.
 // Default: the call returns as soon as it is stored.
 func WaitForStart(d time.Duration) DispatchOption { return option{"wait_for_start", d} }
 
 // Cron: a cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for
-// seconds.
+// seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every
+// 90s".
 func Cron(name string) ScheduleOption { return option{"cron", name} }
 
 // Zone: the time zone of Cron: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC.
@@ -607,7 +614,7 @@ func Running(n int) LimitOption { return option{"running", n} }
 // Waiting: how many may wait; further tasks are refused. Default: no limit.
 func Waiting(n int) QueueOption { return option{"waiting", n} }
 
-// Rate: how many may start in each Period. Default: no limit.
+// Rate: how many may start in each Period. Starts are evenly spaced, unless Burst allows more. Default: no limit.
 func Rate(n int) LimitOption { return option{"rate", n} }
 
 // Period: the period of Rate. Default: 1 s.
@@ -616,13 +623,17 @@ func Period(d time.Duration) LimitOption { return option{"period", d} }
 // Share: the share of a tenant, relative to the other tenants. Default: 1.
 func Share(n int) LimitOption { return option{"share", n} }
 
+// Burst: how many may start at once under a Rate, after a quiet time. Default: 1.
+func Burst(n int) LimitOption { return option{"burst", n} }
+
 // Concurrency: how many tasks it runs at the same time. Default: 64.
 func Concurrency(n int) RegisterOption { return option{"concurrency", n} }
 
-// Grace: how long running handlers may continue when the worker closes, before they are cancelled. Default: 30 s.
+// Grace: how long running handlers may continue when the worker closes, or a resident has to move or stop, before they
+// are cancelled. Default: 30 s.
 func Grace(d time.Duration) Pace { return option{"grace", d} }
 
-// Weight: its share of the tasks, relative to the other workers. Default: 1.
+// Weight: its share of the keys, and of the tasks while several workers have room. Default: 1.
 func Weight(n int) WorkOption { return option{"weight", n} }
 
 // Group: the group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see
@@ -633,14 +644,14 @@ func Group(name string) WorkOption { return option{"group", name} }
 // wait for another worker. Default: all.
 func Versions(versions ...string) WorkOption { return option{"versions", listed(versions)} }
 
-// KeepDone: how many tasks that are done or cancelled it keeps in each slot, with their results: the newest ones.
-// Default: 100.
+// KeepDone: how many tasks that are done or cancelled the pool keeps, with their results: the newest ones, this number
+// times its Slots. Default: 100.
 func KeepDone(n int) WorkOption { return option{"keep_done", n} }
 
 // KeepDoneFor: how long it keeps tasks that are done or cancelled. Default: one day.
 func KeepDoneFor(d time.Duration) WorkOption { return option{"keep_done_for", d} }
 
-// KeepDead: how many dead letters it keeps in each slot: the newest ones. Default: 1,000.
+// KeepDead: how many dead letters the pool keeps: the newest ones, this number times its Slots. Default: 1,000.
 func KeepDead(n int) WorkOption { return option{"keep_dead", n} }
 
 // KeepDeadFor: how long it keeps dead letters. Default: 14 days.

@@ -37,12 +37,12 @@ func (r record) with(name string, value any) *record {
 // none is no options: most calls have none, and need no memory for them.
 var none record
 
-// named is options by their names; headers, of which there may be several, are one.
+// named is options by their names; headers and defaults, of which there may be several, are one each.
 func named[O anyOption](options []O) *record {
 	if len(options) == 0 {
 		return &none
 	}
-	var headers list
+	var headers, defaults list
 	given := new(record)
 	for _, option := range options {
 		if any(option) == nil {
@@ -51,6 +51,8 @@ func named[O anyOption](options []O) *record {
 		switch name, value := option.given(); v := value.(type) {
 		case HeaderField:
 			headers.add(v)
+		case kindDefaults:
+			defaults.add([]any(v))
 		case bytesCodec:
 			given.codec = v
 		case *record: // several at once
@@ -61,6 +63,9 @@ func named[O anyOption](options []O) *record {
 	}
 	if headers.count > 0 {
 		given.add("headers", headers)
+	}
+	if defaults.count > 0 {
+		given.add("defaults", defaults)
 	}
 	return given
 }

@@ -5,14 +5,75 @@ package ponos
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
 	"slices"
+	"time"
 )
 
-// TaskHandler runs a task. What it returns is the task's result; after an error the task is tried again.
+// TaskHandler runs a task. What it returns is the task's result; after an error the task is tried again. Its context has the
+// [TimeLimit] as its deadline.
 type TaskHandler[T any] func(ctx context.Context, job *Job[T]) (T, error)
+
+// TaskHeader adds a name and a value that the handler gets beside the payload: see [Job.Headers]. At most 16 KiB in all.
+func TaskHeader[V string | []byte](name string, value V) TaskOption {
+	return option{"headers", HeaderField{name, []byte(value)}}
+}
+
+func readHeader(a *answer) HeaderField {
+	a.list()
+	return HeaderField{a.text(), clone(a.borrowed())}
+}
+
+// kindDefaults is a kind and its options.
+type kindDefaults []any
+
+// Defaults gives the tasks of a kind [Retries], [RetryAfter], [TimeLimit] and [KeepResult]. They apply whichever program adds a
+// task, unless it gives its own. Work refuses other options.
+func Defaults(kind string, options ...TaskOption) WorkOption {
+	return option{"defaults", kindDefaults{kind, named(options)}}
+}
+
+// ResultWithin is [Task.Result], which waits at most for this time.
+func (t *Task[T]) ResultWithin(ctx context.Context, timeout time.Duration) (T, error) {
+	reply, err := do(ctx, t.handle, "task.result", readReply, record{}.with("timeout", timeout))
+	if err != nil || reply == nil {
+		return *new(T), err
+	}
+	return t.of("task.result").Decode(reply)
+}
+
+// jobContext asks the core whether the task is lost: after a pause of the process, a handler runs before any news arrives.
+type jobContext struct {
+	context.Context
+	job    *handle
+	cancel context.CancelCauseFunc
+}
+
+func (c jobContext) check() {
+	if c.Context.Err() != nil {
+		return
+	}
+	if err := tell(context.Background(), c.job, "job.check"); err != nil {
+		c.cancel(err)
+	}
+}
+
+func (c jobContext) Done() <-chan struct{} {
+	c.check()
+	return c.Context.Done()
+}
+
+func (c jobContext) Err() error {
+	c.check()
+	err := c.Context.Err()
+	if err != nil && errors.Is(context.Cause(c.Context), ErrTimeout) {
+		return context.DeadlineExceeded // also if the timer of the core was the first
+	}
+	return err
+}
 
 // String tells its id.
 func (t *Task[T]) String() string { return "task " + t.ID() }
@@ -24,7 +85,14 @@ func (j *Job[T]) String() string { return fmt.Sprintf("task %s %q", j.ID(), j.Ki
 func (c coded[T]) work(ctx context.Context, op string, handlers map[string]TaskHandler[T], options *record) (*Worker, error) {
 	job := func(a *answer) *Job[T] { return &Job[T]{coded[T]{newHandle(a.handle(), c.named), c.codec}} }
 	run := func(ctx context.Context, job *Job[T]) ([]byte, error) {
-		result, err := handlers[job.Kind()](ctx, job)
+		if left, limited := job.TimeLeft(); limited {
+			var release context.CancelFunc
+			ctx, release = context.WithTimeoutCause(ctx, left, &Error{Kind: ErrTimeout, Operation: op, Message: "the time of the handler is over"})
+			defer release()
+		}
+		ctx, cancel := context.WithCancelCause(ctx)
+		defer cancel(nil)
+		result, err := handlers[job.Kind()](jobContext{ctx, job.handle, cancel}, job)
 		if err != nil {
 			return nil, err
 		}

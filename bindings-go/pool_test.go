@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	signals "os/signal"
 	"runtime"
 	"strings"
@@ -172,4 +173,51 @@ func TestATaskThatIsNoResidentHasOneErrorForMessages(t *testing.T) {
 		return seen, nil
 	}))).Close()
 	same(t, ok(ok(pool.Enqueue(ctx, "a", []byte("x"))).Result(ctx)), "true")
+}
+
+func TestTheTimeLimitIsTheDeadlineOfAHandler(t *testing.T) {
+	ctx := background(t, time.Minute)
+	pool := ok(open(t).Pool(ctx, "p"))
+	said := make(chan string, 1)
+	worker := ok(pool.Work(ctx, only(func(own context.Context, job *Job[[]byte]) ([]byte, error) {
+		deadline, limited := own.Deadline()
+		<-own.Done()
+		said <- fmt.Sprint(limited, time.Until(deadline) < time.Second, own.Err(), errors.Is(context.Cause(own), ErrTimeout), job.Header("trace") == "7")
+		return nil, own.Err()
+	}), Defaults("a", TimeLimit(200*time.Millisecond), Retries(0))))
+	defer worker.Close()
+	_, err := ok(pool.Enqueue(ctx, "a", nil, TaskHeader("trace", "7"))).Result(ctx)
+	fails(t, err, ErrConflict, false)
+	equal(t, <-said, "true true context deadline exceeded true true")
+	_, err = pool.Work(ctx, only(nil), Defaults("a", Priority(1)))
+	fails(t, err, ErrInvalid, false)
+}
+
+func TestAfterAPauseTheContextSaysAtOnceThatTheTaskIsLost(t *testing.T) {
+	ctx := background(t, time.Minute)
+	if url := os.Getenv("PONOS_PAUSED_WORKER"); url != "" {
+		pool := ok(ok(Open(ctx, url)).Pool(ctx, "p", Lease(time.Second)))
+		ok(pool.Work(ctx, only(func(own context.Context, job *Job[[]byte]) ([]byte, error) {
+			runtime.LockOSThread() // this thread stops before its next line
+			syscall.Tgkill(os.Getpid(), syscall.Gettid(), syscall.SIGSTOP)
+			fmt.Print(own.Err() != nil, " ", job.StopReason())
+			syscall.Exit(0)
+			return nil, nil
+		}))).Wait()
+	}
+	url := redis(t).url
+	client := ok(Open(ctx, url))
+	defer client.Close()
+	pool := ok(client.Pool(ctx, "p", Lease(time.Second)))
+	task := ok(pool.Enqueue(ctx, "a", nil))
+	var said strings.Builder
+	child := exec.CommandContext(ctx, os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env, child.Stdout = append(os.Environ(), "PONOS_PAUSED_WORKER="+url), &said
+	check(t, child.Start())
+	ok(syscall.Wait4(child.Process.Pid, nil, syscall.WUNTRACED, nil))
+	ok(pool.Work(ctx, only(func(context.Context, *Job[[]byte]) ([]byte, error) { return []byte("second"), nil })))
+	same(t, ok(task.Result(ctx)), "second")
+	check(t, child.Process.Signal(syscall.SIGCONT))
+	check(t, child.Wait())
+	equal(t, said.String(), "true fenced")
 }

@@ -7,9 +7,25 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "781fa2ebf5e07045"
+var schema = "6393e72243daaf8a"
 
-// CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after Late.
+// StopReason says: why a handler should stop, mildest first.
+type StopReason string
+
+const (
+	// StopDraining: the program is closing; the handler may finish.
+	StopDraining StopReason = "draining"
+	// StopCancelled: the handler was cancelled.
+	StopCancelled StopReason = "cancelled"
+	// StopDeadline: its time is over.
+	StopDeadline StopReason = "deadline"
+	// StopFenced: another consumer or worker has the event or task now, so the result does not count.
+	StopFenced StopReason = "fenced"
+	// StopClosed: nobody waits for the handler any more.
+	StopClosed StopReason = "closed"
+)
+
+// CatchUp says: what happens to runs that were missed. A run is missed when the next one is due too, or after a minute.
 type CatchUp string
 
 const (
@@ -17,7 +33,7 @@ const (
 	CatchUpSkip CatchUp = "skip"
 	// CatchUpOnce: the last one stands for all.
 	CatchUpOnce CatchUp = "once"
-	// CatchUpAll: each is made up for.
+	// CatchUpAll: each is made up for. They run one after the other, unless the schedule allows overlap.
 	CatchUpAll CatchUp = "all"
 )
 
@@ -84,14 +100,13 @@ const (
 
 var eventKinds = [...]EventKind{EventSet, EventDelete, EventExpire, EventClear, EventSynced, EventResynced}
 
-// Moves says: when a running job may move to another worker that should have its key, because workers have come or
-// gone.
+// Moves says: when a running resident may move to the worker that has its key now. A running task never moves.
 type Moves string
 
 const (
 	// MovesAlways: at once: its handler is told to finish.
 	MovesAlways Moves = "always"
-	// MovesIdle: between two turns of a resident. A task never waits like that, so it does not move.
+	// MovesIdle: between two of its turns.
 	MovesIdle Moves = "idle"
 	// MovesNever: never: not before it has ended.
 	MovesNever Moves = "never"
@@ -825,7 +840,8 @@ type TaskInfo struct {
 	Failures int
 	// Crashes: how often its worker died while it ran; for a resident, since it handled messages last.
 	Crashes int
-	// Error: the error of its last failure.
+	// Error: why it was given up, or cannot start because a task before it is dead; otherwise the error of its last
+	// failure.
 	Error string
 	// Progress: the progress that its handler has reported.
 	Progress string
@@ -878,7 +894,7 @@ type WorkerInfo struct {
 	Kinds []string
 	// Group: the group of workers that it belongs to.
 	Group string
-	// Slots: how many slots of the pool it has.
+	// Slots: how many slots of keys it has, for the kind that gives it the most.
 	Slots int
 	// Weight: its share of the tasks, relative to the other workers.
 	Weight int

@@ -382,6 +382,16 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "job.batch_failed", writes: false, local: true, begin: job_batch_failed }
         }
         "job.fence" => &Operation { name: "job.fence", writes: false, local: true, begin: job_fence },
+        "job.headers" => &Operation { name: "job.headers", writes: false, local: true, begin: job_headers },
+        "job.header" => &Operation { name: "job.header", writes: false, local: true, begin: job_header },
+        "job.time_left" => {
+            &Operation { name: "job.time_left", writes: false, local: true, begin: job_time_left }
+        }
+        "job.stop_reason" => {
+            &Operation { name: "job.stop_reason", writes: false, local: true, begin: job_stop_reason }
+        }
+        "job.check" => &Operation { name: "job.check", writes: false, local: true, begin: job_check },
+        "job.results" => &Operation { name: "job.results", writes: false, local: false, begin: job_results },
         "job.progress" => {
             &Operation { name: "job.progress", writes: true, local: false, begin: job_progress }
         }
@@ -1044,9 +1054,10 @@ fn task_payload(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.payload()))
 }
 
-fn task_result(on: &Object, _: &mut Args) -> Result<Begun> {
+fn task_result(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
-    Ok(waits(on.result()))
+    let options = args.options()?;
+    Ok(waits(on.result(options)))
 }
 
 fn task_cancel(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -1506,6 +1517,37 @@ fn job_fence(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.fence()?.into()))
 }
 
+fn job_headers(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.headers()?.into()))
+}
+
+fn job_header(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.header(name)?.into()))
+}
+
+fn job_time_left(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.time_left()?.into()))
+}
+
+fn job_stop_reason(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.stop_reason()?.into()))
+}
+
+fn job_check(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.check()?.into()))
+}
+
+fn job_results(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(waits(on.results()))
+}
+
 fn job_progress(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let text = args.take("the text")?;
@@ -1752,6 +1794,20 @@ impl Options for api::JoinOptions {
     }
 }
 
+impl Options for api::KindOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("retries", None), ("retry_after", None), ("time_limit", None), ("keep_result", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self {
+            retries: args.option("retries")?,
+            retry_after: args.option("retry_after")?,
+            time_limit: args.option("time_limit")?,
+            keep_result: args.option("keep_result")?,
+        })
+    }
+}
+
 impl Options for api::LimitOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
         ("running", None),
@@ -1760,6 +1816,7 @@ impl Options for api::LimitOptions {
         ("period", None),
         ("share", None),
         ("paused", None),
+        ("burst", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -1770,6 +1827,7 @@ impl Options for api::LimitOptions {
             period: args.option("period")?,
             share: args.option("share")?,
             paused: args.option("paused")?,
+            burst: args.option("burst")?,
         })
     }
 }
@@ -1975,6 +2033,14 @@ impl Options for api::RequestOptions {
     }
 }
 
+impl Options for api::ResultOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("timeout", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { timeout: args.option("timeout")? })
+    }
+}
+
 impl Options for api::ScheduleOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
         ("task_id", None),
@@ -1998,6 +2064,9 @@ impl Options for api::ScheduleOptions {
         ("wait_for_room", None),
         ("after", None),
         ("moves", None),
+        ("any_worker", None),
+        ("headers", None),
+        ("keep_result", None),
         ("cron", None),
         ("zone", None),
         ("skip_missing_hour", None),
@@ -2151,6 +2220,9 @@ impl Options for api::TaskOptions {
         ("wait_for_room", None),
         ("after", None),
         ("moves", None),
+        ("any_worker", None),
+        ("headers", None),
+        ("keep_result", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -2176,6 +2248,9 @@ impl Options for api::TaskOptions {
             wait_for_room: args.option("wait_for_room")?,
             after: args.option("after")?,
             moves: args.option("moves")?,
+            any_worker: args.option("any_worker")?,
+            headers: args.option("headers")?,
+            keep_result: args.option("keep_result")?,
         })
     }
 }
@@ -2223,6 +2298,7 @@ impl Options for api::WorkOptions {
         ("keep_dead", None),
         ("keep_dead_for", None),
         ("max_blocked", None),
+        ("defaults", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -2237,6 +2313,7 @@ impl Options for api::WorkOptions {
             keep_dead: args.option("keep_dead")?,
             keep_dead_for: args.option("keep_dead_for")?,
             max_blocked: args.option("max_blocked")?,
+            defaults: args.option("defaults")?,
         })
     }
 }

@@ -49,6 +49,7 @@ pub mod queue;
 mod results;
 pub mod runtime;
 pub mod source;
+mod stopped;
 #[cfg(test)]
 mod stream_tests;
 pub mod submit;

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "781fa2ebf5e07045";
+pub(crate) const SCHEMA: &str = "6393e72243daaf8a";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -35,12 +35,15 @@ pub(crate) const NAMES: &[&str] = &[
     "advertise",
     "after",
     "answers",
+    "any_worker",
     "at_once",
+    "burst",
     "catch_up",
     "concurrency",
     "cron",
     "dead_letter",
     "dedup_id",
+    "defaults",
     "expect_last",
     "fanout",
     "from",
@@ -55,6 +58,7 @@ pub(crate) const NAMES: &[&str] = &[
     "in_scope",
     "keep_dead",
     "keep_done",
+    "keep_result",
     "key",
     "level",
     "live",

@@ -6,19 +6,20 @@ use std::time::Duration;
 
 use ponos::border::{Fetched, FetchedJobs};
 use ponos::stream::{CancelLevel, Item, Merged, Published, Ticket};
-use ponos::{Bytes, Delivery, Entry, Error, ErrorKind, Event, EventId, Key, Shape};
+use ponos::{Bytes, Delivery, Entry, Error, Event, EventId, Key, Shape};
 
 use crate::api::{
     Backlog, Client, Job, Log, Map, MergedReader, Multistore, Owners, Pool, Reader, Reads, Ring, RingEvent,
     ScheduleInfo, Serving, SetResult, Sink, Store, StoreEntry, Stream, Task, TaskCount, TaskInfo, Watcher,
     Worker, WorkerInfo,
 };
-use crate::args::Sum;
+use crate::args::{Headers, Sum};
 use crate::errors::told;
 use crate::items::{Given, ticket};
 use crate::log::Record;
 use crate::operation::Target;
 use crate::plain::{Object, Plain};
+use crate::stopped::{EVENT, TASK, Whose, stopped};
 
 impl From<()> for Plain {
     fn from((): ()) -> Self {
@@ -158,6 +159,14 @@ impl From<Vec<Bytes>> for Plain {
     }
 }
 
+/// Pairs of a name and bytes.
+impl From<Headers> for Plain {
+    fn from(Headers(headers): Headers) -> Self {
+        let pair = |(name, value): (String, Bytes)| Self::List(vec![name.into(), Self::Bytes(value)]);
+        Self::List(headers.into_iter().map(pair).collect())
+    }
+}
+
 impl From<Vec<String>> for Plain {
     fn from(texts: Vec<String>) -> Self {
         Self::List(texts.into_iter().map(Into::into).collect())
@@ -260,6 +269,7 @@ macro_rules! lists {
 
 lists!(
     Backlog,
+    Option<Bytes>,
     Owners,
     Published,
     Record,
@@ -305,33 +315,16 @@ fn fetched(
     Plain::List(vec![number(first), Plain::Count(count), begins, ends])
 }
 
-/// What is said to handlers that are to stop: the operation that has begun them, why nobody wants their result, and who else has
-/// their work.
-struct Whose(&'static str, &'static str, &'static str);
-
-fn stopped(level: CancelLevel, Whose(operation, unwanted, taken): &Whose) -> Option<Error> {
-    let error = match level {
-        CancelLevel::Draining => return None,
-        CancelLevel::Fenced => Error::new(ErrorKind::Fenced, *taken),
-        CancelLevel::Deadline => Error::new(ErrorKind::Timeout, "the time of the handler is over"),
-        _ => Error::closed(*unwanted),
-    };
-    Some(error.at(operation, ""))
-}
-
 impl From<Fetched> for Plain {
     fn from(Fetched { first, events, ends }: Fetched) -> Self {
         let events: Vec<Item<Delivery>> = events.into_iter().map(Item::Event).collect();
-        let (unwanted, taken) = ("the group is no longer served here", "another consumer has the event");
-        fetched(first, (events.len(), events.into()), ends, &Whose("stream.serve", unwanted, taken))
+        fetched(first, (events.len(), events.into()), ends, &EVENT)
     }
 }
 
 impl From<FetchedJobs> for Plain {
     fn from(FetchedJobs { first, jobs, ends }: FetchedJobs) -> Self {
-        let (unwanted, taken) =
-            ("the task is not wanted any more, or not here", "another worker has the task");
         let jobs: Vec<Self> = jobs.into_iter().map(|job| Job(job).into()).collect();
-        fetched(first, (jobs.len(), Self::List(jobs)), ends, &Whose("pool.work", unwanted, taken))
+        fetched(first, (jobs.len(), Self::List(jobs)), ends, &TASK)
     }
 }

@@ -551,10 +551,11 @@ export class Pool<T> extends Named<T> {
   /**
    * Adds a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
    *
-   * *Errors*: `conflict` if its `unique` name is taken; `limited` if too many wait.
+   * *Errors*: `conflict` if its `unique` name is taken; `limited` if too many wait; `not_found` if a task in
+   * `after` is not kept any more.
    * *Consistency*: when this returns, the task is stored until it has ended. If the error says `maybeApplied`,
    * call it again with the same `taskId`.
-   * *Cost*: one round trip, which concurrent calls share; about 110 bytes at the engine, plus the payload.
+   * *Cost*: one round trip, which concurrent calls share; about 400 bytes at the engine, plus the payload.
    */
   enqueue(kind: string, payload: T, options?: Options.TaskOptions): Promise<Task<T>> {
     return addThrough(this[VALUES], kind, [payload], options, async (options) => {
@@ -584,7 +585,7 @@ export class Pool<T> extends Named<T> {
 
   /**
    * Adds tasks as `enqueueMany` does, and one of the kind `then` that starts when all of them have ended.
-   * `batchSucceeded` and `batchFailed` tell its handler how they ended.
+   * `batchSucceeded` and `batchFailed` tell its handler how they ended, and `results` what they returned.
    *
    * *Errors*: as `enqueueMany`.
    * *Cost*: one round trip for all.
@@ -667,9 +668,9 @@ export class Pool<T> extends Named<T> {
    * others of this tenant. Without keys it stops all.
    *
    * Call it from the handler of a schedule to follow a list that changes. A key is skipped while its resident
-   * is still stopping, or is of another kind or tenant.
+   * is still stopping, or is of another kind.
    * *Consistency*: not atomic; after an error, call it again.
-   * *Cost*: it reads all tasks of the pool; then a `stop` or a `dispatch` for each difference.
+   * *Cost*: it reads all residents of the pool; then a `stop` or a `dispatch` for each difference.
    */
   async reconcile(
     kind: string,
@@ -688,7 +689,7 @@ export class Pool<T> extends Named<T> {
    * *Errors*: `not_found` if there is none; `conflict` if it was stopped; `limited` if too many messages wait
    * for it.
    * *Consistency*: when this returns, the message is stored until the resident has processed it.
-   * *Cost*: two round trips; one more for the first message of a client to a key.
+   * *Cost*: one round trip, which concurrent calls share.
    */
   async notify(key: string, payload: T, options?: Options.TenantOptions): Promise<void> {
     await call(this[NATIVE], "pool.notify", [key, this[VALUES].encode(payload)], options);
@@ -707,7 +708,8 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
-   * Stops the resident of a key, after it has processed all earlier messages.
+   * Stops the resident of a key, after it has processed all earlier messages. A handler that does not ask for
+   * messages is cancelled after the `graceMs` of its worker.
    *
    * *Errors*: `not_found` if there is none.
    * *Cost*: as `notify`.
@@ -718,12 +720,13 @@ export class Pool<T> extends Named<T> {
 
   /**
    * Creates a schedule, which adds a task of this kind at each of its times, however many workers there are.
-   * It replaces a schedule of the same name; tasks that this one has added are not added again.
+   * It replaces its tenant's schedule of the same name. The same call again changes nothing, so a program can
+   * make it at each start.
    *
    * *Errors*: `invalid` without `cron` and `everyMs`, for an invalid expression, or for an unknown `zone`;
    * `conflict` if it has a higher `scheduleVersion`.
    * *Consistency*: it adds tasks while there is a worker.
-   * *Cost*: three round trips; each task costs one.
+   * *Cost*: one round trip, and four for each task.
    */
   async schedule(name: string, kind: string, payload: T, options?: Options.ScheduleOptions): Promise<void> {
     await call(this[NATIVE], "pool.schedule", [name, kind, this[VALUES].encode(payload)], options);
@@ -737,7 +740,7 @@ export class Pool<T> extends Named<T> {
    * *Errors*: `not_found` if there is none; `invalid` for more than 1,000 times.
    * *Consistency*: not atomic; a time whose task is still kept gets no second one; see `keepDone` of the
    * workers.
-   * *Cost*: two round trips, and one for each task.
+   * *Cost*: one round trip, and one for each task.
    */
   async backfill(
     name: string,
@@ -752,7 +755,7 @@ export class Pool<T> extends Named<T> {
    * Removes a schedule, and its task if that has not started.
    *
    * *Errors*: `not_found` if there is none.
-   * *Cost*: three round trips.
+   * *Cost*: one round trip.
    */
   async unschedule(name: string, options?: Options.TenantOptions): Promise<void> {
     await call(this[NATIVE], "pool.unschedule", [name], options);
@@ -761,9 +764,9 @@ export class Pool<T> extends Named<T> {
   /**
    * Limits the tasks of a tenant. This replaces all earlier limits of the tenant. A task that waits for a
    * limit does not fail.
-   * *Consistency*: workers hear of it within milliseconds after this returns, and start nothing more that
-   * exceeds it; running tasks continue.
-   * *Cost*: two round trips.
+   * *Consistency*: when this returns, no worker starts anything that exceeds it; running tasks continue. The
+   * same limits again change nothing.
+   * *Cost*: one round trip.
    */
   async limitTenant(tenant: string, options?: Options.LimitOptions): Promise<void> {
     await call(this[NATIVE], "pool.limit_tenant", [tenant], options);
@@ -777,8 +780,6 @@ export class Pool<T> extends Named<T> {
   /**
    * Limits the tasks of a key, as `limitTenant` does. It applies to tasks that are added while the key has a
    * limit. Without options it removes the limit.
-   *
-   * *Errors*: `limited` if 1,000 keys have limits.
    */
   async limitKey(key: string, options?: Options.LimitOptions): Promise<void> {
     await call(this[NATIVE], "pool.limit_key", [key], options);
@@ -788,7 +789,7 @@ export class Pool<T> extends Named<T> {
    * Limits how many tasks and residents may wait in the whole pool. It counts those that are added while the
    * pool has a limit. Without options it removes the limit.
    * *Consistency*: when this returns, it holds for all programs; only schedules and retries may exceed it.
-   * *Cost*: two round trips.
+   * *Cost*: one round trip.
    */
   async limitQueue(options?: Options.QueueOptions): Promise<void> {
     await call(this[NATIVE], "pool.limit_queue", [], options);
@@ -799,7 +800,7 @@ export class Pool<T> extends Named<T> {
    *
    * *Errors*: `invalid` for another state.
    * *Consistency*: not atomic; a task is skipped if it has changed meanwhile, or if its unique name is taken.
-   * *Cost*: that of `tasks`, and two round trips for each.
+   * *Cost*: that of `tasks`, and one round trip for each.
    */
   async resumeAll(state: TaskState, max: number, options?: CallOptions): Promise<number> {
     return await call(this[NATIVE], "pool.resume_all", [state, max], options);
@@ -809,14 +810,11 @@ export class Pool<T> extends Named<T> {
    * Assigns a tenant to a group of workers: from now on, only workers of this group run its new tasks and
    * residents. The group "default" serves all tenants that were never assigned.
    *
-   * The tasks, residents and schedules that the tenant has already stay with its old group; create a schedule
-   * again to move it. If the group has no workers, tasks wait for one: `counts` returns how many, and
-   * `workers` which groups have workers.
-   *
-   * *Errors*: `limited` if the pool has 64 groups.
-   * *Consistency*: when this returns, no program adds a task of the tenant to another group. Tasks with the
-   * same key run in order within a group, but not across the old and the new one.
-   * *Cost*: two round trips.
+   * The tasks and residents that the tenant has already stay with its old group; its schedules add tasks to
+   * the new one. If the group has no workers, tasks wait for one: `counts` returns how many, and `workers`
+   * which groups have workers.
+   * *Consistency*: when this returns, no program adds a task of the tenant to another group.
+   * *Cost*: one round trip.
    */
   async assignTenant(tenant: string, group: string, options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "pool.assign_tenant", [tenant, group], options);
@@ -844,7 +842,7 @@ export class Pool<T> extends Named<T> {
    * Returns the resident of a key, whether it runs or waits for a worker.
    *
    * *Errors*: `not_found` if there is none; `closed`, `timeout`, `unavailable`.
-   * *Cost*: two round trips.
+   * *Cost*: one round trip.
    */
   async resident(key: string, options?: Options.TenantOptions): Promise<Task<T>> {
     return new Task(await call(this[NATIVE], "pool.resident", [key], options), this[VALUES]);
@@ -855,7 +853,7 @@ export class Pool<T> extends Named<T> {
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.
    * *Consistency*: each task as it was at some moment of the search.
-   * *Cost*: it reads the tasks of the pool, some hundreds at a time, until it has found enough.
+   * *Cost*: a few round trips for some hundreds, however many other tasks there are.
    */
   async tasks(state: TaskState, max: number, options?: CallOptions): Promise<records.TaskInfo[]> {
     return (await call<records.TaskInfoFields[]>(this[NATIVE], "pool.tasks", [state, max], options)).map(
@@ -867,7 +865,7 @@ export class Pool<T> extends Named<T> {
    * Returns the state of a schedule.
    *
    * *Errors*: `not_found` if there is none; `closed`, `timeout`, `unavailable`.
-   * *Cost*: two round trips.
+   * *Cost*: one round trip.
    */
   async scheduleInfo(name: string, options?: Options.TenantOptions): Promise<records.ScheduleInfo> {
     return records.scheduleInfo(await call(this[NATIVE], "pool.schedule_info", [name], options));
@@ -878,7 +876,7 @@ export class Pool<T> extends Named<T> {
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.
    * *Consistency*: each as it was at some moment of the search.
-   * *Cost*: it reads all tasks of the pool, some hundreds at a time.
+   * *Cost*: two round trips for some hundreds.
    */
   async schedules(options?: CallOptions): Promise<records.ScheduleInfo[]> {
     return (await call<records.ScheduleInfoFields[]>(this[NATIVE], "pool.schedules", [], options)).map(
@@ -904,7 +902,8 @@ export class Pool<T> extends Named<T> {
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.
    * *Consistency*: each task as it was at some moment of the search.
-   * *Cost*: it reads all tasks of the pool, some hundreds at a time; `counts` takes one round trip.
+   * *Cost*: it reads all waiting tasks without their payloads, some hundreds at a time; `counts` takes one
+   * round trip.
    */
   async backlog(options?: CallOptions): Promise<records.Backlog[]> {
     return (await call<records.BacklogFields[]>(this[NATIVE], "pool.backlog", [], options)).map(
@@ -916,7 +915,7 @@ export class Pool<T> extends Named<T> {
    * Returns the workers of the pool in all programs. One that died is listed until its lease ends.
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.
-   * *Cost*: one round trip.
+   * *Cost*: three round trips.
    */
   async workers(options?: CallOptions): Promise<records.WorkerInfo[]> {
     return (await call<records.WorkerInfoFields[]>(this[NATIVE], "pool.workers", [], options)).map(
@@ -927,13 +926,12 @@ export class Pool<T> extends Named<T> {
   /**
    * Starts a worker: it runs tasks with these handlers, one for each kind, until it is closed. What a handler
    * returns is the result of the task; if it fails, the task is retried. Any number of programs can do this,
-   * also with handlers for other kinds. If some tasks take minutes and others must start at once, use two
-   * pools.
+   * also with handlers for other kinds. A task without a key starts on any worker that has room.
    *
    * *Errors*: `invalid` without handlers; `closed`, `timeout`, `unavailable`.
    * *Consistency*: at least once: the tasks of a killed program run elsewhere after the lease.
-   * *Cost*: some round trips to join; an idle worker sends about one command a second. It keeps the waiting
-   * tasks of its share in memory, about 2 KB each.
+   * *Cost*: some round trips to join; an idle worker sends about one command a second. It holds only the tasks
+   * that it runs.
    *
    * @example
    * await using worker = await pool.work({ greet: (job) => `hello ${job.payload}` });
@@ -988,9 +986,8 @@ export class Worker extends Handled {
   }
 
   /**
-   * Closes the worker. It takes no more tasks, and other workers get those that it has not started. Running
-   * tasks may finish within the `graceMs`; after that they are cancelled and run elsewhere, which does not
-   * count as a retry.
+   * Closes the worker. It takes no more tasks. Running tasks may finish within the `graceMs`; after that they
+   * are cancelled and run elsewhere, which does not count as a retry.
    */
   async close(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "worker.close", [], options);

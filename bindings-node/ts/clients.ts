@@ -47,10 +47,12 @@ export abstract class ClientCalls extends Scope {
    * everything that is due by then has happened, in order: keys expire, delays, backoff, timeouts and
    * `ackWaitMs` end. Time also passes by itself.
    *
-   * All clients of the process share this clock, so run tests that move it one at a time.
+   * All open clients of the process share this clock, so run tests that move it one at a time. A store that is
+   * opened later begins with the true time.
    *
    * *Errors*: `invalid` if the client was not opened with "memory://?clock=test".
-   * *Cost*: some microseconds for each timer that fires; a client has a few in each second.
+   * *Cost*: some microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each
+   * task that starts.
    *
    * @example
    * const client = await open("memory://?clock=test");

@@ -14,7 +14,7 @@ import { Job } from "./tasks.js";
 
 /** The second argument of a handler. */
 export interface HandlerContext {
-  /** Fires when the handler is to stop; the reason is an error of kind `fenced` if another consumer has its event. */
+  /** Fires when the handler is to stop; the reason is an error of kind `fenced` if another consumer or worker has its event or task. */
   readonly signal: AbortSignal;
 }
 
@@ -32,6 +32,32 @@ export function callable<H extends Handlers>(handlers: H): H {
   for (const handler of Object.values(handlers))
     if (typeof handler !== "function") throw new TypeError(`a handler is a function, not ${show(handler)}`);
   return handlers;
+}
+
+/** The context of a call. The signal of a task asks the core: after a pause of the process, a handler runs before any news arrives. */
+function contextOf(given: object, stop: AbortController): HandlerContext {
+  if (!(given instanceof Job)) return stop;
+  let signal: AbortSignal | undefined;
+  const aborted = (): boolean => {
+    try {
+      read(given[NATIVE], "job.check");
+    } catch (error) {
+      stop.abort(error);
+    }
+    return Reflect.get(AbortSignal.prototype, "aborted", stop.signal);
+  };
+  const throwIfAborted = (): void => {
+    if (aborted()) throw stop.signal.reason;
+  };
+  return {
+    get signal() {
+      signal ??= Object.defineProperties(stop.signal, {
+        aborted: { get: aborted },
+        throwIfAborted: { value: throwIfAborted },
+      });
+      return signal;
+    },
+  };
 }
 
 /** How many handlers are called at once at most. */
@@ -94,7 +120,7 @@ export abstract class Handled extends Held<unknown> {
     let end: unknown = number;
     let hasReturned = false;
     try {
-      const result = await this.#handlers[given.kind]?.(given as never, stop);
+      const result = await this.#handlers[given.kind]?.(given as never, contextOf(given, stop));
       hasReturned = true;
       // The result for an event is not used.
       if (result !== undefined && this.#kind === "worker") end = [number, this.#encoded(result)];

@@ -3,11 +3,12 @@
 import type { Pool } from "./calls.js";
 import type { HandlerContext, TaskHandler } from "./handling.js";
 import type * as Options from "./options.js";
-import type { CallOptions } from "./queue.js";
 import type { Job, Task } from "./tasks.js";
 
 /** A task whose result has a type of its own. */
-export type TypedTask<P, R> = Omit<Task<P>, "result"> & { result(options?: CallOptions): Promise<R> };
+export type TypedTask<P, R> = Omit<Task<P>, "result"> & {
+  result(options?: Options.ResultOptions): Promise<R>;
+};
 
 /**
  * A kind of task with the types of its payload and its result. Define it once, and use it where tasks are

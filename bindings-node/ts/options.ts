@@ -97,8 +97,8 @@ export interface PoolOptions<T = Uint8Array> extends CallOptions {
   /** How values are written and read. Default: {@link bytes}. */
   codec?: Codec<T> | undefined;
   /**
-   * The number of slots, a power of two. Each task belongs to a slot, and each slot to one worker, so more
-   * workers than slots have nothing to do. Default: 1,024.
+   * Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default:
+   * 1,024.
    */
   slots?: number | undefined;
   /** How many milliseconds a worker keeps its tasks without a heartbeat. Default: 5 s. */
@@ -196,9 +196,12 @@ export interface EditOptions extends CallOptions {
 
 /** Options of a task. */
 export interface TaskOptions extends CallOptions {
-  /** Its id. If it is added again with the same id, it is the same task. Default: a random id. */
+  /** Its id. If its tenant adds it again with the same id, it is the same task. Default: a random id. */
   taskId?: string | undefined;
-  /** Tasks with the same key run one after the other, in the order in which they were added. */
+  /**
+   * Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+   * key's worker.
+   */
   key?: string | undefined;
   /** How many tasks of its key may run at the same time. Default: 1. */
   atOnce?: number | undefined;
@@ -220,14 +223,18 @@ export interface TaskOptions extends CallOptions {
   expiresMs?: number | undefined;
   /**
    * How many milliseconds one attempt may run. Then its handler is cancelled, and the attempt has failed.
-   * Default: no limit.
+   * Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or
+   * no limit.
    */
   timeLimitMs?: number | undefined;
-  /** How often it is retried after a failure. Default: 5. */
+  /** How often it is retried after a failure. Default: as its kind says, or 5. */
   retries?: number | undefined;
-  /** The pause after the first failure. It doubles with each failure, up to 5 minutes. Default: 1 s. */
+  /**
+   * The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+   * Default: as its kind says, or 1 s.
+   */
   retryAfterMs?: number | undefined;
-  /** A unique name: until this task has ended, another task with the same name is refused. */
+  /** A unique name: until this task has ended, another task of its tenant with the same name is refused. */
   unique?: string | undefined;
   /** Its `unique` name is free again as soon as it starts. */
   uniqueUntilStart?: boolean | undefined;
@@ -252,17 +259,19 @@ export interface TaskOptions extends CallOptions {
    * that wait are not served in order. Default: it fails at once.
    */
   waitForRoomMs?: number | undefined;
-  /**
-   * The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same one.
-   * To wait for several tasks, give all of them the same `key`.
-   */
+  /** The ids of tasks that have to be done first. Its handler gets their `results`. */
   after?: readonly string[] | undefined;
-  /**
-   * When it may move to another worker while it runs, because workers have joined: always (`always`, the
-   * default: its handler is cancelled after the `graceMs` of its worker), or never (`never`). When its worker
-   * closes, it moves in any case.
-   */
+  /** It matters only for residents: a running task never moves because workers join or leave. */
   moves?: Moves | undefined;
+  /** Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker. */
+  anyWorker?: boolean | undefined;
+  /** Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. */
+  headers?: EventHeaders | undefined;
+  /**
+   * Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind
+   * says, or yes.
+   */
+  keepResult?: boolean | undefined;
 }
 
 /** Options of a resident. */
@@ -299,8 +308,8 @@ export interface DispatchOptions extends CallOptions {
 /** Whose resident or schedule it is. */
 export interface TenantOptions extends CallOptions {
   /**
-   * The tenant that it belongs to. It matters for tenants that were assigned to a group of workers: they have
-   * their own keys.
+   * The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+   * or else that of the only tenant that has this key or name.
    */
   tenant?: string | undefined;
 }
@@ -312,7 +321,8 @@ export interface TenantOptions extends CallOptions {
 export interface ScheduleOptions extends TaskOptions {
   /**
    * A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is
-   * for seconds.
+   * for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily"
+   * or "@every 90s".
    */
   cron?: string | undefined;
   /** The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC. */
@@ -351,7 +361,10 @@ export interface LimitOptions extends CallOptions {
   running?: bigint | number | undefined;
   /** How many may wait; further tasks are refused. Default: no limit. */
   waiting?: bigint | number | undefined;
-  /** How many may start in each `periodMs`. Default: no limit. */
+  /**
+   * How many may start in each `periodMs`. Starts are evenly spaced, unless `burst` allows more. Default: no
+   * limit.
+   */
   rate?: number | undefined;
   /** The period of `rate`. Default: 1 s. */
   periodMs?: number | undefined;
@@ -359,6 +372,8 @@ export interface LimitOptions extends CallOptions {
   share?: number | undefined;
   /** It is paused. */
   paused?: boolean | undefined;
+  /** How many may start at once under a `rate`, after a quiet time. Default: 1. */
+  burst?: number | undefined;
 }
 
 /** The limit of a whole pool. */
@@ -374,11 +389,11 @@ export interface WorkOptions<T> extends CallOptions {
   /** How many tasks it runs at the same time. Default: 64. */
   concurrency?: number | undefined;
   /**
-   * How many milliseconds running handlers may continue when the worker closes, before they are cancelled.
-   * Default: 30 s.
+   * How many milliseconds running handlers may continue when the worker closes, or a resident has to move or
+   * stop, before they are cancelled. Default: 30 s.
    */
   graceMs?: number | undefined;
-  /** Its share of the tasks, relative to the other workers. Default: 1. */
+  /** Its share of the keys, and of the tasks while several workers have room. Default: 1. */
   weight?: number | undefined;
   /**
    * The group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see
@@ -391,13 +406,13 @@ export interface WorkOptions<T> extends CallOptions {
    */
   versions?: readonly string[] | undefined;
   /**
-   * How many tasks that are done or cancelled it keeps in each slot, with their results: the newest ones.
-   * Default: 100.
+   * How many tasks that are done or cancelled the pool keeps, with their results: the newest ones, this number
+   * times its `slots`. Default: 100.
    */
   keepDone?: number | undefined;
   /** How many milliseconds it keeps tasks that are done or cancelled. Default: one day. */
   keepDoneForMs?: number | undefined;
-  /** How many dead letters it keeps in each slot: the newest ones. Default: 1,000. */
+  /** How many dead letters the pool keeps: the newest ones, this number times its `slots`. Default: 1,000. */
   keepDead?: number | undefined;
   /** How many milliseconds it keeps dead letters. Default: 14 days. */
   keepDeadForMs?: number | undefined;
@@ -406,6 +421,17 @@ export interface WorkOptions<T> extends CallOptions {
    * over. This worker joins again when it is free. Default: 10 min.
    */
   maxBlockedMs?: number | undefined;
+  /**
+   * Defaults for the tasks of some kinds, by kind: `retries`, `retryAfterMs`, `timeLimitMs` and `keepResult`.
+   * They apply whichever program adds a task, unless it gives its own.
+   */
+  defaults?: Readonly<Record<string, KindOptions>> | undefined;
+}
+
+/** Options of waiting for a result. */
+export interface ResultOptions extends CallOptions {
+  /** How many milliseconds the call waits at most. The task goes on after that. Default: no limit. */
+  timeoutMs?: number | undefined;
 }
 
 /** Options of a store. */
@@ -602,6 +628,18 @@ export interface ServeOptions<T> extends SinkOptions {
   concurrency?: number | undefined;
   /** How many milliseconds handlers may continue after `close`, before they are cancelled. Default: 10 s. */
   graceMs?: number | undefined;
+}
+
+/** Defaults for the tasks of a kind, whichever program adds them. The options of a task come first. */
+export interface KindOptions {
+  /** How often a task is retried after a failure. */
+  retries?: number | undefined;
+  /** The pause after the first failure. */
+  retryAfterMs?: number | undefined;
+  /** How many milliseconds one attempt may run. */
+  timeLimitMs?: number | undefined;
+  /** Whether results are kept. */
+  keepResult?: boolean | undefined;
 }
 
 /** A condition of a transaction on one key: exactly one of these. */

@@ -47,6 +47,8 @@ export class Packed {
         return new Handle(this.exact(this.#take(8)));
       case is.TEXT:
         return this.text.toString("utf8", this.#part(), this.at);
+      case is.BYTES:
+        return new Uint8Array(this.bytes.subarray(this.#part(), this.at));
       case is.MANY: {
         const from = this.#part();
         return this.isLent ? this.bytes.slice(from, this.at) : this.bytes.subarray(from, this.at);

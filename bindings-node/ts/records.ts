@@ -7,7 +7,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "781fa2ebf5e07045";
+export const SCHEMA = "6393e72243daaf8a";
 
 /**
  * Why a handler should stop, mildest first.
@@ -21,11 +21,11 @@ export const SCHEMA = "781fa2ebf5e07045";
 export type CancelLevel = "draining" | "cancelled" | "deadline" | "fenced" | "closed";
 
 /**
- * What happens to runs that were missed. A run is missed when the next one is due too, or after `late`.
+ * What happens to runs that were missed. A run is missed when the next one is due too, or after a minute.
  *
  * - `"skip"`: They are left out.
  * - `"once"`: The last one stands for all.
- * - `"all"`: Each is made up for.
+ * - `"all"`: Each is made up for. They run one after the other, unless the schedule allows overlap.
  */
 export type CatchUp = "skip" | "once" | "all";
 
@@ -97,10 +97,10 @@ export type EventKind = "set" | "delete" | "expire" | "clear" | "synced" | "resy
 export const EVENT_KINDS: readonly EventKind[] = ["set", "delete", "expire", "clear", "synced", "resynced"];
 
 /**
- * When a running job may move to another worker that should have its key, because workers have come or gone.
+ * When a running resident may move to the worker that has its key now. A running task never moves.
  *
  * - `"always"`: At once: its handler is told to finish.
- * - `"idle"`: Between two turns of a resident. A task never waits like that, so it does not move.
+ * - `"idle"`: Between two of its turns.
  * - `"never"`: Never: not before it has ended.
  */
 export type Moves = "always" | "idle" | "never";
@@ -841,7 +841,10 @@ export interface TaskInfo {
   readonly failures: number;
   /** How often its worker died while it ran; for a resident, since it handled messages last. */
   readonly crashes: number;
-  /** The error of its last failure. */
+  /**
+   * Why it was given up, or cannot start because a task before it is dead; otherwise the error of its last
+   * failure.
+   */
   readonly error: string | undefined;
   /** The progress that its handler has reported. */
   readonly progress: string;
@@ -918,7 +921,7 @@ export interface WorkerInfo {
   readonly kinds: string[];
   /** The group of workers that it belongs to. */
   readonly group: string;
-  /** How many slots of the pool it has. */
+  /** How many slots of keys it has, for the kind that gives it the most. */
   readonly slots: number;
   /** Its share of the tasks, relative to the other workers. */
   readonly weight: number;

@@ -12,7 +12,7 @@ import type { Step } from "./txn.js";
  * A task of a pool.
  *
  * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
- * *Cost*: one round trip to read it, two to change it.
+ * *Cost*: one round trip.
  */
 export class Task<T> extends Held<T> {
   /** Returns its id, the same in all programs. */
@@ -22,7 +22,7 @@ export class Task<T> extends Held<T> {
 
   /**
    * Returns its state.
-   * *Cost*: one round trip; two if it waits.
+   * *Cost*: one round trip; up to four if it waits, has failed or has reported progress.
    */
   async info(options?: CallOptions): Promise<records.TaskInfo> {
     return records.taskInfo(await call(this[NATIVE], "task.info", [], options));
@@ -50,11 +50,12 @@ export class Task<T> extends Held<T> {
   /**
    * Waits until it has ended, and returns what its handler returned.
    *
-   * *Errors*: `conflict` if it was given up or cancelled, with the reason.
+   * *Errors*: `conflict` if it was given up or cancelled, with the reason; `timeout` if the time to wait is
+   * over: the task goes on.
    * *Cost*: a round trip, another when it has ended, and some while it runs, in case a message was lost: about
    * 60 in the first hour.
    */
-  async result(options?: CallOptions): Promise<T | undefined> {
+  async result(options?: Options.ResultOptions): Promise<T | undefined> {
     const found = await call<Content | undefined>(this[NATIVE], "task.result", [], options);
     return found === undefined ? undefined : this[VALUES].decode(found);
   }
@@ -151,12 +152,53 @@ export class Job<T> extends Held<T> {
   }
 
   /**
-   * Returns a fencing token: a number that is higher for each later owner of the task. Send it with writes to
-   * other systems. If they keep the highest one, they can refuse writes of a worker that has lost the task.
-   * Compare it only among tasks of one key.
+   * Returns a fencing token: a number that is higher for each later run in the pool. Send it with writes to
+   * other systems. If they keep the highest one for each task or key, they can refuse writes of a worker that
+   * has lost the task.
    */
   get fence(): bigint {
     return read(this[NATIVE], "job.fence");
+  }
+
+  /** Returns the headers that its task was added with, sorted by name. */
+  get headers(): [name: string, value: Uint8Array][] {
+    return read(this[NATIVE], "job.headers");
+  }
+
+  /** Returns the header of this name as text; empty if there is none. */
+  header(name: string): string {
+    return read(this[NATIVE], "job.header", [name]);
+  }
+
+  /** Returns the time until its `timeLimitMs` ends, if it has one. */
+  get timeLeftMs(): number | undefined {
+    const found = read<bigint | undefined>(this[NATIVE], "job.time_left");
+    return found === undefined ? undefined : Number(found) / 1e3;
+  }
+
+  /**
+   * Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"), the
+   * task was cancelled or its grace is over ("cancelled"), its time limit has ended ("deadline"), or the
+   * worker has lost it ("fenced").
+   *
+   * It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an
+   * effect that must not be repeated.
+   */
+  get stopReason(): records.CancelLevel | undefined {
+    return read(this[NATIVE], "job.stop_reason");
+  }
+
+  /**
+   * Returns the results of the tasks that it came `after`, or of its batch, in their order. There is nothing
+   * in the place of a task that has failed, was cancelled or has returned nothing.
+   *
+   * *Errors*: `fenced` if another worker has the task by now: stop; `closed`, `timeout`, `unavailable`.
+   * *Cost*: one round trip.
+   */
+  async results(options?: CallOptions): Promise<(T | undefined)[]> {
+    return (await call<(Content | undefined)[]>(this[NATIVE], "job.results", [], options)).map(
+      (each) => each && this[VALUES].decode(each),
+    );
   }
 
   /**
@@ -172,10 +214,9 @@ export class Job<T> extends Held<T> {
 
   /**
    * Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has
-   * the same tenant, if the options name none. `unique` and `after` do not apply.
+   * the same tenant, if the options name none.
    *
-   * *Errors*: `fenced` if another worker has the task by now: stop; `invalid`, `limited`, `timeout`,
-   * `unavailable`.
+   * *Errors*: `fenced` if another worker has the task by now: stop; those of the pool's `enqueue`.
    * *Consistency*: when this returns, the child is stored. If this task is retried, it adds its children
    * again: give each a `taskId` to get it once.
    * *Cost*: one round trip.
@@ -273,7 +314,7 @@ export class Job<T> extends Held<T> {
     return found === undefined ? undefined : this[VALUES].decode(found);
   }
 
-  /** Gives the task up for this reason when the handler returns: it is not retried. */
+  /** Gives the task up for this reason when the handler returns or fails: it is not retried. */
   giveUp(reason: string): void {
     read(this[NATIVE], "job.give_up", [reason]);
   }

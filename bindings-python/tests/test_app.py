@@ -170,8 +170,11 @@ def test_defaults_of_a_kind_hold_unless_a_call_gives_others(run, app):
         async with app.work():
             child = pool.task(await (await pool.enqueue("parent", 0)).result())
             tasks = [await fails.options(retries=2).enqueue(1), await fails.enqueue(1), child]
-            await asyncio.gather(*(task.result() for task in tasks), return_exceptions=True)
-            assert [(await task.info()).starts for task in tasks] == [3, 2, 2]
+            async with ponos.open(app.url) as other:  # a program that knows nothing of the app
+                foreign = await (await other.pool(app.pool, codec=ponos.json)).enqueue("fails", [1])
+                tasks.append(pool.task(foreign.id))
+            await asyncio.gather(*(task.result(timeout=20) for task in tasks), return_exceptions=True)
+            assert [(await task.info()).starts for task in tasks] == [3, 2, 2, 2]
 
     run(story())
 

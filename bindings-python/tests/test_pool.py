@@ -9,6 +9,8 @@ import signal
 import subprocess
 import sys
 import threading
+import time
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import ponos
@@ -205,7 +207,8 @@ asyncio.run(main())
 
 
 def test_sigterm_drains_as_the_guide_shows():
-    command = [sys.executable, "-c", PROGRAMS[1] + DRAINED]
+    (program,) = [each for each in PROGRAMS if "SIGTERM" in each]
+    command = [sys.executable, "-c", program + DRAINED]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout.readline() == "begun\n"
@@ -213,3 +216,96 @@ def test_sigterm_drains_as_the_guide_shows():
             assert (process.communicate(timeout=30)[0], process.returncode) == ("done\n", 0)
         finally:
             process.kill()
+
+
+#: A handler that stops its own process, and says what it knows when that continues.
+PAUSED = """
+import asyncio, os, signal, sys, ponos
+
+async def charge(job):
+    os.kill(os.getpid(), signal.SIGSTOP)
+    print(ponos.cancellation(), job.stop_reason, flush=True)
+    os._exit(0)
+
+async def main():
+    pool = await (await ponos.open(sys.argv[1])).pool("p", codec=ponos.json, lease=1)
+    await (await pool.work({"charge": charge})).ended()
+
+asyncio.run(main())
+"""
+
+
+def test_after_a_pause_a_handler_knows_at_once_that_its_task_is_lost(server):
+    with ponos.sync.open(server) as client:
+        pool = client.pool("p", codec=ponos.json, lease=1)
+        task = pool.enqueue("charge", 0)
+        with subprocess.Popen([sys.executable, "-c", PAUSED, server], stdout=subprocess.PIPE) as process:
+            try:
+                os.waitpid(process.pid, os.WUNTRACED)
+                with pool.work({"charge": lambda _: "second"}):
+                    assert task.result(timeout=20) == "second"
+                process.send_signal(signal.SIGCONT)
+                assert process.communicate(timeout=20)[0] == b"fenced fenced\n"
+            finally:
+                process.kill()
+
+
+@pytest.mark.parametrize("bound", ["concurrency", "key", "limit"])
+def test_a_thread_past_its_time_limit_keeps_its_place(run, url, bound):
+    release = threading.Event()
+
+    def call(job):
+        return release.wait(20) if job.payload == "slow" else release.is_set()
+
+    async def story():
+        async with ponos.open(url) as client:
+            pool = await client.pool("p", codec=ponos.json)
+            await pool.limit_kind("call", running=1 if bound == "limit" else None)
+            key = "account" if bound == "key" else None
+            slow = await pool.enqueue("call", "slow", key=key, time_limit=0.2, retries=0)
+            later = await pool.enqueue("call", "later", key=key)
+            async with pool.work({"call": call}, concurrency=1 if bound == "concurrency" else 8) as worker:
+                with pytest.raises(ponos.ConflictError, match="time limit"):
+                    await slow.result()
+                await asyncio.wait([result := asyncio.ensure_future(later.result())], timeout=0.3)
+                running = worker.running
+                release.set()
+                assert await result is True, "it has started beside the thread"
+                assert running == 1
+
+    run(story())
+
+
+def test_the_test_clock_skips_the_idle_time_of_a_worker(run, url):
+    async def story():
+        async with ponos.open(f"{url}?clock=test") as client:
+            pool = await client.pool("p", codec=ponos.json)
+            ticks = asyncio.Queue()
+
+            async def clean(job):
+                ticks.put_nowait(job.id)
+
+            await pool.schedule("nightly", "clean", None, cron="30 3 * * *", overlap="allow")
+            async with pool.work({"clean": clean}):
+                before = time.process_time()
+                await client.advance(timedelta(days=30))
+                assert time.process_time() - before < 10
+                assert len({await ticks.get() for _ in range(30)}) == 30
+
+    run(story())
+
+
+def test_the_test_clock_does_not_leak_into_a_later_test(run, url):
+    async def story():
+        async with ponos.open(f"{url}-first?clock=test") as client:
+            await (await client.pool("p")).enqueue("remind", b"", delay=60)
+            await client.advance(600)
+        async with ponos.open(f"{url}-second") as client:
+            pool = await client.pool("p")
+            async with pool.work({"remind": lambda _: None}):
+                soon = datetime.now(UTC) + timedelta(minutes=5)
+                task = await pool.enqueue("remind", b"", not_before=soon)
+                await (await pool.enqueue("remind", b"")).result()
+                assert (await task.info()).state == "delayed"
+
+    run(story())

@@ -1,11 +1,13 @@
 """The command `ponos worker`, on the program of docs/frameworks.md."""
 
 import os
+import queue
 import re
 import select
 import signal
 import subprocess
 import sys
+import threading
 from pathlib import Path
 
 import ponos
@@ -40,13 +42,19 @@ async def exits(job):
 
 
 @pytest.fixture
-def start(tmp_path, server):
+def start(start_on, server):
+    """Starts the command on the test's server."""
+    return lambda *arguments: start_on(server, *arguments)
+
+
+@pytest.fixture
+def start_on(tmp_path):
     """Starts the command in a folder with the program, and waits until the worker runs."""
     assert PROGRAM is not None
     (tmp_path / "tasks.py").write_text(PROGRAM[1] + SLOW)
     started = []
 
-    def begin(*arguments):
+    def begin(server, *arguments):
         command = [*COMMAND, "tasks:app", "--url", server, *arguments]
         process = subprocess.Popen(
             command, cwd=tmp_path, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
@@ -118,6 +126,23 @@ def test_it_logs_the_warnings_of_the_core(start, mails):
     assert select.select([process.stderr], [], [], 20)[0]
     line = process.stderr.readline()
     assert (" WARNING a handler blocks its event loop" in line, task.id in line) == (True, True), line
+
+
+def test_it_warns_of_time_limits_dead_letters_and_outages(start_on, start_server):
+    lines = queue.SimpleQueue()
+
+    def warning(about):
+        while " WARNING " not in (line := lines.get(timeout=20)) or about not in line:
+            pass
+        return line
+
+    with start_server() as server, ponos.sync.open(server) as client:
+        process = start_on(server)
+        threading.Thread(target=lambda: [lines.put(line) for line in process.stderr], daemon=True).start()
+        task = client.pool("mails", codec=ponos.json).enqueue("wait", 1, time_limit=0.05, retries=0)
+        assert task.id in warning("stopped at its time limit")
+        assert task.id in warning("is a dead letter")
+    warning("cannot renew its lease")
 
 
 @pytest.mark.parametrize(

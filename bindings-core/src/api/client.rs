@@ -134,10 +134,11 @@ impl Client {
     /// everything that is due by then has happened, in order: keys expire, delays, backoff, timeouts and
     /// `ack_wait` end. Time also passes by itself.
     ///
-    /// All clients of the process share this clock, so run tests that move it one at a time.
+    /// All open clients of the process share this clock, so run tests that move it one at a time. A store that is
+    /// opened later begins with the true time.
     ///
     /// *Errors*: `Invalid` if the client was not opened with "memory://?clock=test". *Cost*: some
-    /// microseconds for each timer that fires; a client has a few in each second.
+    /// microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each task that starts.
     pub async fn advance(self, by: Duration) -> Result<()> {
         self.0.advance(by).await
     }

@@ -59,8 +59,9 @@ pub use map::{
 };
 pub use multistore::{EditOptions, Multistore, ReplaceOptions, ValueOptions};
 pub use pool::{
-    Batch, DispatchOptions, LimitOptions, Pool, PoolOptions, QueueOptions, Reconciled, ScheduleInfo,
-    ScheduleOptions, Task, TaskCount, TaskInfo, TaskOptions, TenantOptions, WorkOptions, WorkerInfo,
+    Batch, DispatchOptions, KindOptions, LimitOptions, Pool, PoolOptions, QueueOptions, Reconciled,
+    ResultOptions, ScheduleInfo, ScheduleOptions, Task, TaskCount, TaskInfo, TaskOptions, TenantOptions,
+    WorkOptions, WorkerInfo,
 };
 pub use ring::{
     Consistency, ExecuteOptions, JoinOptions, Kept, LookupOptions, OwnersOptions, PutOptions, ReadOptions,

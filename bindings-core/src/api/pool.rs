@@ -6,13 +6,12 @@ use std::time::Duration;
 
 use ponos::model::map::value::Deadline;
 use ponos::pool::{
-    Backlog, CatchUp, ClockChanges, Count, KindOptions, Limit, Moves, Overlap, Rate, TaskState, When, While,
-    Whose,
+    Backlog, CatchUp, ClockChanges, Count, Limit, Moves, Overlap, Rate, TaskState, When, While, Whose,
 };
 use ponos::{Error, Result};
 
 use super::Worker;
-use crate::args::{Max, Needed, Timestamp, Value};
+use crate::args::{Defaults, Headers, Max, Needed, Timestamp, Value};
 
 /// A worker pool. Programs add tasks to it, and workers, in the same or in other programs, run them.
 ///
@@ -25,8 +24,7 @@ pub struct Pool(pub ponos::Pool);
 /// Options of a pool: the same for all programs that open it.
 #[derive(Default)]
 pub struct PoolOptions {
-    /// The number of slots, a power of two. Each task belongs to a slot, and each slot to one worker, so more workers than slots have
-    /// nothing to do. Default: 1,024.
+    /// Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: 1,024.
     pub slots: Option<u32>,
     /// How long a worker keeps its tasks without a heartbeat. Default: 5 s.
     pub lease: Option<Duration>,
@@ -37,9 +35,9 @@ pub struct PoolOptions {
 /// Options of a task.
 #[derive(Default)]
 pub struct TaskOptions {
-    /// Its id. If it is added again with the same id, it is the same task. Default: a random id.
+    /// Its id. If its tenant adds it again with the same id, it is the same task. Default: a random id.
     pub task_id: Option<String>,
-    /// Tasks with the same key run one after the other, in the order in which they were added.
+    /// Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker.
     pub key: Option<String>,
     /// How many tasks of its key may run at the same time. Default: 1.
     pub at_once: Option<u32>,
@@ -54,13 +52,15 @@ pub struct TaskOptions {
     /// After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`.
     /// Default: no limit.
     pub expires: Option<Duration>,
-    /// How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Default: no limit.
+    /// How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still
+    /// counts for concurrency, key and limits. Default: as its kind says, or no limit.
     pub time_limit: Option<Duration>,
-    /// How often it is retried after a failure. Default: 5.
+    /// How often it is retried after a failure. Default: as its kind says, or 5.
     pub retries: Option<u32>,
-    /// The pause after the first failure. It doubles with each failure, up to 5 minutes. Default: 1 s.
+    /// The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says,
+    /// or 1 s.
     pub retry_after: Option<Duration>,
-    /// A unique name: until this task has ended, another task with the same name is refused.
+    /// A unique name: until this task has ended, another task of its tenant with the same name is refused.
     pub unique: Option<String>,
     /// Its `unique` name is free again as soon as it starts.
     pub unique_until_start: bool,
@@ -78,11 +78,36 @@ pub struct TaskOptions {
     /// How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order.
     /// Default: it fails at once.
     pub wait_for_room: Option<Duration>,
-    /// The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same one. To wait for several tasks, give all of them the same `key`.
+    /// The ids of tasks that have to be done first. Its handler gets their `results`.
     pub after: Vec<String>,
-    /// When it may move to another worker while it runs, because workers have joined: always (`always`, the default: its handler is
-    /// cancelled after the `grace` of its worker), or never (`never`). When its worker closes, it moves in any case.
+    /// It matters only for residents: a running task never moves because workers join or leave.
     pub moves: Option<Moves>,
+    /// Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+    pub any_worker: bool,
+    /// Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+    pub headers: Headers,
+    /// Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+    pub keep_result: Option<bool>,
+}
+
+/// Defaults for the tasks of a kind, whichever program adds them. The options of a task come first.
+#[derive(Default)]
+pub struct KindOptions {
+    /// How often a task is retried after a failure.
+    pub retries: Option<u32>,
+    /// The pause after the first failure.
+    pub retry_after: Option<Duration>,
+    /// How long one attempt may run.
+    pub time_limit: Option<Duration>,
+    /// Whether results are kept.
+    pub keep_result: Option<bool>,
+}
+
+/// Options of waiting for a result.
+#[derive(Default)]
+pub struct ResultOptions {
+    /// How long the call waits at most. The task goes on after that. Default: no limit.
+    pub timeout: Option<Duration>,
 }
 
 /// Options of a resident.
@@ -110,7 +135,8 @@ pub struct DispatchOptions {
 /// Whose resident or schedule it is.
 #[derive(Default)]
 pub struct TenantOptions {
-    /// The tenant that it belongs to. It matters for tenants that were assigned to a group of workers: they have their own keys.
+    /// The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only
+    /// tenant that has this key or name.
     pub tenant: Option<String>,
 }
 
@@ -119,9 +145,10 @@ pub struct TenantOptions {
 pub struct WorkOptions {
     /// How many tasks it runs at the same time. Default: 64.
     pub concurrency: Option<usize>,
-    /// How long running handlers may continue when the worker closes, before they are cancelled. Default: 30 s.
+    /// How long running handlers may continue when the worker closes, or a resident has to move or stop, before they are
+    /// cancelled. Default: 30 s.
     pub grace: Option<Duration>,
-    /// Its share of the tasks, relative to the other workers. Default: 1.
+    /// Its share of the keys, and of the tasks while several workers have room. Default: 1.
     pub weight: Option<u32>,
     /// The group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see `assign_tenant`. Default:
     /// "default".
@@ -129,17 +156,21 @@ pub struct WorkOptions {
     /// The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other versions wait for another worker.
     /// Default: all.
     pub versions: Vec<String>,
-    /// How many tasks that are done or cancelled it keeps in each slot, with their results: the newest ones. Default: 100.
+    /// How many tasks that are done or cancelled the pool keeps, with their results: the newest ones, this number times its `slots`.
+    /// Default: 100.
     pub keep_done: Option<usize>,
     /// How long it keeps tasks that are done or cancelled. Default: one day.
     pub keep_done_for: Option<Duration>,
-    /// How many dead letters it keeps in each slot: the newest ones. Default: 1,000.
+    /// How many dead letters the pool keeps: the newest ones, this number times its `slots`. Default: 1,000.
     pub keep_dead: Option<usize>,
     /// How long it keeps dead letters. Default: 14 days.
     pub keep_dead_for: Option<Duration>,
     /// How long a handler may block the thread that calls all handlers, before other workers take over. This worker joins again when it is
     /// free. Default: 10 min.
     pub max_blocked: Option<Duration>,
+    /// Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit` and `keep_result`. They apply whichever
+    /// program adds a task, unless it gives its own.
+    pub defaults: Defaults<KindOptions>,
 }
 
 /// When a schedule adds tasks, and the options of these tasks. `task_id`, `delay`, `not_before` and `expires` do not apply.
@@ -147,7 +178,8 @@ pub struct WorkOptions {
 pub struct ScheduleOptions {
     /// The options of each task.
     pub task: TaskOptions,
-    /// A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for seconds.
+    /// A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for seconds. It may have
+    /// names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every 90s".
     pub cron: Option<String>,
     /// The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC.
     pub zone: Option<String>,
@@ -176,7 +208,7 @@ pub struct LimitOptions {
     pub running: Option<u64>,
     /// How many may wait; further tasks are refused. Default: no limit.
     pub waiting: Option<u64>,
-    /// How many may start in each `period`. Default: no limit.
+    /// How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default: no limit.
     pub rate: Option<u32>,
     /// The period of `rate`. Default: 1 s.
     pub period: Option<Duration>,
@@ -184,6 +216,8 @@ pub struct LimitOptions {
     pub share: Option<u32>,
     /// It is paused.
     pub paused: bool,
+    /// How many may start at once under a `rate`, after a quiet time. Default: 1.
+    pub burst: Option<u32>,
 }
 
 /// The limit of a whole pool.
@@ -261,7 +295,7 @@ pub struct TaskInfo {
     pub failures: usize,
     /// How often its worker died while it ran; for a resident, since it handled messages last.
     pub crashes: usize,
-    /// The error of its last failure.
+    /// Why it was given up, or cannot start because a task before it is dead; otherwise the error of its last failure.
     pub error: Option<String>,
     /// The progress that its handler has reported.
     pub progress: String,
@@ -275,7 +309,7 @@ pub struct WorkerInfo {
     pub kinds: Vec<String>,
     /// The group of workers that it belongs to.
     pub group: String,
-    /// How many slots of the pool it has.
+    /// How many slots of keys it has, for the kind that gives it the most.
     pub slots: usize,
     /// Its share of the tasks, relative to the other workers.
     pub weight: usize,
@@ -290,9 +324,10 @@ pub struct WorkerInfo {
 impl Pool {
     /// Adds a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
     ///
-    /// *Errors*: `Conflict` if its `unique` name is taken; `Limited` if too many wait. *Consistency*: when this returns, the task is
+    /// *Errors*: `Conflict` if its `unique` name is taken; `Limited` if too many wait; `NotFound` if a task in `after` is not kept any
+    /// more. *Consistency*: when this returns, the task is
     /// stored until it has ended. If the error says `maybe_applied`, call it again with the same `task_id`. *Cost*: one round trip, which
-    /// concurrent calls share; about 110 bytes at the engine, plus the payload.
+    /// concurrent calls share; about 400 bytes at the engine, plus the payload.
     pub async fn enqueue(self, kind: String, payload: Value, options: TaskOptions) -> Result<Task> {
         self.0.enqueue_with(&kind, payload, options.core()?).await.map(Task)
     }
@@ -313,7 +348,7 @@ impl Pool {
     }
 
     /// Adds tasks as `enqueue_many` does, and one of the kind `then` that starts when all of them have ended. `batch_succeeded` and
-    /// `batch_failed` tell its handler how they ended.
+    /// `batch_failed` tell its handler how they ended, and `results` what they returned.
     ///
     /// *Errors*: as `enqueue_many`. *Cost*: one round trip for all.
     pub async fn enqueue_batch(
@@ -366,9 +401,9 @@ impl Pool {
     /// Without keys it stops all.
     ///
     /// Call it from the handler of a schedule to follow a list that changes. A key is skipped while its resident is still stopping, or is of
-    /// another kind or tenant.
+    /// another kind.
     ///
-    /// *Consistency*: not atomic; after an error, call it again. *Cost*: it reads all tasks of the pool; then a `stop` or a `dispatch` for
+    /// *Consistency*: not atomic; after an error, call it again. *Cost*: it reads all residents of the pool; then a `stop` or a `dispatch` for
     /// each difference.
     pub async fn reconcile(
         self,
@@ -384,8 +419,7 @@ impl Pool {
     /// Sends a message to the resident of a key. It gets all messages in order, each once.
     ///
     /// *Errors*: `NotFound` if there is none; `Conflict` if it was stopped; `Limited` if too many messages wait for it. *Consistency*: when
-    /// this returns, the message is stored until the resident has processed it. *Cost*: two round trips; one more for
-    /// the first message of a client to a key.
+    /// this returns, the message is stored until the resident has processed it. *Cost*: one round trip, which concurrent calls share.
     pub async fn notify(self, key: String, payload: Value, options: TenantOptions) -> Result<()> {
         self.of(options).notify(&key, payload).await
     }
@@ -404,19 +438,20 @@ impl Pool {
         self.of(options).ask(&key, payload, within).await
     }
 
-    /// Stops the resident of a key, after it has processed all earlier messages.
+    /// Stops the resident of a key, after it has processed all earlier messages. A handler that does not ask for messages is cancelled
+    /// after the `grace` of its worker.
     ///
     /// *Errors*: `NotFound` if there is none. *Cost*: as `notify`.
     pub async fn stop(self, key: String, options: TenantOptions) -> Result<()> {
         self.of(options).stop(&key).await
     }
 
-    /// Creates a schedule, which adds a task of this kind at each of its times, however many workers there are. It replaces a schedule
-    /// of the same name; tasks that this one has added are not added again.
+    /// Creates a schedule, which adds a task of this kind at each of its times, however many workers there are. It replaces its tenant's
+    /// schedule of the same name. The same call again changes nothing, so a program can make it at each start.
     ///
     /// *Errors*: `Invalid` without `cron` and `every`, for an invalid expression, or for an unknown `zone`; `Conflict` if it has a higher
     /// `schedule_version`. *Consistency*: it adds tasks while there is a
-    /// worker. *Cost*: three round trips; each task costs one.
+    /// worker. *Cost*: one round trip, and four for each task.
     pub async fn schedule(
         self,
         name: String,
@@ -433,7 +468,7 @@ impl Pool {
     /// it was set.
     ///
     /// *Errors*: `NotFound` if there is none; `Invalid` for more than 1,000 times. *Consistency*: not atomic; a time whose task is still kept
-    /// gets no second one; see `keep_done` of the workers. *Cost*: two round trips, and one for each task.
+    /// gets no second one; see `keep_done` of the workers. *Cost*: one round trip, and one for each task.
     pub async fn backfill(
         self,
         name: String,
@@ -447,36 +482,34 @@ impl Pool {
 
     /// Removes a schedule, and its task if that has not started.
     ///
-    /// *Errors*: `NotFound` if there is none. *Cost*: three round trips.
+    /// *Errors*: `NotFound` if there is none. *Cost*: one round trip.
     pub async fn unschedule(self, name: String, options: TenantOptions) -> Result<()> {
         self.of(options).unschedule(&name).await
     }
 
     /// Limits the tasks of a tenant. This replaces all earlier limits of the tenant. A task that waits for a limit does not fail.
     ///
-    /// *Consistency*: workers hear of it within milliseconds after this returns, and start nothing more that exceeds it; running tasks
-    /// continue. *Cost*: two round trips.
+    /// *Consistency*: when this returns, no worker starts anything that exceeds it; running tasks continue. The same limits again change
+    /// nothing. *Cost*: one round trip.
     pub async fn limit_tenant(self, tenant: String, options: LimitOptions) -> Result<()> {
-        self.0.limit(&Whose::Tenant(tenant), options.core()).await
+        self.0.limit(&Whose::Tenant(tenant), options.core()?).await
     }
 
     /// Limits the tasks of a kind, as `limit_tenant` does.
     pub async fn limit_kind(self, kind: String, options: LimitOptions) -> Result<()> {
-        self.0.limit(&Whose::Kind(kind), options.core()).await
+        self.0.limit(&Whose::Kind(kind), options.core()?).await
     }
 
     /// Limits the tasks of a key, as `limit_tenant` does. It applies to tasks that are added while the key has a limit. Without options it
     /// removes the limit.
-    ///
-    /// *Errors*: `Limited` if 1,000 keys have limits.
     pub async fn limit_key(self, key: String, options: LimitOptions) -> Result<()> {
-        self.0.limit(&Whose::Key(key), options.core()).await
+        self.0.limit(&Whose::Key(key), options.core()?).await
     }
 
     /// Limits how many tasks and residents may wait in the whole pool. It counts those that are added while the pool has a limit. Without
     /// options it removes the limit.
     ///
-    /// *Consistency*: when this returns, it holds for all programs; only schedules and retries may exceed it. *Cost*: two round trips.
+    /// *Consistency*: when this returns, it holds for all programs; only schedules and retries may exceed it. *Cost*: one round trip.
     pub async fn limit_queue(self, options: QueueOptions) -> Result<()> {
         self.0.limit(&Whose::Pool, Limit { waiting: options.waiting, ..Limit::default() }).await
     }
@@ -484,7 +517,7 @@ impl Pool {
     /// Resumes the tasks in a state (`dead`, `parked` or `retrying`), at most `max`, and returns how many.
     ///
     /// *Errors*: `Invalid` for another state. *Consistency*: not atomic; a task is skipped if it has changed meanwhile, or if its unique name
-    /// is taken. *Cost*: that of `tasks`, and two round trips for each.
+    /// is taken. *Cost*: that of `tasks`, and one round trip for each.
     pub async fn resume_all(self, state: TaskState, max: Max) -> Result<usize> {
         self.0.resume_all(state, max.0).await
     }
@@ -492,11 +525,10 @@ impl Pool {
     /// Assigns a tenant to a group of workers: from now on, only workers of this group run its new tasks and residents. The group
     /// "default" serves all tenants that were never assigned.
     ///
-    /// The tasks, residents and schedules that the tenant has already stay with its old group; create a schedule again to move it. If the
+    /// The tasks and residents that the tenant has already stay with its old group; its schedules add tasks to the new one. If the
     /// group has no workers, tasks wait for one: `counts` returns how many, and `workers` which groups have workers.
     ///
-    /// *Errors*: `Limited` if the pool has 64 groups. *Consistency*: when this returns, no program adds a task of the tenant to another
-    /// group. Tasks with the same key run in order within a group, but not across the old and the new one. *Cost*: two round trips.
+    /// *Consistency*: when this returns, no program adds a task of the tenant to another group. *Cost*: one round trip.
     pub async fn assign_tenant(self, tenant: String, group: String) -> Result<()> {
         self.0.assign_tenant(&tenant, &group).await
     }
@@ -519,7 +551,7 @@ impl Pool {
 
     /// Returns the resident of a key, whether it runs or waits for a worker.
     ///
-    /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
     pub async fn resident(self, key: String, options: TenantOptions) -> Result<Task> {
         self.of(options).resident(&key).await.map(Task)
     }
@@ -527,7 +559,7 @@ impl Pool {
     /// Returns the tasks in a state, at most `max`; for example those that were given up (`dead`).
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each task as it was at some moment of the
-    /// search. *Cost*: it reads the tasks of the pool, some hundreds at a time, until it has found enough.
+    /// search. *Cost*: a few round trips for some hundreds, however many other tasks there are.
     pub async fn tasks(self, state: TaskState, max: Max) -> Result<Vec<TaskInfo>> {
         let found = self.0.tasks(state, max.0).await?;
         Ok(found.into_iter().map(|(task, info)| TaskInfo::new(&task, info)).collect())
@@ -535,15 +567,15 @@ impl Pool {
 
     /// Returns the state of a schedule.
     ///
-    /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
     pub async fn schedule_info(self, name: String, options: TenantOptions) -> Result<ScheduleInfo> {
         self.of(options).schedule_info(&name).await.map(ScheduleInfo::new)
     }
 
     /// Returns the schedules of all tenants, sorted by name.
     ///
-    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each as it was at some moment of the search. *Cost*: it reads all tasks of
-    /// the pool, some hundreds at a time.
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each as it was at some moment of the search. *Cost*: two round trips for
+    /// some hundreds.
     pub async fn schedules(self) -> Result<Vec<ScheduleInfo>> {
         Ok(self.0.schedules().await?.into_iter().map(ScheduleInfo::new).collect())
     }
@@ -566,15 +598,15 @@ impl Pool {
     /// Returns how many tasks are due and have not started, and how long the oldest has waited: for each tenant, kind and priority, sorted
     /// by these.
     ///
-    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each task as it was at some moment of the search. *Cost*: it reads all tasks
-    /// of the pool, some hundreds at a time; `counts` takes one round trip.
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each task as it was at some moment of the search. *Cost*: it reads all
+    /// waiting tasks without their payloads, some hundreds at a time; `counts` takes one round trip.
     pub async fn backlog(self) -> Result<Vec<Backlog>> {
         self.0.backlog().await
     }
 
     /// Returns the workers of the pool in all programs. One that died is listed until its lease ends.
     ///
-    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips.
     pub async fn workers(self) -> Result<Vec<WorkerInfo>> {
         let of = |info: ponos::pool::WorkerInfo| {
             let ponos::pool::WorkerInfo { id, group, kinds, slots, weight, leaving, .. } = info;
@@ -584,14 +616,14 @@ impl Pool {
     }
 
     /// Starts a worker: it runs tasks with these handlers, one for each kind, until it is closed. What a handler returns is the result of
-    /// the task; if it fails, the task is retried. Any number of programs can do this, also with handlers for other kinds. If some tasks
-    /// take minutes and others must start at once, use two pools.
+    /// the task; if it fails, the task is retried. Any number of programs can do this, also with handlers for other kinds. A task without a key
+    /// starts on any worker that has room.
     ///
     /// *Errors*: `Invalid` without handlers; `Closed`, `Timeout`, `Unavailable`. *Consistency*: at least once: the tasks of a killed program
-    /// run elsewhere after the lease. *Cost*: some round trips to join; an idle worker sends about one command a second. It keeps the waiting tasks of its
-    /// share in memory, about 2 KB each.
+    /// run elsewhere after the lease. *Cost*: some round trips to join; an idle worker sends about one command a second. It holds only
+    /// the tasks that it runs.
     pub async fn work(self, kinds: Vec<String>, options: WorkOptions) -> Result<Worker> {
-        let kinds = options.versions_of(kinds)?;
+        let kinds = options.served(kinds)?;
         self.0.work_hosted(kinds, options.core()).await.map(|worker| Worker(Arc::new(worker)))
     }
 
@@ -608,7 +640,7 @@ pub struct Task(pub ponos::pool::Task);
 
 /// # Reads
 ///
-/// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip to read it, two to change it.
+/// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
 impl Task {
     /// Returns its id, the same in all programs.
     pub fn id(&self) -> Result<String> {
@@ -617,7 +649,7 @@ impl Task {
 
     /// Returns its state.
     ///
-    /// *Cost*: one round trip; two if it waits.
+    /// *Cost*: one round trip; up to four if it waits, has failed or has reported progress.
     pub async fn info(self) -> Result<TaskInfo> {
         self.0.info().await.map(|info| TaskInfo::new(&self.0, info))
     }
@@ -640,15 +672,20 @@ impl Task {
 
     /// Waits until it has ended, and returns what its handler returned.
     ///
-    /// *Errors*: `Conflict` if it was given up or cancelled, with the reason. *Cost*: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in the first hour.
-    pub async fn result(self) -> Result<Option<Value>> {
-        self.0.result().await.map(|result| Some(result).filter(|result| !result.is_empty()))
+    /// *Errors*: `Conflict` if it was given up or cancelled, with the reason; `Timeout` if the time to wait is over: the task goes on.
+    /// *Cost*: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in the first hour.
+    pub async fn result(self, options: ResultOptions) -> Result<Option<Value>> {
+        let result = match options.timeout {
+            Some(timeout) => self.0.result_within(timeout).await?,
+            None => self.0.result().await?,
+        };
+        Ok(Some(result).filter(|result| !result.is_empty()))
     }
 }
 
 /// # Writes
 ///
-/// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip to read it, two to change it.
+/// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
 impl Task {
     /// Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried.
     pub async fn cancel(self) -> Result<()> {
@@ -738,7 +775,9 @@ impl TaskOptions {
         let mut options = ponos::pool::TaskOptions::default();
         (options.id, options.key, options.at_once) = (self.task_id, self.key, self.at_once);
         (options.expires, options.after) = (self.expires, self.after);
-        options.time_limit = self.time_limit;
+        (options.time_limit, options.any_worker) = (self.time_limit, self.any_worker);
+        options.keep_result = self.keep_result;
+        options.headers = self.headers.0;
         options.moves = self.moves.unwrap_or_default();
         options.tenant = self.tenant.unwrap_or_default();
         options.priority = self.priority.unwrap_or_default();
@@ -750,8 +789,7 @@ impl TaskOptions {
             options = options.retries(failures);
         }
         if let Some(first) = self.retry_after {
-            let longest = Duration::from_millis(options.retry.longest);
-            options = options.backoff(first, longest.max(first));
+            options = options.backoff(first, longest_pause(first));
         }
         if self.park {
             options = options.park();
@@ -782,6 +820,21 @@ impl TaskOptions {
     }
 }
 
+/// The longest pause before a retry, given the first one.
+fn longest_pause(first: Duration) -> Duration {
+    Duration::from_millis(ponos::pool::Retry::default().longest).max(first)
+}
+
+impl KindOptions {
+    fn core(&self) -> ponos::pool::KindOptions {
+        let mut options = ponos::pool::KindOptions::default();
+        (options.retries, options.time_limit) = (self.retries, self.time_limit);
+        options.backoff = self.retry_after.map(|first| (first, longest_pause(first)));
+        options.keep_result = self.keep_result;
+        options
+    }
+}
+
 impl DispatchOptions {
     fn core(self) -> Result<ponos::pool::TaskOptions> {
         let Self { task_id, tenant, retry_after, moves, version, wait_for_room, .. } = self;
@@ -807,19 +860,27 @@ impl ScheduleOptions {
 }
 
 impl LimitOptions {
-    fn core(self) -> Limit {
+    fn core(self) -> Result<Limit> {
+        match (self.burst, self.rate) {
+            (Some(0), _) => return Err(Error::invalid("burst=0 must be 1 or more")),
+            (Some(_), None) => return Err(Error::invalid("a burst needs the option rate")),
+            _ => {}
+        }
         let per = self.period.map_or(1_000, |time| time.as_millis() as u64);
-        let rate = self.rate.map(|count| Rate { count, per, burst: count });
+        let rate = self.rate.map(|count| Rate { count, per, burst: self.burst.unwrap_or(1) });
         let (weight, paused) = (self.share.unwrap_or_default(), self.paused);
-        Limit { running: self.running, rate, waiting: self.waiting, paused, weight }
+        Ok(Limit { running: self.running, rate, waiting: self.waiting, paused, weight })
     }
 }
 
+/// A kind, the versions of it that a worker runs, and its defaults.
+type Served = (String, RangeInclusive<u32>, ponos::pool::KindOptions);
+
 impl WorkOptions {
-    /// These kinds, each with the versions that the worker runs.
-    fn versions_of(&self, kinds: Vec<String>) -> Result<Vec<(String, RangeInclusive<u32>, KindOptions)>> {
+    /// These kinds, each with what these options say about it.
+    fn served(&self, kinds: Vec<String>) -> Result<Vec<Served>> {
         let mut kinds: Vec<_> =
-            kinds.into_iter().map(|kind| (kind, 0..=u32::MAX, KindOptions::default())).collect();
+            kinds.into_iter().map(|kind| (kind, 0..=u32::MAX, ponos::pool::KindOptions::default())).collect();
         for given in &self.versions {
             let wrong =
                 || Error::invalid(format!("versions are like \"send=2\" or \"send=0-3\", not {given:?}"));
@@ -831,6 +892,11 @@ impl WorkOptions {
             }
             let unknown = || Error::invalid(format!("there is no handler for the versions {given:?}"));
             kinds.iter_mut().find(|(known, ..)| known == kind).ok_or_else(unknown)?.1 = range;
+        }
+        for (kind, defaults) in &self.defaults.0 {
+            let unknown =
+                || Error::invalid(format!("there are defaults for the kind {kind:?}, but no handler"));
+            kinds.iter_mut().find(|(known, ..)| known == kind).ok_or_else(unknown)?.2 = defaults.core();
         }
         Ok(kinds)
     }

@@ -5,10 +5,12 @@ use std::time::Duration;
 
 use ponos::border::{FetchedJobs, HostedJob, HostedWorker};
 use ponos::pool::Done;
+use ponos::stream::CancelLevel;
 use ponos::{Error, ErrorKind, Result};
 
 use super::{Step, TaskOptions};
-use crate::args::{CallEnd, Max, Value};
+use crate::args::{CallEnd, Headers, Max, Value};
+use crate::stopped::{TASK, stopped};
 
 /// A task that a handler runs. Its writes are refused if another worker has the task by then.
 #[doc(alias = "job")]
@@ -74,10 +76,53 @@ impl Job {
         Ok(self.0.job()?.batch().map_or(0, |counts| counts.failed))
     }
 
-    /// Returns a fencing token: a number that is higher for each later owner of the task. Send it with writes to other systems. If they
-    /// keep the highest one, they can refuse writes of a worker that has lost the task. Compare it only among tasks of one key.
+    /// Returns a fencing token: a number that is higher for each later run in the pool. Send it with writes to other systems. If they
+    /// keep the highest one for each task or key, they can refuse writes of a worker that has lost the task.
     pub fn fence(&self) -> Result<u64> {
         Ok(self.0.job()?.fence())
+    }
+
+    /// Returns the headers that its task was added with, sorted by name.
+    pub fn headers(&self) -> Result<Headers> {
+        let headers = self.0.job().into_iter().flat_map(ponos::pool::Job::headers);
+        Ok(Headers(headers.map(|(name, value)| (name.to_owned(), Value::copy_from_slice(value))).collect()))
+    }
+
+    /// Returns the header of this name as text; empty if there is none.
+    pub fn header(&self, name: String) -> Result<String> {
+        let value = self.0.job().ok().and_then(|job| job.header(&name));
+        Ok(String::from_utf8_lossy(value.unwrap_or_default()).into_owned())
+    }
+
+    /// Returns the time until its `time_limit` ends, if it has one.
+    pub fn time_left(&self) -> Result<Option<Duration>> {
+        Ok(self.0.job().ok().and_then(ponos::pool::Job::time_left))
+    }
+
+    /// Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"), the task was cancelled or its
+    /// grace is over ("cancelled"), its time limit has ended ("deadline"), or the worker has lost it ("fenced").
+    ///
+    /// It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect that must not be repeated.
+    pub fn stop_reason(&self) -> Result<Option<CancelLevel>> {
+        Ok(self.0.stop_reason())
+    }
+
+    /// Fails with the error that a handler is cancelled with, if it has to stop.
+    #[doc(hidden)]
+    pub fn check(&self) -> Result<()> {
+        self.0.stop_reason().and_then(|level| stopped(level, &TASK)).map_or(Ok(()), Err)
+    }
+}
+
+/// # Reads
+impl Job {
+    /// Returns the results of the tasks that it came `after`, or of its batch, in their order. There is nothing in the place of a task
+    /// that has failed, was cancelled or has returned nothing.
+    ///
+    /// *Errors*: `Fenced` if another worker has the task by now: stop; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    pub async fn results(self) -> Result<Vec<Option<Value>>> {
+        let results = self.0.job()?.results().await?;
+        Ok(results.into_iter().map(|result| result.filter(|result| !result.is_empty())).collect())
     }
 }
 
@@ -92,9 +137,9 @@ impl Job {
     }
 
     /// Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has the same tenant, if the
-    /// options name none. `unique` and `after` do not apply.
+    /// options name none.
     ///
-    /// *Errors*: `Fenced` if another worker has the task by now: stop; `Invalid`, `Limited`, `Timeout`, `Unavailable`. *Consistency*: when this
+    /// *Errors*: `Fenced` if another worker has the task by now: stop; those of the pool's `enqueue`. *Consistency*: when this
     /// returns, the child is stored. If this task is retried, it adds its children again: give each a `task_id` to get it once. *Cost*: one round trip.
     pub async fn enqueue(self, kind: String, payload: Value, options: TaskOptions) -> Result<String> {
         self.0.job()?.enqueue(&kind, payload, options.core()?).await.map(|child| child.id())
@@ -180,7 +225,7 @@ impl Job {
 ///
 /// If the task is not done when the handler returns, call `give_up`, `postpone` or `leave_open` before.
 impl Job {
-    /// Gives the task up for this reason when the handler returns: it is not retried.
+    /// Gives the task up for this reason when the handler returns or fails: it is not retried.
     pub fn give_up(&self, reason: String) -> Result<()> {
         self.0.means(Done::GiveUp(reason));
         Ok(())
@@ -230,7 +275,7 @@ impl Worker {
         Ok(())
     }
 
-    /// Closes the worker. It takes no more tasks, and other workers get those that it has not started. Running tasks may finish within the
+    /// Closes the worker. It takes no more tasks. Running tasks may finish within the
     /// `grace`; after that they are cancelled and run elsewhere, which does not count as a retry.
     pub async fn close(self) -> Result<()> {
         self.0.close().await;

@@ -4,7 +4,7 @@ use ponos::stream::{REPLY_TO, Start, Ticket};
 use ponos::{Bytes, Error, EventId, Filter, From, Position, Result};
 
 use super::time::moment;
-use super::{Args, Argument, EXACT, mistyped};
+use super::{Args, Argument, EXACT, Options, mistyped};
 use crate::items::as_ticket;
 use crate::language::spoken;
 use crate::layout::TICKET;
@@ -113,6 +113,33 @@ impl Argument for Headers {
             Plain::Record(fields) => fields.into_iter().map(named).collect::<Result<_>>().map(Self),
             Plain::List(pairs) => pairs.into_iter().map(pair).collect::<Result<_>>().map(Self),
             other => Err(mistyped("headers", Self::WANTED, &other)),
+        }
+    }
+}
+
+/// Options by the kind of task that they are defaults for, as a record or as a list of pairs.
+#[derive(Default)]
+pub struct Defaults<O>(pub Vec<(String, O)>);
+
+impl<O: Options> Argument for Defaults<O> {
+    const WANTED: &'static str = "options by the kind of task";
+
+    fn read(name: &str, given: Plain) -> Result<Self> {
+        let named = |(kind, options): (String, Plain)| match options {
+            Plain::Record(_) => Ok((kind, Args::new(vec![options]).options()?)),
+            other => Err(mistyped("the defaults of a kind", "options by their names", &other)),
+        };
+        let pair = |pair| match pair {
+            Plain::List(pair) if pair.len() == 2 => {
+                let mut pair = Args::new(pair);
+                named((pair.take("a kind")?, pair.next()))
+            }
+            other => Err(mistyped(name, Self::WANTED, &other)),
+        };
+        match given {
+            Plain::Record(fields) => fields.into_iter().map(named).collect::<Result<_>>().map(Self),
+            Plain::List(pairs) => pairs.into_iter().map(pair).collect::<Result<_>>().map(Self),
+            other => Err(mistyped(name, Self::WANTED, &other)),
         }
     }
 }

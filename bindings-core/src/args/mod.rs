@@ -11,7 +11,7 @@ use ponos::{Bytes, Error, Result};
 use crate::language::{Language, spoken};
 use crate::plain::{Misuse, Plain};
 
-pub use kinds::{Asker, CallEnd, Headers, Max, Sum, Tickets, Timestamp};
+pub use kinds::{Asker, CallEnd, Defaults, Headers, Max, Sum, Tickets, Timestamp};
 pub(crate) use txn::condition;
 pub use txn::{Compare, Part};
 pub use word::Word;

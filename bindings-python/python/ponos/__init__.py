@@ -39,7 +39,7 @@ from .functions import open as open
 from .handling import cancellation
 from .log import disable_logging, enable_logging
 from .map import Map, Snapshot
-from .options import ScheduleOptions, TaskOptions, WorkOptions
+from .options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
 from .records import *
 from .runtime import Opening
 
@@ -67,4 +67,4 @@ __all__ += ["ClosedError", "ConflictError", "FencedError", "InternalError", "Inv
 __all__ += ["NotFoundError", "PonosError", "QuorumError", "UnavailableError", "Written"]
 __all__ += ["Backlog", "Batch", "Reconciled", "ScheduleInfo", "SetResult", "StoreEntry", "TaskCount"]
 __all__ += ["Connection", "Enqueue", "Enqueued", "Middleware", "TaskFunction", "TypedTask", "Watch", "raw"]
-__all__ += ["ScheduleOptions", "TaskOptions", "WorkOptions"]
+__all__ += ["KindOptions", "ScheduleOptions", "TaskOptions", "WorkOptions"]

@@ -45,6 +45,8 @@ class _Call:
     level: Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None = None
     #: Whether its handler is a `def` function.
     in_thread: bool = False
+    #: Its job. After a pause of the process, that knows of a lost task before `level` does.
+    job: Any = None
 
 
 _current = ContextVar("ponos_call", default=_Call())  # noqa: B039 (nobody changes this one)
@@ -53,11 +55,12 @@ _current = ContextVar("ponos_call", default=_Call())  # noqa: B039 (nobody chang
 def cancellation() -> Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None:
     """Why the handler that asks is to end; `None` while it may go on, and outside of one.
 
-    `"draining"`: the group is about to be left, and the handler may finish; `"cancelled"`: it is to stop; `"fenced"`: another
-    consumer has its event. An `async def` handler is cancelled then, as tasks are; a `def` handler, which nobody can
+    `"draining"`: the group or worker closes, and the handler may finish; `"cancelled"`: it is to stop; `"deadline"`: its time
+    is over; `"fenced"`: another has its event or task. An `async def` handler is cancelled then, as tasks are; a `def` handler, which nobody can
     interrupt, asks between its steps.
     """
-    return _current.get().level
+    call = _current.get()
+    return (call.job and call.job.stop_reason) or call.level
 
 
 def cannot_await() -> bool:
@@ -103,7 +106,7 @@ class Handlers(Generic[V]):
                 self._news.clear()
                 first, _, begins, ends = turn
                 calls = self._calls(first, begins)
-                self._running.update((number, _Call()) for number, _ in calls)
+                self._running.update((number, _Call(job=self._job and given)) for number, given in calls)
                 for number, level, _ in ends:
                     if call := self._running.get(number):
                         call.level = level

@@ -2,10 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import datetime, timedelta
 from typing import Literal, TypedDict
 
-from .encode import Topics
+from .encode import Headers, Topics
+
+
+class KindOptions(TypedDict, total=False):
+    """Defaults for the tasks of a kind, whichever program adds them. The options of a task come first."""
+
+    retries: int | None
+    retry_after: float | timedelta | None
+    time_limit: float | timedelta | None
+    keep_result: bool | None
 
 
 class ScheduleOptions(TypedDict, total=False):
@@ -32,6 +42,9 @@ class ScheduleOptions(TypedDict, total=False):
     wait_for_room: float | timedelta | None
     after: Topics
     moves: Literal["always", "idle", "never"] | None
+    any_worker: bool
+    headers: Headers | None
+    keep_result: bool | None
     cron: str | None
     zone: str | None
     skip_missing_hour: bool
@@ -67,6 +80,9 @@ class TaskOptions(TypedDict, total=False):
     wait_for_room: float | timedelta | None
     after: Topics
     moves: Literal["always", "idle", "never"] | None
+    any_worker: bool
+    headers: Headers | None
+    keep_result: bool | None
 
 
 class WorkOptions(TypedDict, total=False):
@@ -82,3 +98,4 @@ class WorkOptions(TypedDict, total=False):
     keep_dead: int | None
     keep_dead_for: float | timedelta | None
     max_blocked: float | timedelta | None
+    defaults: Mapping[str, KindOptions] | None

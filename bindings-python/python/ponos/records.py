@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "781fa2ebf5e07045"
+SCHEMA = "6393e72243daaf8a"
 
 
 @dataclass(frozen=True)
@@ -412,7 +412,9 @@ class TaskInfo(Data):
     crashes: int
     """How often its worker died while it ran; for a resident, since it handled messages last."""
     error: str | None
-    """The error of its last failure."""
+    """Why it was given up, or cannot start because a task before it is dead; otherwise the error of its last
+    failure.
+    """
     progress: str
     """The progress that its handler has reported."""
 
@@ -440,7 +442,7 @@ class WorkerInfo(Data):
     group: str
     """The group of workers that it belongs to."""
     slots: int
-    """How many slots of the pool it has."""
+    """How many slots of keys it has, for the kind that gives it the most."""
     weight: int
     """Its share of the tasks, relative to the other workers."""
     leaving: bool

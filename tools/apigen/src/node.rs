@@ -111,6 +111,7 @@ fn written(surface: &Surface, kind: &Type) -> String {
             "Timestamp" => "Date | number",
             "Start" => "StreamStart",
             "Headers" => "EventHeaders",
+            "Defaults" => "Readonly<Record<string, KindOptions>>",
             "Message" => "Message<T>",
             "Asker" => "StreamEvent<unknown>",
             "Step" => "Step",

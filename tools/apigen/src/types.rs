@@ -26,6 +26,7 @@ const KNOWN: &[&str] = &[
     "Consistency",
     "ClientStatus",
     "Compare",
+    "Defaults",
     "Duration",
     "EventId",
     "File",
@@ -136,7 +137,7 @@ impl Type {
 
     /// Whether a call can do without it.
     pub(crate) fn may_be_absent(&self) -> bool {
-        !matches!(self, Self::One(name) if !["bool", "Headers"].contains(&name.as_str()))
+        !matches!(self, Self::One(name) if !["bool", "Defaults", "Headers"].contains(&name.as_str()))
     }
 }
 

@@ -5,13 +5,25 @@ from __future__ import annotations
 import asyncio
 import inspect
 import logging
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import AsyncExitStack, asynccontextmanager
 from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, ParamSpec, Protocol, TypeVar, overload
 
-from .. import Client, Codec, InvalidError, Job, Pool, ScheduleOptions, TaskOptions, Worker, WorkOptions, json
+from .. import (
+    Client,
+    Codec,
+    InvalidError,
+    Job,
+    KindOptions,
+    Pool,
+    ScheduleOptions,
+    TaskOptions,
+    Worker,
+    WorkOptions,
+    json,
+)
 from .. import open as open_client
 from .arguments import Arguments
 from .awaiting import is_async
@@ -119,7 +131,7 @@ class App(Generic[V]):
     def task(self, kind: Any = None, **defaults: Any) -> Any:
         """Makes a function the handler for tasks of a kind: `@app.task` for the kind with the name of the function, or
         `@app.task("mails.send")`. Options of `Pool.enqueue`, as in `@app.task(retries=3)`, are defaults for the tasks of
-        this kind that the app adds.
+        this kind that the app adds. Those of `KindOptions` also apply to tasks that other programs add.
 
         A function with parameters of its own becomes a `TaskFunction`; it gets the job too if its first parameter is a `Job`.
         A function that takes only a job, as the handlers of `Pool.work` do, stays as it is. A single parameter without an
@@ -221,6 +233,7 @@ class App(Generic[V]):
         Errors: those of `open`, `Pool.schedule`, `Pool.work` and the start hooks; `InvalidError` if a child process cannot start.
         """
         options = self.options | options
+        options["defaults"] = self._kind_defaults(options.get("defaults") or {})
         if not self.processes and (self.max_tasks or self.max_memory):
             raise InvalidError("max_tasks and max_memory replace child processes: give processes too")
         connection = await self.open()
@@ -242,6 +255,14 @@ class App(Generic[V]):
                 handlers = dict.fromkeys(self.handlers, children.run)
                 options["concurrency"] = options.get("concurrency") or self.processes
             yield await stack.enter_async_context(pool.work(handlers, **options))
+
+    def _kind_defaults(self, given: Mapping[str, KindOptions]) -> dict[str, KindOptions]:
+        """What a worker can apply of the options of `task`, beside the defaults that it was given."""
+        defaults: dict[str, Any] = dict(given)
+        for kind, options in self._defaults.items():
+            own = {name: value for name, value in options.items() if name in KindOptions.__annotations__}
+            defaults[kind] = defaults.get(kind, {}) | own
+        return defaults
 
     async def _stop(self) -> None:
         for hook in reversed(self._stops):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Generator
+from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from .. import InvalidError, Task, TaskInfo
@@ -30,9 +31,9 @@ class TypedTask(Generic[R]):
         """Its id."""
         return self._task.id
 
-    async def result(self) -> R:
+    async def result(self, *, timeout: float | timedelta | None = None) -> R:
         """Waits until it has ended, and returns what its function returned: see `Task.result`."""
-        return self._restore(await self._task.result())
+        return self._restore(await self._task.result(timeout=timeout))
 
     async def info(self) -> TaskInfo:
         """Its state: see `Task.info`."""
@@ -73,9 +74,9 @@ class Enqueued(Generic[R]):
         """Its id."""
         return self.task.id
 
-    def result(self) -> R:
+    def result(self, *, timeout: float | timedelta | None = None) -> R:
         """Waits until it has ended, and returns what its function returned: see `Task.result`."""
-        return self._restore(self.task.result())
+        return self._restore(self.task.result(timeout=timeout))
 
     def info(self) -> TaskInfo:
         """Its state: see `Task.info`."""

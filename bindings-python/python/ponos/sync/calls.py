@@ -15,6 +15,7 @@ from ..codec import Held, known, raw
 from ..deprecated import deprecated
 from ..encode import Headers, Topics, encode_all, given, packed
 from ..errors import ClosedError
+from ..options import KindOptions
 from ..records import (
     Backlog,
     Batch,
@@ -194,8 +195,8 @@ class ScopeCalls(Held[Any]):
 
         `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
 
-        - `slots`: The number of slots, a power of two. Each task belongs to a slot, and each slot to one worker, so
-          more workers than slots have nothing to do. Default: 1,024.
+        - `slots`: Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind.
+          Default: 1,024.
         - `lease`, in seconds: How long a worker keeps its tasks without a heartbeat. Default: 5 s.
 
         Errors: `InvalidError` for a bad name (as for streams), another codec than the pool has, or other options than
@@ -264,10 +265,12 @@ class ClientCalls:
         that is due by then has happened, in order: keys expire, delays, backoff, timeouts and `ack_wait` end. Time
         also passes by itself.
 
-        All clients of the process share this clock, so run tests that move it one at a time.
+        All open clients of the process share this clock, so run tests that move it one at a time. A store that is
+        opened later begins with the true time.
 
         Errors: `InvalidError` if the client was not opened with "memory://?clock=test".
-        Cost: some microseconds for each timer that fires; a client has a few in each second.
+        Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each task
+        that starts.
 
             client = ponos.sync.open("memory://?clock=test")
             sessions = client.map("sessions", codec=ponos.text)
@@ -1181,11 +1184,15 @@ class Pool(Held[V]):
         wait_for_room: float | timedelta | None = None,
         after: Topics = (),
         moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
     ) -> Task[V]:
         """Adds a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
 
-        - `task_id`: Its id. If it is added again with the same id, it is the same task. Default: a random id.
-        - `key`: Tasks with the same key run one after the other, in the order in which they were added.
+        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default: a random id.
+        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
+          on the key's worker.
         - `at_once`: How many tasks of its key may run at the same time. Default: 1.
         - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
@@ -1195,11 +1202,13 @@ class Pool(Held[V]):
         - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
           not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Default: no limit.
-        - `retries`: How often it is retried after a failure. Default: 5.
-        - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
-          Default: 1 s.
-        - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
+          or no limit.
+        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
+        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
+          failure, up to 5 minutes. Default: as its kind says, or 1 s.
+        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
+          refused.
         - `unique_until_start`: Its `unique` name is free again as soon as it starts.
         - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
           not.
@@ -1212,16 +1221,20 @@ class Pool(Held[V]):
           Default: 0.
         - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
           fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
-          one. To wait for several tasks, give all of them the same `key`.
-        - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
-          the default: its handler is cancelled after the `grace` of its worker), or never (`never`). When its worker
-          closes, it moves in any case.
+        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
+        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
+        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
+          worker.
+        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
+          most 16 KiB.
+        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
+          as its kind says, or yes.
 
-        Errors: `ConflictError` if its `unique` name is taken; `LimitedError` if too many wait.
+        Errors: `ConflictError` if its `unique` name is taken; `LimitedError` if too many wait; `NotFoundError` if a
+        task in `after` is not kept any more.
         Consistency: when this returns, the task is stored until it has ended. If the error says `maybe_applied`, call
         it again with the same `task_id`.
-        Cost: one round trip, which concurrent calls share; about 110 bytes at the engine, plus the payload.
+        Cost: one round trip, which concurrent calls share; about 400 bytes at the engine, plus the payload.
 
             client = ponos.sync.open("memory://")
             reports = client.pool("reports", codec=ponos.json)
@@ -1257,6 +1270,9 @@ class Pool(Held[V]):
                     wait_for_room,
                     after,
                     moves,
+                    any_worker,
+                    headers,
+                    keep_result,
                 ],
             )
         )
@@ -1287,12 +1303,16 @@ class Pool(Held[V]):
         wait_for_room: float | timedelta | None = None,
         after: Topics = (),
         moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
     ) -> Batch:
         """Adds 1 to 1,000 tasks of a kind in one atomic step: all or none. The `task_id` is the id of them together;
         `unique` and `after` do not apply.
 
-        - `task_id`: Its id. If it is added again with the same id, it is the same task. Default: a random id.
-        - `key`: Tasks with the same key run one after the other, in the order in which they were added.
+        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default: a random id.
+        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
+          on the key's worker.
         - `at_once`: How many tasks of its key may run at the same time. Default: 1.
         - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
@@ -1302,11 +1322,13 @@ class Pool(Held[V]):
         - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
           not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Default: no limit.
-        - `retries`: How often it is retried after a failure. Default: 5.
-        - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
-          Default: 1 s.
-        - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
+          or no limit.
+        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
+        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
+          failure, up to 5 minutes. Default: as its kind says, or 1 s.
+        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
+          refused.
         - `unique_until_start`: Its `unique` name is free again as soon as it starts.
         - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
           not.
@@ -1319,11 +1341,14 @@ class Pool(Held[V]):
           Default: 0.
         - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
           fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
-          one. To wait for several tasks, give all of them the same `key`.
-        - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
-          the default: its handler is cancelled after the `grace` of its worker), or never (`never`). When its worker
-          closes, it moves in any case.
+        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
+        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
+        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
+          worker.
+        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
+          most 16 KiB.
+        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
+          as its kind says, or yes.
 
         Errors: as `enqueue`. `InvalidError` also for another number of tasks, or more than 8 MiB; `LimitedError` if a
         tenant or a kind may not have so many more waiting tasks.
@@ -1358,6 +1383,9 @@ class Pool(Held[V]):
                     wait_for_room,
                     after,
                     moves,
+                    any_worker,
+                    headers,
+                    keep_result,
                 ],
             )
         )
@@ -1390,12 +1418,16 @@ class Pool(Held[V]):
         wait_for_room: float | timedelta | None = None,
         after: Topics = (),
         moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
     ) -> Batch:
         """Adds tasks as `enqueue_many` does, and one of the kind `then` that starts when all of them have ended.
-        `batch_succeeded` and `batch_failed` tell its handler how they ended.
+        `batch_succeeded` and `batch_failed` tell its handler how they ended, and `results` what they returned.
 
-        - `task_id`: Its id. If it is added again with the same id, it is the same task. Default: a random id.
-        - `key`: Tasks with the same key run one after the other, in the order in which they were added.
+        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default: a random id.
+        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
+          on the key's worker.
         - `at_once`: How many tasks of its key may run at the same time. Default: 1.
         - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
@@ -1405,11 +1437,13 @@ class Pool(Held[V]):
         - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
           not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Default: no limit.
-        - `retries`: How often it is retried after a failure. Default: 5.
-        - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
-          Default: 1 s.
-        - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
+          or no limit.
+        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
+        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
+          failure, up to 5 minutes. Default: as its kind says, or 1 s.
+        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
+          refused.
         - `unique_until_start`: Its `unique` name is free again as soon as it starts.
         - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
           not.
@@ -1422,11 +1456,14 @@ class Pool(Held[V]):
           Default: 0.
         - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
           fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
-          one. To wait for several tasks, give all of them the same `key`.
-        - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
-          the default: its handler is cancelled after the `grace` of its worker), or never (`never`). When its worker
-          closes, it moves in any case.
+        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
+        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
+        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
+          worker.
+        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
+          most 16 KiB.
+        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
+          as its kind says, or yes.
 
         Errors: as `enqueue_many`.
         Cost: one round trip for all.
@@ -1461,6 +1498,9 @@ class Pool(Held[V]):
                     wait_for_room,
                     after,
                     moves,
+                    any_worker,
+                    headers,
+                    keep_result,
                 ],
             )
         )
@@ -1552,34 +1592,34 @@ class Pool(Held[V]):
         others of this tenant. Without keys it stops all.
 
         Call it from the handler of a schedule to follow a list that changes. A key is skipped while its resident is
-        still stopping, or is of another kind or tenant.
+        still stopping, or is of another kind.
 
-        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
-          they have their own keys.
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
 
         Consistency: not atomic; after an error, call it again.
-        Cost: it reads all tasks of the pool; then a `stop` or a `dispatch` for each difference.
+        Cost: it reads all residents of the pool; then a `stop` or a `dispatch` for each difference.
         """
         return Reconciled(*do(self._ask, "pool.reconcile", kind, keys, self._encode(payload), [tenant]))
 
     def notify(self, key: str, payload: V, *, tenant: str | None = None) -> None:
         """Sends a message to the resident of a key. It gets all messages in order, each once.
 
-        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
-          they have their own keys.
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none; `ConflictError` if it was stopped; `LimitedError` if too many
         messages wait for it.
         Consistency: when this returns, the message is stored until the resident has processed it.
-        Cost: two round trips; one more for the first message of a client to a key.
+        Cost: one round trip, which concurrent calls share.
         """
         do(self._ask, "pool.notify", key, self._encode(payload), [tenant])
 
     def ask(self, key: str, payload: V, within: float | timedelta, *, tenant: str | None = None) -> V:
         """Sends a request to the resident of a key, and returns its answer.
 
-        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
-          they have their own keys.
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
 
         Errors: as `notify`; `NotFoundError` also if it gives no answer; `TimeoutError` if no answer came in this
         time.
@@ -1588,10 +1628,11 @@ class Pool(Held[V]):
         return (do(self._ask, "pool.ask", key, self._encode(payload), within, [tenant])).decoded()
 
     def stop(self, key: str, *, tenant: str | None = None) -> None:
-        """Stops the resident of a key, after it has processed all earlier messages.
+        """Stops the resident of a key, after it has processed all earlier messages. A handler that does not ask for
+        messages is cancelled after the `grace` of its worker.
 
-        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
-          they have their own keys.
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none.
         Cost: as `notify`.
@@ -1625,6 +1666,9 @@ class Pool(Held[V]):
         wait_for_room: float | timedelta | None = None,
         after: Topics = (),
         moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
         cron: str | None = None,
         zone: str | None = None,
         skip_missing_hour: bool = False,
@@ -1636,10 +1680,12 @@ class Pool(Held[V]):
         paused: bool = False,
     ) -> None:
         """Creates a schedule, which adds a task of this kind at each of its times, however many workers there are. It
-        replaces a schedule of the same name; tasks that this one has added are not added again.
+        replaces its tenant's schedule of the same name. The same call again changes nothing, so a program can make it
+        at each start.
 
-        - `task_id`: Its id. If it is added again with the same id, it is the same task. Default: a random id.
-        - `key`: Tasks with the same key run one after the other, in the order in which they were added.
+        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default: a random id.
+        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
+          on the key's worker.
         - `at_once`: How many tasks of its key may run at the same time. Default: 1.
         - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
@@ -1649,11 +1695,13 @@ class Pool(Held[V]):
         - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
           not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Default: no limit.
-        - `retries`: How often it is retried after a failure. Default: 5.
-        - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
-          Default: 1 s.
-        - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
+          or no limit.
+        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
+        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
+          failure, up to 5 minutes. Default: as its kind says, or 1 s.
+        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
+          refused.
         - `unique_until_start`: Its `unique` name is free again as soon as it starts.
         - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
           not.
@@ -1666,13 +1714,17 @@ class Pool(Held[V]):
           Default: 0.
         - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
           fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
-          one. To wait for several tasks, give all of them the same `key`.
-        - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
-          the default: its handler is cancelled after the `grace` of its worker), or never (`never`). When its worker
-          closes, it moves in any case.
+        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
+        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
+        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
+          worker.
+        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
+          most 16 KiB.
+        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
+          as its kind says, or yes.
         - `cron`: A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the
-          first is for seconds.
+          first is for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be
+          "@daily" or "@every 90s".
         - `zone`: The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default:
           UTC.
         - `skip_missing_hour`: A time that the clocks of `zone` jump over has no task. Default: its task is added at
@@ -1691,7 +1743,7 @@ class Pool(Held[V]):
         Errors: `InvalidError` without `cron` and `every`, for an invalid expression, or for an unknown `zone`;
         `ConflictError` if it has a higher `schedule_version`.
         Consistency: it adds tasks while there is a worker.
-        Cost: three round trips; each task costs one.
+        Cost: one round trip, and four for each task.
         """
         do(
             self._ask,
@@ -1721,6 +1773,9 @@ class Pool(Held[V]):
                 wait_for_room,
                 after,
                 moves,
+                any_worker,
+                headers,
+                keep_result,
                 cron,
                 zone,
                 skip_missing_hour,
@@ -1740,23 +1795,23 @@ class Pool(Held[V]):
         and its time in milliseconds since 1970. They run one after the other, unless the schedule allows overlap. A
         schedule with `every` has no times before it was set.
 
-        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
-          they have their own keys.
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none; `InvalidError` for more than 1,000 times.
         Consistency: not atomic; a time whose task is still kept gets no second one; see `keep_done` of the workers.
-        Cost: two round trips, and one for each task.
+        Cost: one round trip, and one for each task.
         """
         return Batch(*do(self._ask, "pool.backfill", name, start, end, [tenant]))
 
     def unschedule(self, name: str, *, tenant: str | None = None) -> None:
         """Removes a schedule, and its task if that has not started.
 
-        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
-          they have their own keys.
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none.
-        Cost: three round trips.
+        Cost: one round trip.
         """
         do(self._ask, "pool.unschedule", name, [tenant])
 
@@ -1770,22 +1825,25 @@ class Pool(Held[V]):
         period: float | timedelta | None = None,
         share: int | None = None,
         paused: bool = False,
+        burst: int | None = None,
     ) -> None:
         """Limits the tasks of a tenant. This replaces all earlier limits of the tenant. A task that waits for a limit
         does not fail.
 
         - `running`: How many may run at the same time. Default: no limit.
         - `waiting`: How many may wait; further tasks are refused. Default: no limit.
-        - `rate`: How many may start in each `period`. Default: no limit.
+        - `rate`: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default:
+          no limit.
         - `period`, in seconds: The period of `rate`. Default: 1 s.
         - `share`: The share of a tenant, relative to the other tenants. Default: 1.
         - `paused`: It is paused.
+        - `burst`: How many may start at once under a `rate`, after a quiet time. Default: 1.
 
-        Consistency: workers hear of it within milliseconds after this returns, and start nothing more that exceeds
-        it; running tasks continue.
-        Cost: two round trips.
+        Consistency: when this returns, no worker starts anything that exceeds it; running tasks continue. The same
+        limits again change nothing.
+        Cost: one round trip.
         """
-        do(self._ask, "pool.limit_tenant", tenant, [running, waiting, rate, period, share, paused])
+        do(self._ask, "pool.limit_tenant", tenant, [running, waiting, rate, period, share, paused, burst])
 
     def limit_kind(
         self,
@@ -1797,17 +1855,20 @@ class Pool(Held[V]):
         period: float | timedelta | None = None,
         share: int | None = None,
         paused: bool = False,
+        burst: int | None = None,
     ) -> None:
         """Limits the tasks of a kind, as `limit_tenant` does.
 
         - `running`: How many may run at the same time. Default: no limit.
         - `waiting`: How many may wait; further tasks are refused. Default: no limit.
-        - `rate`: How many may start in each `period`. Default: no limit.
+        - `rate`: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default:
+          no limit.
         - `period`, in seconds: The period of `rate`. Default: 1 s.
         - `share`: The share of a tenant, relative to the other tenants. Default: 1.
         - `paused`: It is paused.
+        - `burst`: How many may start at once under a `rate`, after a quiet time. Default: 1.
         """
-        do(self._ask, "pool.limit_kind", kind, [running, waiting, rate, period, share, paused])
+        do(self._ask, "pool.limit_kind", kind, [running, waiting, rate, period, share, paused, burst])
 
     def limit_key(
         self,
@@ -1819,20 +1880,21 @@ class Pool(Held[V]):
         period: float | timedelta | None = None,
         share: int | None = None,
         paused: bool = False,
+        burst: int | None = None,
     ) -> None:
         """Limits the tasks of a key, as `limit_tenant` does. It applies to tasks that are added while the key has a
         limit. Without options it removes the limit.
 
         - `running`: How many may run at the same time. Default: no limit.
         - `waiting`: How many may wait; further tasks are refused. Default: no limit.
-        - `rate`: How many may start in each `period`. Default: no limit.
+        - `rate`: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default:
+          no limit.
         - `period`, in seconds: The period of `rate`. Default: 1 s.
         - `share`: The share of a tenant, relative to the other tenants. Default: 1.
         - `paused`: It is paused.
-
-        Errors: `LimitedError` if 1,000 keys have limits.
+        - `burst`: How many may start at once under a `rate`, after a quiet time. Default: 1.
         """
-        do(self._ask, "pool.limit_key", key, [running, waiting, rate, period, share, paused])
+        do(self._ask, "pool.limit_key", key, [running, waiting, rate, period, share, paused, burst])
 
     def limit_queue(self, *, waiting: int | None = None) -> None:
         """Limits how many tasks and residents may wait in the whole pool. It counts those that are added while the pool
@@ -1841,7 +1903,7 @@ class Pool(Held[V]):
         - `waiting`: How many may wait; further tasks are refused. Default: no limit.
 
         Consistency: when this returns, it holds for all programs; only schedules and retries may exceed it.
-        Cost: two round trips.
+        Cost: one round trip.
         """
         do(self._ask, "pool.limit_queue", [waiting])
 
@@ -1854,7 +1916,7 @@ class Pool(Held[V]):
 
         Errors: `InvalidError` for another state.
         Consistency: not atomic; a task is skipped if it has changed meanwhile, or if its unique name is taken.
-        Cost: that of `tasks`, and two round trips for each.
+        Cost: that of `tasks`, and one round trip for each.
         """
         return do(self._ask, "pool.resume_all", state, max)
 
@@ -1862,14 +1924,12 @@ class Pool(Held[V]):
         """Assigns a tenant to a group of workers: from now on, only workers of this group run its new tasks and
         residents. The group "default" serves all tenants that were never assigned.
 
-        The tasks, residents and schedules that the tenant has already stay with its old group; create a schedule
-        again to move it. If the group has no workers, tasks wait for one: `counts` returns how many, and `workers`
-        which groups have workers.
+        The tasks and residents that the tenant has already stay with its old group; its schedules add tasks to the
+        new one. If the group has no workers, tasks wait for one: `counts` returns how many, and `workers` which
+        groups have workers.
 
-        Errors: `LimitedError` if the pool has 64 groups.
-        Consistency: when this returns, no program adds a task of the tenant to another group. Tasks with the same key
-        run in order within a group, but not across the old and the new one.
-        Cost: two round trips.
+        Consistency: when this returns, no program adds a task of the tenant to another group.
+        Cost: one round trip.
         """
         do(self._ask, "pool.assign_tenant", tenant, group)
 
@@ -1890,11 +1950,11 @@ class Pool(Held[V]):
     def resident(self, key: str, *, tenant: str | None = None) -> Task[V]:
         """Returns the resident of a key, whether it runs or waits for a worker.
 
-        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
-          they have their own keys.
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none; `ClosedError`, `TimeoutError`, `UnavailableError`.
-        Cost: two round trips.
+        Cost: one round trip.
         """
         return Task(do(self._ask, "pool.resident", key, [tenant]))
 
@@ -1907,18 +1967,18 @@ class Pool(Held[V]):
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: each task as it was at some moment of the search.
-        Cost: it reads the tasks of the pool, some hundreds at a time, until it has found enough.
+        Cost: a few round trips for some hundreds, however many other tasks there are.
         """
         return [TaskInfo(*each) for each in do(self._ask, "pool.tasks", state, max)]
 
     def schedule_info(self, name: str, *, tenant: str | None = None) -> ScheduleInfo:
         """Returns the state of a schedule.
 
-        - `tenant`: The tenant that it belongs to. It matters for tenants that were assigned to a group of workers:
-          they have their own keys.
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none; `ClosedError`, `TimeoutError`, `UnavailableError`.
-        Cost: two round trips.
+        Cost: one round trip.
         """
         return ScheduleInfo(*do(self._ask, "pool.schedule_info", name, [tenant]))
 
@@ -1927,7 +1987,7 @@ class Pool(Held[V]):
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: each as it was at some moment of the search.
-        Cost: it reads all tasks of the pool, some hundreds at a time.
+        Cost: two round trips for some hundreds.
         """
         return [ScheduleInfo(*each) for each in do(self._ask, "pool.schedules")]
 
@@ -1945,7 +2005,8 @@ class Pool(Held[V]):
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: each task as it was at some moment of the search.
-        Cost: it reads all tasks of the pool, some hundreds at a time; `counts` takes one round trip.
+        Cost: it reads all waiting tasks without their payloads, some hundreds at a time; `counts` takes one round
+        trip.
         """
         return [Backlog._of(each) for each in do(self._ask, "pool.backlog")]
 
@@ -1953,7 +2014,7 @@ class Pool(Held[V]):
         """Returns the workers of the pool in all programs. One that died is listed until its lease ends.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
-        Cost: one round trip.
+        Cost: three round trips.
         """
         return [WorkerInfo(*each) for each in do(self._ask, "pool.workers")]
 
@@ -1971,34 +2032,37 @@ class Pool(Held[V]):
         keep_dead: int | None = None,
         keep_dead_for: float | timedelta | None = None,
         max_blocked: float | timedelta | None = None,
+        defaults: Mapping[str, KindOptions] | None = None,
     ) -> Worker[V]:
         """Starts a worker: it runs tasks with these handlers, one for each kind, until it is closed. What a handler
         returns is the result of the task; if it fails, the task is retried. Any number of programs can do this, also
-        with handlers for other kinds. If some tasks take minutes and others must start at once, use two pools. Use it
-        with `with`, or by itself.
+        with handlers for other kinds. A task without a key starts on any worker that has room. Use it with `with`, or by itself.
 
         Handlers run in threads.
 
         - `concurrency`: How many tasks it runs at the same time. Default: 64.
-        - `grace`, in seconds: How long running handlers may continue when the worker closes, before they are
-          cancelled. Default: 30 s.
-        - `weight`: Its share of the tasks, relative to the other workers. Default: 1.
+        - `grace`, in seconds: How long running handlers may continue when the worker closes, or a resident has to
+          move or stop, before they are cancelled. Default: 30 s.
+        - `weight`: Its share of the keys, and of the tasks while several workers have room. Default: 1.
         - `group`: The group of workers that it belongs to. It runs only tasks of the tenants that this group serves:
           see `assign_tenant`. Default: "default".
         - `versions`: The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3".
           Other versions wait for another worker. Default: all.
-        - `keep_done`: How many tasks that are done or cancelled it keeps in each slot, with their results: the newest
-          ones. Default: 100.
+        - `keep_done`: How many tasks that are done or cancelled the pool keeps, with their results: the newest ones,
+          this number times its `slots`. Default: 100.
         - `keep_done_for`, in seconds: How long it keeps tasks that are done or cancelled. Default: one day.
-        - `keep_dead`: How many dead letters it keeps in each slot: the newest ones. Default: 1,000.
+        - `keep_dead`: How many dead letters the pool keeps: the newest ones, this number times its `slots`. Default:
+          1,000.
         - `keep_dead_for`, in seconds: How long it keeps dead letters. Default: 14 days.
         - `max_blocked`, in seconds: How long a handler may block the thread that calls all handlers, before other
           workers take over. This worker joins again when it is free. Default: 10 min.
+        - `defaults`: Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit` and
+          `keep_result`. They apply whichever program adds a task, unless it gives its own.
 
         Errors: `InvalidError` without handlers; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: at least once: the tasks of a killed program run elsewhere after the lease.
-        Cost: some round trips to join; an idle worker sends about one command a second. It keeps the waiting tasks of
-        its share in memory, about 2 KB each.
+        Cost: some round trips to join; an idle worker sends about one command a second. It holds only the tasks that
+        it runs.
 
             client = ponos.sync.open("memory://")
             greetings = client.pool("greetings", codec=ponos.json)
@@ -2025,6 +2089,7 @@ class Pool(Held[V]):
                 keep_dead,
                 keep_dead_for,
                 max_blocked,
+                defaults,
             ],
         )
 
@@ -2060,7 +2125,7 @@ class Task(Held[V]):
     end.
 
     Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
-    Cost: one round trip to read it, two to change it.
+    Cost: one round trip.
     """
 
     __slots__ = ()
@@ -2073,7 +2138,7 @@ class Task(Held[V]):
     def info(self) -> TaskInfo:
         """Returns its state.
 
-        Cost: one round trip; two if it waits.
+        Cost: one round trip; up to four if it waits, has failed or has reported progress.
         """
         return TaskInfo(*do(self._ask, "task.info"))
 
@@ -2093,14 +2158,17 @@ class Task(Held[V]):
         """
         return (do(self._ask, "task.payload")).decoded()
 
-    def result(self) -> V | None:
+    def result(self, *, timeout: float | timedelta | None = None) -> V | None:
         """Waits until it has ended, and returns what its handler returned.
 
-        Errors: `ConflictError` if it was given up or cancelled, with the reason.
+        - `timeout`, in seconds: How long the call waits at most. The task goes on after that. Default: no limit.
+
+        Errors: `ConflictError` if it was given up or cancelled, with the reason; `TimeoutError` if the time to wait
+        is over: the task goes on.
         Cost: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in
         the first hour.
         """
-        found = do(self._ask, "task.result")
+        found = do(self._ask, "task.result", [timeout])
         return None if found is None else found.decoded()
 
     def cancel(self) -> None:
@@ -2195,11 +2263,47 @@ class Job(Held[V]):
 
     @property
     def fence(self) -> int:
-        """Returns a fencing token: a number that is higher for each later owner of the task. Send it with writes to
-        other systems. If they keep the highest one, they can refuse writes of a worker that has lost the task.
-        Compare it only among tasks of one key.
+        """Returns a fencing token: a number that is higher for each later run in the pool. Send it with writes to other
+        systems. If they keep the highest one for each task or key, they can refuse writes of a worker that has lost
+        the task.
         """
         return self._ask("job.fence")
+
+    @property
+    def headers(self) -> dict[str, bytes]:
+        """Returns the headers that its task was added with, sorted by name."""
+        return dict(self._ask("job.headers"))
+
+    def header(self, name: str) -> str:
+        """Returns the header of this name as text; empty if there is none."""
+        return self._ask("job.header", name)
+
+    @property
+    def time_left(self) -> float | None:
+        """Returns the time until its `time_limit` ends, if it has one. In seconds."""
+        found = self._ask("job.time_left")
+        return None if found is None else found / 1e6
+
+    @property
+    def stop_reason(self) -> Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None:
+        """Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"), the task
+        was cancelled or its grace is over ("cancelled"), its time limit has ended ("deadline"), or the worker has
+        lost it ("fenced").
+
+        It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect
+        that must not be repeated.
+        """
+        return self._ask("job.stop_reason")
+
+    def results(self) -> list[V | None]:
+        """Returns the results of the tasks that it came `after`, or of its batch, in their order. There is nothing in
+        the place of a task that has failed, was cancelled or has returned nothing.
+
+        Errors: `FencedError` if another worker has the task by now: stop; `ClosedError`, `TimeoutError`,
+        `UnavailableError`.
+        Cost: one round trip.
+        """
+        return [None if each is None else each.decoded() for each in do(self._ask, "job.results")]
 
     def progress(self, text: str) -> None:
         """Reports the progress of the task; `info` and `watch_progress` of the task show it.
@@ -2236,12 +2340,16 @@ class Job(Held[V]):
         wait_for_room: float | timedelta | None = None,
         after: Topics = (),
         moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
     ) -> str:
         """Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has the
-        same tenant, if the options name none. `unique` and `after` do not apply.
+        same tenant, if the options name none.
 
-        - `task_id`: Its id. If it is added again with the same id, it is the same task. Default: a random id.
-        - `key`: Tasks with the same key run one after the other, in the order in which they were added.
+        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default: a random id.
+        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
+          on the key's worker.
         - `at_once`: How many tasks of its key may run at the same time. Default: 1.
         - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
         - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
@@ -2251,11 +2359,13 @@ class Job(Held[V]):
         - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
           not stop a running handler: see `time_limit`. Default: no limit.
         - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Default: no limit.
-        - `retries`: How often it is retried after a failure. Default: 5.
-        - `retry_after`, in seconds: The pause after the first failure. It doubles with each failure, up to 5 minutes.
-          Default: 1 s.
-        - `unique`: A unique name: until this task has ended, another task with the same name is refused.
+          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
+          or no limit.
+        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
+        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
+          failure, up to 5 minutes. Default: as its kind says, or 1 s.
+        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
+          refused.
         - `unique_until_start`: Its `unique` name is free again as soon as it starts.
         - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
           not.
@@ -2268,14 +2378,16 @@ class Job(Held[V]):
           Default: 0.
         - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
           fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. To wait for one task, leave out `key` or give the same
-          one. To wait for several tasks, give all of them the same `key`.
-        - `moves`: When it may move to another worker while it runs, because workers have joined: always (`always`,
-          the default: its handler is cancelled after the `grace` of its worker), or never (`never`). When its worker
-          closes, it moves in any case.
+        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
+        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
+        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
+          worker.
+        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
+          most 16 KiB.
+        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
+          as its kind says, or yes.
 
-        Errors: `FencedError` if another worker has the task by now: stop; `InvalidError`, `LimitedError`,
-        `TimeoutError`, `UnavailableError`.
+        Errors: `FencedError` if another worker has the task by now: stop; those of the pool's `enqueue`.
         Consistency: when this returns, the child is stored. If this task is retried, it adds its children again: give
         each a `task_id` to get it once.
         Cost: one round trip.
@@ -2307,6 +2419,9 @@ class Job(Held[V]):
                 wait_for_room,
                 after,
                 moves,
+                any_worker,
+                headers,
+                keep_result,
             ],
         )
 
@@ -2395,7 +2510,7 @@ class Job(Held[V]):
         return None if found is None else found.decoded()
 
     def give_up(self, reason: str) -> None:
-        """Gives the task up for this reason when the handler returns: it is not retried."""
+        """Gives the task up for this reason when the handler returns or fails: it is not retried."""
         self._ask("job.give_up", reason)
 
     def postpone(self, pause: float | timedelta) -> None:
@@ -2450,9 +2565,8 @@ class Worker(Handled[V]):
         self._until("worker.ended")
 
     def close(self) -> None:
-        """Closes the worker. It takes no more tasks, and other workers get those that it has not started. Running tasks
-        may finish within the `grace`; after that they are cancelled and run elsewhere, which does not count as a
-        retry.
+        """Closes the worker. It takes no more tasks. Running tasks may finish within the `grace`; after that they are
+        cancelled and run elsewhere, which does not count as a retry.
         """
         self._until("worker.close")
 

@@ -42,6 +42,7 @@ pub(crate) fn show(of: Plain) -> Value {
         Plain::Float(number) => number.into(),
         Plain::Time(ms) => ms.into(),
         Plain::Text(text) => text.into(),
+        Plain::Bytes(bytes) => hex(&bytes),
         Plain::Value(value, shape) => shaped(&value, shape),
         Plain::List(items) => items.into_iter().map(show).collect(),
         Plain::Entries(entries) => {

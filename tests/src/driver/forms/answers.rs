@@ -68,6 +68,8 @@ impl Forms {
         }
         match (kind.rsplit("::").next().unwrap_or_default(), given) {
             (_, Value::Null) => Ok(Value::Null),
+            // What Go has for none.
+            ("CancelLevel", Value::String(word)) if word.is_empty() => Ok(Value::Null),
             ("Item", _) => self.item(given, codec),
             ("Merged", _) => {
                 let mut item = self.item(given, codec)?;

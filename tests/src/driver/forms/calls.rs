@@ -164,6 +164,7 @@ impl Forms {
             "Message" => self.message(given, with),
             "Filter" => self.filter(given),
             "Headers" => self.headers(given),
+            "Defaults" => self.defaults(given, with),
             "Step" if given.is_string() => json!({"object": given}),
             "Step" => self.step(given),
             "Ticket" => self.event(with.on, given, "ticket"),
@@ -212,6 +213,13 @@ impl Forms {
             }
             _ => given.clone(),
         }
+    }
+
+    /// Options of tasks by their kind; Go has one option for each kind.
+    fn defaults(&self, given: &Value, with: With<'_>) -> Value {
+        let kinds = given.as_object().into_iter().flatten();
+        let kinds = kinds.map(|(kind, options)| (kind.clone(), self.options("pool.enqueue", options, with)));
+        if self.language == Language::Go { kinds.map(|pair| json!(pair)).collect() } else { kinds.collect() }
     }
 
     fn headers(&self, given: &Value) -> Value {

@@ -3,7 +3,8 @@
 use serde_json::{Value, json};
 
 /// Operations whose option is an argument, and what they are called with it.
-const ARGUMENTS: [(&str, &str); 2] = [("sink.nack", "NackAfter"), ("stream.request", "Request")];
+const ARGUMENTS: [(&str, &str); 3] =
+    [("sink.nack", "NackAfter"), ("stream.request", "Request"), ("task.result", "ResultWithin")];
 
 /// A call of a method, or of a function of the driver.
 pub(super) fn call(operation: &str, on: &Value, mut args: Vec<Value>) -> Value {
@@ -43,9 +44,12 @@ pub(super) fn options<'a>(given: impl Iterator<Item = (&'a str, &'a str, Value)>
 fn option(name: &str, kind: &str, given: Value) -> Vec<Value> {
     let made = |what: &str, args: Value| json!({"do": format!("{name} {what}"), "args": args});
     match (kind, given) {
+        ("bool", keep) if name == "keep_result" => vec![made(kind, json!([keep]))],
         ("bool", Value::Bool(true)) => vec![made(kind, json!([]))],
         ("bool", _) => vec![],
-        ("Headers", Value::Array(headers)) => headers.into_iter().map(|header| made(kind, header)).collect(),
+        ("Headers" | "Defaults", Value::Array(pairs)) => {
+            pairs.into_iter().map(|pair| made(kind, pair)).collect()
+        }
         ("Start", Value::Object(start)) => {
             start.iter().map(|(place, given)| made(place, json!([given]))).collect()
         }

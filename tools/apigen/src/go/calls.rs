@@ -202,7 +202,7 @@ fn method(
     }
     let codec = format!("{}.of({id:?}).Encode", &receiver[..1]);
     operation.arguments.iter().for_each(|(name, kind)| given.argument(&camel(name), kind, &codec, zero));
-    if operation.options.is_some() && object.name != "Sink" {
+    if operation.options.is_some() && !["Sink", "Task"].contains(&object.name.as_str()) {
         given.options(surface, operation)?;
     }
     let Given { takes, sends, mut body } = given;
@@ -234,6 +234,14 @@ fn ending(operation: &Operation, call: &str, zero: &str, decoded: &str) -> Strin
         "Option<Value>" if operation.id == "store.get" => format!(
             "reply, err := {call}\nif err != nil || reply == nil {{\nreturn {zero}, err\n}}\n\
              value, err := {decoded}\nreturn value, true, err\n"
+        ),
+        "Option<Duration>" => {
+            format!("if left := {call}; left != nil {{\nreturn *left, true\n}}\nreturn 0, false\n")
+        }
+        "Vec<Option<Value>>" => format!(
+            "replies, err := {call}\nif err != nil {{\nreturn nil, err\n}}\n\
+             return convert(replies, func(reply []byte) (*T, error) {{\nif reply == nil {{\nreturn nil, nil\n}}\n\
+             value, err := {decoded}\nreturn &value, err\n}})\n"
         ),
         "Vec<Value>" => {
             let decode = decoded.trim_end_matches("(reply)");
@@ -450,7 +458,7 @@ pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String
         let returned = if fails { format!("({returned}, error)") } else { returned.to_owned() };
         Some((returned, read.to_owned(), zero.to_owned()))
     };
-    if let Some(kind) = typed(result) {
+    if let Some(kind) = typed(inside(result, "Option").unwrap_or(result)) {
         return form(kind, &format!("word[{kind}]"), "\"\"");
     }
     match result {
@@ -463,6 +471,11 @@ pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String
         "Duration" => form("time.Duration", "(*answer).duration", "0"),
         "Option<Value>" if operation.id == "store.get" => form("T, bool", "readReply", "*new(T), false"),
         "Value" | "Option<Value>" => form("T", "readReply", "*new(T)"),
+        "Option<Duration>" => {
+            Some(("(time.Duration, bool)".to_owned(), "maybe((*answer).duration)".to_owned(), String::new()))
+        }
+        "Headers" => form("[]HeaderField", "all(readHeader)", "nil"),
+        "Vec<Option<Value>>" => form("[]*T", "all(readReply)", "nil"),
         "Task" => form("*Task[T]", "p.readTask", "nil"),
         "Vec<String>" => form("[]string", "all((*answer).text)", "nil"),
         "Vec<Value>" => form("[]T", "all(readReply)", "nil"),

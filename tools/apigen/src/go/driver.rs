@@ -45,7 +45,11 @@ fn function(field: &Field, called: &str) -> (String, String) {
     match name.as_str() {
         // That of the object that opens it; what is opened has a codec.
         "scope" => ("codec String".to_owned(), "ponos.CodecNamed".to_owned()),
-        "headers" => (named.0, "ponos.Header[[]byte]".to_owned()),
+        // Of events and tasks alike.
+        "headers" => {
+            let made = "func(name string, value []byte) ponos.Place { return ponos.Header(name, value).(ponos.Place) }";
+            (named.0, made.to_owned())
+        }
         _ if taken(name, kind).is_some_and(|(takes, _)| takes == "sum N") => {
             (named.0, format!("{}[{}]", named.1, written(kind)))
         }

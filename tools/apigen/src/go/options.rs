@@ -107,8 +107,8 @@ const FUNCTIONS: &[(&str, &str)] = &[
 /// A condition that only some writes have. Transactions take all, and so does every write here.
 const CONDITION: &str = "if_absent";
 
-/// Types that have functions of their own: one for each place to start, and one written by hand.
-const BY_HAND: &[&str] = &["Start", "Headers"];
+/// Types that have functions of their own: one for each place to start, and those written by hand.
+const BY_HAND: &[&str] = &["Start", "Headers", "Defaults"];
 
 /// What a place to start needs: what the function takes, and what crosses.
 const PLACES: &[(&str, &str, &str)] = &[
@@ -117,8 +117,8 @@ const PLACES: &[(&str, &str, &str)] = &[
     ("Last", "events int", "events"),
 ];
 
-/// Sets whose calls have another form: a filter's, and a method for an event that comes later.
-const OTHERS: &[&str] = &["WatchOptions", "NackOptions"];
+/// Sets whose calls have another form: a filter's, and methods that take a time.
+const OTHERS: &[&str] = &["WatchOptions", "NackOptions", "ResultOptions"];
 
 /// A set of options that one or more calls take.
 struct Set<'a> {
@@ -271,6 +271,7 @@ pub(super) fn taken(name: &str, kind: &Type) -> Option<(&'static str, &'static s
         Type::Many(inner) if inner.is_one("String") => ("patterns ...string", "listed(patterns)"),
         Type::Needed(inner) if inner.is_one("u64") => ("number uint64", "number"),
         Type::Optional(_) if ["min", "max"].contains(&name) => ("sum N", "sum"),
+        Type::Optional(_) if name == "keep_result" => ("keep bool", "keep"),
         Type::Optional(_) if name == "ttl" => ("d time.Duration", "unless(d, Forever)"),
         Type::Optional(inner) | Type::Needed(inner) => return taken(name, inner),
         Type::One(name) => match name.as_str() {

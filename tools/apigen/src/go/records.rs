@@ -23,6 +23,7 @@ import "time"
 
 /// The choices that Go has a type for: its name, what its words begin with, and whether they cross by number.
 const CHOICES: &[(&str, &str, &str, bool)] = &[
+    ("CancelLevel", "StopReason", "Stop", false),
     ("CatchUp", "CatchUp", "CatchUp", false),
     ("ClientStatus", "ClientStatus", "Client", false),
     ("ErrorKind", "ErrorKind", "Err", false),

@@ -403,7 +403,9 @@ fn method(
     let (returned, body) = answer(surface, result, &asked)
         .ok_or_else(|| format!("Node has no form for {result}: teach tools/apigen/src/node/calls.rs"))?;
     let simple = ["T", "T | undefined", "boolean", "number", "bigint", "string"].contains(&returned.as_str());
+    let simple = simple || ["Headers", "Option<CancelLevel>", "Option<Duration>"].contains(&result.as_str());
     let is_property = !waits && takes.is_empty() && (simple || surface.choices.contains_key(result));
+    let name = if result == "Option<Duration>" { name + "Ms" } else { name };
     let takes = takes.join(", ");
     let _ = match (*waits, is_property) {
         _ if operation.adds_tasks() => {
@@ -515,6 +517,20 @@ fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String
         return Some((format!("records.{result}"), format!("return {call};")));
     }
     let (returned, body) = match result {
+        "Headers" => ("[name: string, value: Uint8Array][]", format!("return {call};")),
+        "Option<CancelLevel>" => ("records.CancelLevel | undefined", format!("return {call};")),
+        "Option<Duration>" => {
+            let asked = call.replacen("(this", "<bigint | undefined>(this", 1);
+            let read = "return found === undefined ? undefined : Number(found) / 1e3;";
+            ("number | undefined", format!("const found = {asked};\n{read}"))
+        }
+        "Vec<Option<Value>>" => {
+            let asked = call.replacen("(this", "<(Content | undefined)[]>(this", 1);
+            (
+                "(T | undefined)[]",
+                format!("return ({asked}).map((each) => each && this[VALUES].decode(each));"),
+            )
+        }
         "()" => ("void", format!("{call};")),
         "bool" => ("boolean", format!("return {call};")),
         "i64" | "u64" => ("bigint", format!("return {call};")),

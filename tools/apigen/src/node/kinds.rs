@@ -22,7 +22,7 @@ const CLASS: &str = "export class TaskKind<P, R = void> {
 
 const TASK: &str = "
 /** A task whose result has a type of its own. */
-export type TypedTask<P, R> = Omit<Task<P>, \"result\"> & { result(options?: CallOptions): Promise<R> };
+export type TypedTask<P, R> = Omit<Task<P>, \"result\"> & { result(options?: Options.ResultOptions): Promise<R> };
 ";
 
 /// The whole file, after this head.

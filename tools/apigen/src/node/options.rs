@@ -31,6 +31,9 @@ const BY_HAND: &[&str] = &["CompareOptions", "WatchOptions"];
 /// Limits that have the type of what they are limits of.
 const LIMITS: &str = "IncrOptions";
 
+/// Options of no call: they are a part of others.
+const KIND: &str = "KindOptions";
+
 /// The whole file.
 pub(crate) fn options(surface: &Surface, root: &Path) -> Result<String, String> {
     let words = &words(surface);
@@ -46,6 +49,8 @@ pub(crate) fn options(surface: &Surface, root: &Path) -> Result<String, String> 
             interface(&mut out, surface, words, name, options, operation.opens());
         }
     }
+    let kind = surface.options.get(KIND).ok_or("there are no options of a kind")?;
+    interface(&mut out, surface, words, KIND, kind, false);
     condition(&mut out, surface, words);
     formatted(&out, "options", root)
 }
@@ -87,7 +92,8 @@ fn interface(
         None => generic(&surface.each(&options.fields)),
     };
     let docs = comment(words, "", &options.docs, None);
-    let _ = writeln!(out, "\n{docs}export interface {name}{value} extends {extends} {{");
+    let extends = if name == KIND { String::new() } else { format!(" extends {extends}") };
+    let _ = writeln!(out, "\n{docs}export interface {name}{value}{extends} {{");
     if has_codec {
         out.push_str("  /** How values are written and read. Default: {@link bytes}. */\n");
         out.push_str("  codec?: Codec<T> | undefined;\n");

@@ -29,6 +29,7 @@ from .feeds import Reader, Sink
 from .codec import Held, known, raw
 from .deprecated import deprecated
 from .errors import ClosedError
+from .options import KindOptions
 from .record import adopt
 from .records import RECORDS
 from .runtime import Handled, Opening, answer, do
@@ -342,7 +343,8 @@ fn method(
     }
     let is_property = !operation.waits
         && operation.arguments.is_empty()
-        && ["bool", "int", "str", "V", "V | None"].contains(&&*returned);
+        && (["bool", "int", "str", "V", "V | None"].contains(&&*returned)
+            || ["Headers", "Option<CancelLevel>", "Option<Duration>"].contains(&result.as_str()));
     if let Some(note) = &operation.deprecated {
         let _ = write!(out, "\n    @deprecated(\"{function} is deprecated: {}\")", note.replace('`', ""));
     }
@@ -354,7 +356,7 @@ fn method(
             (_, true) => "@property\n    ",
             _ => "",
         },
-        docs(if result == "Duration" { " In seconds." } else { "" })
+        docs(if ["Duration", "Option<Duration>"].contains(&result.as_str()) { " In seconds." } else { "" })
     );
     Ok(())
 }
@@ -514,7 +516,18 @@ fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String
             format!("return [{} for each in {call}]", made(surface, of, "each")),
         ));
     }
+    if let Some(words) = inside(result, "Option").and_then(|of| literal(surface, of)) {
+        return Some((format!("{words} | None"), format!("return {call}")));
+    }
     let (returned, read) = match result {
+        "Headers" => ("dict[str, bytes]", format!("return dict({call})")),
+        "Option<Duration>" => {
+            ("float | None", format!("found = {call}\n        return None if found is None else found / 1e6"))
+        }
+        "Vec<Option<Value>>" => (
+            "list[V | None]",
+            format!("return [None if each is None else each.decoded() for each in {call}]"),
+        ),
         "()" => ("None", call.to_owned()),
         "bool" => ("bool", format!("return {call}")),
         "i64" | "u64" | "usize" | "Sum" => ("int", format!("return {call}")),

@@ -10,6 +10,7 @@ const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import datetime, timedelta
 from typing import Literal, TypedDict
 
@@ -23,6 +24,13 @@ const DICTIONARIES: [(&str, &str); 3] =
 /// The whole file.
 pub(crate) fn options(surface: &Surface, root: &Path) -> Result<String, String> {
     let (mut out, pool) = (HEAD.to_owned(), surface.object("Pool")?);
+    let kind = surface.options.get("KindOptions").ok_or("there are no KindOptions")?;
+    let fields = named(surface, &surface.each(&kind.fields), |_| "").join("\n    ");
+    let docs = &kind.docs;
+    let _ = writeln!(
+        out,
+        "\n\nclass KindOptions(TypedDict, total=False):\n    \"\"\"{docs}\"\"\"\n\n    {fields}"
+    );
     for (name, function) in DICTIONARIES {
         let operation = pool.operations.iter().find(|operation| operation.function == function);
         let operation = operation.ok_or_else(|| format!("a pool has no operation {function}"))?;
