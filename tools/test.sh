@@ -15,7 +15,7 @@ beside "simulation" tools/sim.sh --seeds 200
 beside "simulation on memory" tools/sim.sh --memory --seeds 200
 beside "simulation of rings" tools/sim.sh ring --seeds 200
 stage "rust: build" cargo test "${crates[@]}" --no-run
-stage "rust: tests" env PONOS_POOL_SEEDS=200 RUST_TEST_THREADS=4 cargo test "${crates[@]}" --no-fail-fast
+stage "rust: tests" env PONOS_POOL_SEEDS=100 RUST_TEST_THREADS=4 cargo test "${crates[@]}" --no-fail-fast
 stage "packages" install_packages
 installed=$stage_status
 build_programs

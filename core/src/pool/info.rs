@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 
+use super::Pool;
 use super::shared::{Shared, after};
-use super::{Pool, Task};
+use super::task::{Task, gone};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::pool::keys::{self, Fields, part};
 use crate::model::pool::records::{self, Cause, State};
@@ -215,6 +216,21 @@ impl Shared {
             visit.await?;
         }
         Ok(found)
+    }
+}
+
+impl Task {
+    /// Returns the current state of the task.
+    ///
+    /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip;
+    /// up to four if it waits, has failed or has reported progress.
+    pub async fn info(&self) -> Result<TaskInfo> {
+        let info = async {
+            let _pass = self.shared.enter()?;
+            let task = self.shared.task(&self.id).await?.ok_or_else(gone)?;
+            self.shared.infos(&[task]).await?.pop().ok_or_else(gone)
+        };
+        info.await.map_err(self.at("task.info"))
     }
 }
 

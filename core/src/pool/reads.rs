@@ -104,17 +104,19 @@ impl Shared {
         mut visit: impl FnMut(Task) -> bool,
     ) -> Result<()> {
         let (prefix, limit, mut from) = ([state as u8], wanted.min(PAGE), Key::new());
-        while limit > 0 {
+        if limit == 0 {
+            return Ok(());
+        }
+        loop {
             let entries = self.read(|| self.link.range(&prefix, &from, limit)).await?;
             let ids: Vec<TaskId> = entries.iter().filter_map(|entry| keys::task_of(entry)).collect();
             let goes_on =
                 self.tasks(&ids).await?.into_iter().filter(|task| task.head.state == state).all(&mut visit);
             match entries.get(limit - 1).filter(|_| goes_on) {
                 Some(last) => from = last.clone().then([0]),
-                None => break,
+                None => return Ok(()),
             }
         }
-        Ok(())
     }
 }
 

@@ -261,7 +261,7 @@ impl Pool {
                     match stored.map(|stored| decode(key, stored)) {
                         Some(Ok(schedule)) => all.push(ScheduleInfo::new(schedule)),
                         Some(Err(error)) => {
-                            tracing::warn!(pool = self.name(), %error, "an unreadable record is left out")
+                            tracing::warn!(pool = self.name(), %error, "an unreadable record is left out");
                         }
                         None => {}
                     }

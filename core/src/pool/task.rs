@@ -6,10 +6,10 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::Pool;
-use super::info::TaskInfo;
 use super::options::TaskOptions;
 use super::patience::Patience;
 use super::shared::Shared;
+use crate::engine::pool::Topic;
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::pool::TaskId;
 use crate::model::pool::command::{Command, Resume};
@@ -17,6 +17,9 @@ use crate::model::pool::keys::{self, Fields, part};
 use crate::model::pool::records::{self, State};
 use crate::model::pool::task::{Options, Outcome, is_id};
 use crate::time;
+
+/// How long a caller waits for a notice, at least, before it looks by itself.
+const LOOK: Duration = Duration::from_secs(1);
 
 /// How long it waits for a handler that has not returned yet, before it looks again.
 const EARLY: Duration = Duration::from_millis(10);
@@ -28,7 +31,7 @@ pub struct Task {
     pub(super) id: TaskId,
 }
 
-fn gone() -> Error {
+pub(super) fn gone() -> Error {
     Error::not_found(
         "there is no such task, or it has ended and is not kept any more: see keep_done of the workers",
     )
@@ -80,21 +83,8 @@ impl Task {
         self.id.to_string()
     }
 
-    fn at(&self, operation: &'static str) -> impl FnOnce(Error) -> Error + '_ {
+    pub(super) fn at(&self, operation: &'static str) -> impl FnOnce(Error) -> Error + '_ {
         move |error| error.at(operation, &self.shared.id.name)
-    }
-
-    /// Returns the current state of the task.
-    ///
-    /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip;
-    /// up to four if it waits, has failed or has reported progress.
-    pub async fn info(&self) -> Result<TaskInfo> {
-        let info = async {
-            let _pass = self.shared.enter()?;
-            let task = self.shared.task(&self.id).await?.ok_or_else(gone)?;
-            self.shared.infos(&[task]).await?.pop().ok_or_else(gone)
-        };
-        info.await.map_err(self.at("task.info"))
     }
 
     /// Waits until its handler has [reported](super::Job::progress) a progress other than `seen`, and returns it; `None` if
@@ -154,7 +144,7 @@ impl Task {
             match (task.head.state, task.head.starts == start) {
                 (State::Open, true) => return self.shared.complete(&task, &body, outcome).await,
                 (State::Running, true) if time::now() + EARLY <= deadline => {
-                    time::sleep(time::jitter(EARLY)).await
+                    time::sleep(time::jitter(EARLY)).await;
                 }
                 _ => return Err(not_open()),
             }
@@ -257,6 +247,35 @@ fn not_open() -> Error {
 }
 
 impl Shared {
+    /// Calls `look` now and whenever a task changes, until it finds something. A notice may be lost, so it is also called after an
+    /// eighth of the time that the caller has waited.
+    async fn wait<T, F: Future<Output = Result<Option<T>>>>(
+        &self,
+        id: &TaskId,
+        look: impl Fn() -> F,
+    ) -> Result<T> {
+        drop(self.enter()?); // who waits does not keep the pool from closing
+        let mut waiter = self.waiters.add(id);
+        self.read(|| self.link.listen(Topic::Callers)).await?;
+        let (began, mut found) = (time::awake(), look().await?);
+        loop {
+            let (None, Some(changed)) = (&found, &mut waiter.changed) else {
+                return found.ok_or_else(|| self.closed());
+            };
+            let pause = time::jitter(((time::awake() - began) / 8).max(LOOK));
+            tokio::select! {
+                biased;
+                _ = changed.changed() => {}
+                () = time::sleep_awake(time::awake() + pause) => {}
+            }
+            found = match look().await {
+                // It goes on waiting while the engine is out of reach.
+                Err(error) if matches!(error.kind(), ErrorKind::Timeout | ErrorKind::Unavailable) => None,
+                found => found?,
+            };
+        }
+    }
+
     /// Ends a task that is open.
     pub(super) async fn complete(&self, task: &records::Task, body: &Bytes, outcome: Outcome) -> Result<()> {
         let options = Options::of_body(body).unwrap_or_default().0;

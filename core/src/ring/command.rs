@@ -11,13 +11,13 @@ use tokio::sync::{Semaphore, mpsc};
 
 use super::Store;
 use crate::error::{Error, ErrorKind, Result};
+use crate::handler::caught;
 use crate::limits::check_key;
 use crate::model::name;
 use crate::model::ring::PeerId;
 use crate::model::ring::command::{Missed, Order, Outcome, Reach};
 use crate::model::ring::quorum::Level;
 use crate::rt::Tasks;
-use crate::stream::caught;
 use crate::time;
 
 /// How many commands of a handler run at once on a peer. Others wait for one of them to end.

@@ -32,6 +32,7 @@ mod shared;
 mod sink;
 mod task;
 
+pub use crate::handler::Cancellation;
 pub use crate::model::call::CancelLevel;
 pub use crate::model::stream::cursor::Gap;
 pub use crate::model::stream::log::{Retention, WhenBehind};
@@ -45,12 +46,11 @@ pub use options::{PublishOptions, ReaderOptions, SinkOptions, StreamOptions};
 pub use publish::{Message, Published};
 pub use reader::Reader;
 pub use reply::REPLY_TO;
-pub use serve::{Cancellation, ServeCounts, ServeOptions, Serving};
+pub use serve::{ServeCounts, ServeOptions, Serving};
 pub use sink::{Answer, Delivery, Sink, Ticket};
 
 pub(crate) use part::{Ack, Part};
 pub(crate) use publish::refused;
-pub(crate) use serve::caught;
 pub(crate) use shared::Shared;
 
 use std::sync::Arc;

@@ -8,18 +8,15 @@ use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::watch;
-
 pub use self::hosted::Handlers;
 use self::run::Run;
-pub(crate) use self::run::caught;
 pub use self::work::Fetched;
 use self::work::Work;
 use super::Stream;
 use super::options::SinkOptions;
 use super::sink::Delivery;
 use crate::error::{Error, Result};
-use crate::model::call::CancelLevel;
+use crate::handler::Cancellation;
 use crate::rt::Tasks;
 
 /// Options of [`Stream::serve_with`].
@@ -192,33 +189,4 @@ pub struct ServeCounts {
     pub abandoned: u64,
     /// How often a handler has blocked its event loop for over a second; not in Rust.
     pub blocked: u64,
-}
-
-/// Tells a handler to stop. The handler may ignore it, but then another consumer may already have its event,
-/// and a program that is closing does not wait for it for long.
-#[derive(Clone, Debug)]
-pub struct Cancellation(pub(crate) watch::Receiver<Option<CancelLevel>>);
-
-impl Cancellation {
-    /// Waits until the handler should stop.
-    pub async fn cancelled(&self) {
-        drop(self.0.clone().wait_for(|level| must_stop(*level)).await);
-    }
-
-    /// Whether the handler should stop.
-    #[must_use]
-    pub fn is_cancelled(&self) -> bool {
-        must_stop(self.level())
-    }
-
-    /// Why the handler should stop, if it should. At [`Draining`](CancelLevel::Draining) the program is
-    /// closing, but the handler may finish.
-    #[must_use]
-    pub fn level(&self) -> Option<CancelLevel> {
-        *self.0.borrow()
-    }
-}
-
-fn must_stop(level: Option<CancelLevel>) -> bool {
-    level > Some(CancelLevel::Draining)
 }

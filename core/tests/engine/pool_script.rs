@@ -1,5 +1,6 @@
 //! The script of pools is a copy of the machine: for the same commands at the same times, it replies, announces and stores the
 //! same bytes.
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,6 +12,8 @@ use ponos::model::pool::wire::Wire;
 use ponos_test_support::RedisServer;
 
 const KEYS: [&str; 6] = ["records", "accounts", "limits", "routes", "index", "heartbeats"];
+
+type OnChannels<T> = Vec<(String, T)>;
 
 /// The script at a real server. It appends its notices to one list, so that the test sees them in step with the replies.
 struct Script {
@@ -31,13 +34,12 @@ impl Script {
         &mut self,
         now: u64,
         commands: &[Command],
-    ) -> redis::RedisResult<(Vec<Reply>, Vec<(String, Notice)>)> {
+    ) -> redis::RedisResult<(Vec<Reply>, OnChannels<Notice>)> {
         let encoded: Vec<_> = commands.iter().map(|command| command.encode().to_vec()).collect();
         let mut calls = redis::pipe();
         calls.cmd("EVALSHA").arg(&self.hash).arg(KEYS.len()).arg(&KEYS).arg("e").arg(now).arg(encoded);
         calls.cmd("LRANGE").arg("notices").arg(0).arg(-1).cmd("DEL").arg("notices").ignore();
-        let (replies, published): (Vec<Vec<u8>>, Vec<(String, Vec<u8>)>) =
-            calls.query(&mut self.connection)?;
+        let (replies, published): (Vec<Vec<u8>>, OnChannels<Vec<u8>>) = calls.query(&mut self.connection)?;
         let mut notices = Vec::new();
         for (channel, message) in published {
             let mut message = bytes::Bytes::from(message);

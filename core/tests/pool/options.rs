@@ -158,7 +158,8 @@ async fn a_task_gets_the_results_of_its_predecessors_and_of_its_batch() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?;
         let join = async |job: Job| {
-            let results = job.results().await?.into_iter().map(|result| result.unwrap_or(Bytes::from("-")));
+            let results =
+                job.results().await?.into_iter().map(|result| result.unwrap_or_else(|| Bytes::from("-")));
             Ok::<_, Error>(results.collect::<Vec<_>>().concat())
         };
         let hidden =

@@ -8,7 +8,7 @@ use crate::tree::{self, Source};
 const LAYERS: &[&[&str]] = &[
     &["error", "limits", "url"],
     &["model"],
-    &["time", "rt", "retry", "metrics"],
+    &["time", "rt", "retry", "metrics", "handler"],
     &["engine", "wire", "discovery"],
     &["map", "stream"],
     &["step"],

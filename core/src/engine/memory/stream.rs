@@ -175,8 +175,7 @@ impl Attached {
         let consumer = time::random_u64();
         state.apply(&name, consumer, &Request::Join { beat: u64::MAX }, self.clock.now());
         let generation = state.log.generation();
-        let member =
-            Membership { state: self.state.clone(), clock: self.clock.clone(), name, consumer, generation };
+        let member = Membership { state: self.state.clone(), clock: self.clock, name, consumer, generation };
         Ok(Joined::Member(Arc::new(member)))
     }
 }

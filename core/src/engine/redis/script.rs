@@ -93,7 +93,8 @@ fn step() -> String {
     streams(groups) + "function kinds.map" + &whole(rest).replace("--POOL\n", &pool())
 }
 
-/// The machine of pools. Lua allows 200 local names, so the files that export none get a block of their own.
+/// The machine of pools. A file that exports no local names becomes a function, which `machine.lua` calls when it is needed. Lua
+/// allows only 200 local names, and each call of a script pays for all functions that it defines.
 fn pool() -> String {
     let shared = [
         include_str!("lua/pool/store.lua"),
@@ -103,15 +104,16 @@ fn pool() -> String {
         include_str!("lua/pool/add.lua"),
         include_str!("lua/pool/ends.lua"),
     ];
-    let blocks = [
+    let files = [
+        include_str!("lua/pool/workers.lua"),
         include_str!("lua/pool/claim.lua"),
         include_str!("lua/pool/timers.lua"),
-        include_str!("lua/pool/workers.lua"),
         include_str!("lua/pool/residents.lua"),
         include_str!("lua/pool/schedules.lua"),
         include_str!("lua/pool/import.lua"),
     ];
-    format!("{}do\n{}end\n{}", shared.concat(), blocks.join("end do\n"), include_str!("lua/pool/machine.lua"))
+    let (shared, files) = (shared.concat(), files.join("end, function()\n"));
+    format!("{shared}local files = {{ function()\n{files}end }}\n{}", include_str!("lua/pool/machine.lua"))
 }
 
 fn streams(script: &str) -> String {

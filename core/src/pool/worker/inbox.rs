@@ -1,12 +1,9 @@
 //! A worker's copy of a resident's inbox. It is fetched as soon as the engine signals news, so a request to stop also reaches a
 //! handler that never asks for messages.
 
-use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::future::pending;
 use std::sync::Arc;
-
-use bytes::Bytes;
 
 use super::run::Run;
 use super::runner::Runner;
@@ -16,29 +13,6 @@ use crate::model::pool::command::{Command, Receive, Received, Reply};
 use crate::model::pool::task::Message;
 use crate::model::pool::wire::Wire;
 use crate::time;
-
-/// What has come for a resident.
-#[derive(Default)]
-pub(super) struct Mail {
-    /// The messages that no accepted turn has had, each with its stored size.
-    pub(super) messages: VecDeque<(Message, usize)>,
-    /// The number of the next one to fetch.
-    next: u64,
-    /// How many turns were accepted, by all runs.
-    pub(super) turns: u64,
-    /// What the run before has kept.
-    pub(super) kept: Option<Bytes>,
-    /// Whether the engine has more.
-    pub(super) has_news: bool,
-    /// Whether the resident ends after these messages.
-    pub(super) stops: bool,
-    /// Whether its next turn is its last one on this worker.
-    pub(super) drains: bool,
-    /// Whether that is so once it has no messages.
-    pub(super) moves_when_idle: bool,
-    /// Whether a turn is being stored.
-    pub(super) is_accepting: bool,
-}
 
 impl Runner {
     pub(super) async fn fetch_mail(&self, run: &Run) -> Infallible {

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use super::run::Run;
 use super::runner::Runner;
 use crate::error::{Error, Result};
+use crate::handler::Cancellation;
 use crate::model::call::CancelLevel;
 use crate::model::pool::command::{Command, Write};
 use crate::model::pool::keys::{self, Fields, part};
@@ -16,7 +17,6 @@ use crate::pool::options::check_name;
 use crate::pool::shared::fenced;
 use crate::pool::{BatchCounts, Task, TaskOptions};
 use crate::step::StepBuilder;
-use crate::stream::Cancellation;
 use crate::time;
 
 /// How a handler ends without an error.

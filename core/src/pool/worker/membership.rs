@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::runner::Runner;
-use super::scheduler::Session;
+use super::session::Session;
 use crate::engine::pool::Topic;
 use crate::error::{Error, Result};
 use crate::model::pool::assign::{Candidate, balanced_id};

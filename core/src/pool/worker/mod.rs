@@ -1,6 +1,7 @@
 //! Workers: handlers of a program that run tasks of a pool.
 
 mod chores;
+mod execute;
 mod hosted;
 mod inbox;
 mod job;
@@ -10,6 +11,7 @@ mod resident;
 mod run;
 mod runner;
 mod scheduler;
+mod session;
 mod writes;
 
 use std::collections::BTreeMap;

@@ -197,7 +197,7 @@ impl Resident {
             });
         };
         self.job.write(Command::Accept(accept), step, settle).await?;
-        self.kept = kept.or(self.kept.take());
+        self.kept = kept.or_else(|| self.kept.take());
         Ok(())
     }
 }

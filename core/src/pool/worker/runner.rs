@@ -13,7 +13,7 @@ use tokio::sync::{Notify, watch};
 
 use super::Handlers;
 use super::run::Run;
-use super::scheduler::Session;
+use super::session::Session;
 use crate::engine::pool::{PoolEngine, PoolSink};
 use crate::error::Result;
 use crate::model::call::CancelLevel;

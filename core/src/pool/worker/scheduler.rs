@@ -8,9 +8,9 @@ use std::time::Duration;
 use super::runner::{Runner, State};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::backoff::doubled;
-use crate::model::pool::command::{Command, Reply, Sync, Synced};
-use crate::model::pool::records::{self, Header, SUSPECTS};
-use crate::model::pool::{NEVER, WorkerId};
+use crate::model::pool::NEVER;
+use crate::model::pool::command::{Command, Reply, Sync};
+use crate::model::pool::records::SUSPECTS;
 use crate::pool::shared::accepted;
 use crate::time::{self, Instant};
 
@@ -24,39 +24,7 @@ const SECOND_IN_LINE: Duration = Duration::from_millis(350);
 const SWEEP: u64 = 1_000;
 
 /// The most ends in one call, and about the most bytes.
-const ENDS: (usize, usize) = (128, 1 << 20);
-
-/// What a worker knows of its current membership.
-#[derive(Default)]
-pub(super) struct Session {
-    pub(super) me: WorkerId,
-    pub(super) has_joined: bool,
-    /// Its last heartbeat.
-    pub(super) beat: u64,
-    /// Whether it closes, and waits no longer for handlers that have not returned.
-    pub(super) is_past_grace: bool,
-    /// The number of the last sync that was sent, and of the last that got a reply.
-    number: u64,
-    confirmed: u64,
-    signalled: u64,
-    /// The last reply, without its lists.
-    last: Synced,
-    /// When tasks that have ended are next checked for their age, by the engine's clock.
-    sweep: u64,
-}
-
-impl Session {
-    pub(super) fn new(me: WorkerId) -> Self {
-        Self { me, ..Self::default() }
-    }
-
-    /// Whether a sync would bring nothing new.
-    pub(super) const fn knows(&self, stored: &records::Session, header: &Header) -> bool {
-        let last = &self.last;
-        let is_routed = header.members == last.members && header.routed == last.members;
-        stored.number >= self.confirmed && header.woken <= last.stamp && is_routed
-    }
-}
+const ENDS: (usize, usize) = (64, 1 << 20);
 
 /// What the scheduler does next.
 enum Next {

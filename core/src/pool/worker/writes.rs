@@ -87,7 +87,7 @@ impl Runner {
                 }
                 _ => {
                     time::sleep(time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures))))
-                        .await
+                        .await;
                 }
             }
         }

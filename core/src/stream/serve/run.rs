@@ -1,18 +1,14 @@
 //! The loop behind [`Serving`](super::Serving): it takes events as there are permits, runs handlers, and answers.
 
-use std::any::Any;
 use std::fmt::Display;
-use std::future::poll_fn;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tracing::Instrument;
 
-use super::Cancellation;
 use super::work::Work;
 use crate::error::{Error, ErrorKind, Result};
+use crate::handler::{Cancellation, caught};
 use crate::model::call::Token;
 use crate::rt::{Tasks, set, span};
 use crate::stream::event::Item;
@@ -176,19 +172,4 @@ async fn call<H, F, E>(
         Err(ErrorKind::Fenced | ErrorKind::Conflict) => tracing::debug!(%id, "the event was answered before"),
         Err(_) => tracing::warn!(%id, ?answered, "the event may be delivered again"),
     }
-}
-
-/// Runs a handler; its panic is a result like others.
-pub(crate) async fn caught<T>(handler: impl Future<Output = T>) -> Result<T, String> {
-    let mut handler = pin!(handler);
-    poll_fn(|context| {
-        let polled = catch_unwind(AssertUnwindSafe(|| handler.as_mut().poll(context)));
-        polled.map_or_else(|panic| Err(text(&*panic)).into(), |poll| poll.map(Ok))
-    })
-    .await
-}
-
-fn text(panic: &(dyn Any + Send)) -> String {
-    let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
-    text.or_else(|| panic.downcast_ref::<String>().cloned()).unwrap_or_default()
 }

@@ -12,8 +12,9 @@ use foldhash::fast::RandomState;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 
-use super::{Cancellation, ServeCounts, must_stop};
+use super::ServeCounts;
 use crate::error::{Error, Result};
+use crate::handler::{Cancellation, must_stop};
 use crate::model::call::{Action, Calls, CancelLevel, Message, Permit, Terms, Token, Wait};
 use crate::rt::{Gate, Pass, set};
 use crate::stream::options::millis;

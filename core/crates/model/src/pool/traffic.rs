@@ -235,12 +235,12 @@ impl Traffic {
         let stamp = self.record::<Header>(keys::HEADER).map_or(0, |header| header.stamp);
         let mut ends = Vec::new();
         for entry in self.entries(&keys::claims(worker)) {
-            if !self.one_in(3) && ends.len() < 128 {
+            if !self.one_in(3) && ends.len() < 64 {
                 let claim = self.claim_of(keys::task_of(&entry).and_then(|id| self.task(id)).as_ref());
                 ends.push(self.end(claim));
             }
         }
-        let keeps = if self.seed % 2 == 0 { 30 } else { 400 };
+        let keeps = if self.seed.is_multiple_of(2) { 30 } else { 400 };
         Sync {
             worker,
             number: number + u64::from(!self.one_in(30)),
@@ -354,7 +354,7 @@ impl Traffic {
     }
 
     fn import(&mut self) -> Command {
-        let spec = Spec { alias: self.name("t:t0.own", 20).into(), hold: Hold::None, ..self.spec() };
+        let spec = Spec { alias: self.name("t:t0.own", 20), hold: Hold::None, ..self.spec() };
         let spec = Spec {
             routing: if spec.routing == Routing::Resident { Routing::Keyed } else { spec.routing },
             ..spec

@@ -61,7 +61,7 @@ impl BatchKind for Commands {
     fn work(command: &Arc<Command>) -> usize {
         match &**command {
             Command::Add(add) => 3 * add.tasks.len() + add.after.len(),
-            Command::Sync(_) | Command::Leave(_) | Command::Route(_) => 128,
+            Command::Sync(_) | Command::Leave(_) | Command::Route(_) => 200,
             Command::Tick(tick) => 4 + 3 * tick.adds.len(),
             Command::Accept(accept) => 4 + accept.messages as usize,
             _ => 4,

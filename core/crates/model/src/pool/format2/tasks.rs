@@ -91,7 +91,8 @@ impl Migration {
         let (mut jobs, mut imports) = (Vec::new(), Vec::new());
         for (name, cell) in cells.iter().filter_map(|(name, cell)| Some((name.strip_prefix('j')?, cell))) {
             let stored = cells.get(&format!("i{name}"));
-            match decode(cell).zip(stored.map_or(Some(old::Inbox::default()), |inbox| unpack(inbox))) {
+            match decode(cell).zip(stored.map_or_else(|| Some(old::Inbox::default()), |inbox| unpack(inbox)))
+            {
                 Some(((place, job), inbox)) => jobs.push((place, name, job, inbox)),
                 None => {
                     imports.push(self.keep_unreadable(format!("{slot}.j{name}"), cell));

@@ -11,7 +11,7 @@ use super::super::wire::Wire;
 use super::{Machine, include};
 
 /// The most tasks in one reply, and about the most bytes.
-pub(super) const CLAIMS: usize = 128;
+pub(super) const CLAIMS: usize = 64;
 const BYTES: usize = 1 << 20;
 
 /// What a worker can still start.

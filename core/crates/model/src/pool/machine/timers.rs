@@ -16,7 +16,7 @@ pub(super) const CHORE: u64 = 1_000;
 const TIMED: [State; 3] = [State::Delayed, State::Retrying, State::Open];
 
 /// How many tasks that have ended a sync deletes. It is more than a sync ends.
-const TRIMMED: usize = 160;
+const TRIMMED: usize = 80;
 
 impl Machine<'_> {
     pub(super) fn run_timers(&mut self) {

@@ -63,6 +63,24 @@ fn task(state: State) -> Task {
     }
 }
 
+fn places_of_flags() -> String {
+    let flags: [fn(&mut Head) -> &mut bool; 7] = [
+        |head| &mut head.cancelled,
+        |head| &mut head.holds_key,
+        |head| &mut head.has_parts,
+        |head| &mut head.has_followers,
+        |head| &mut head.discards,
+        |head| &mut head.counts_for_key,
+        |head| &mut head.counts_for_pool,
+    ];
+    let places = flags.map(|flag| {
+        let mut head = Head { state: State::Done, ..Head::default() };
+        *flag(&mut head) = true;
+        head.encode().iter().position(|byte| *byte == 1).unwrap_or(0).to_string()
+    });
+    places.join(" ")
+}
+
 /// The records that the machine reads.
 fn machine_records() -> Vec<(&'static str, Bytes)> {
     let [stamp, due, members, routed, woken, done, dead, timekeeper] = [4, 5, 6, 7, 8, 9, 10, 11];
@@ -99,25 +117,11 @@ fn machine_records() -> Vec<(&'static str, Bytes)> {
         timing,
         template,
     };
-    let flags: [fn(&mut Head) -> &mut bool; 7] = [
-        |head| &mut head.cancelled,
-        |head| &mut head.holds_key,
-        |head| &mut head.has_parts,
-        |head| &mut head.has_followers,
-        |head| &mut head.discards,
-        |head| &mut head.counts_for_key,
-        |head| &mut head.counts_for_pool,
-    ];
-    let places = flags.map(|flag| {
-        let mut head = Head { state: State::Done, ..Head::default() };
-        *flag(&mut head) = true;
-        head.encode().iter().position(|byte| *byte == 1).unwrap_or(0).to_string()
-    });
     vec![
         ("header", header.encode()),
         ("settings", Settings { slots: 1, lease: 2, codec: "codec".into() }.encode()),
         ("head", task(State::Ready).head.encode()),
-        ("flags of a head at", places.join(" ").into()),
+        ("flags of a head at", places_of_flags().into()),
         ("causes", vec![Cause::Failed, Cause::Crashed, Cause::Expired, Cause::Predecessor].encode()),
         ("routings", vec![Routing::Shared, Routing::Ordered, Routing::Keyed, Routing::Resident].encode()),
         ("holds", vec![Hold::None, Hold::Start, Hold::End, Hold::Time].encode()),

@@ -2,6 +2,16 @@
 --
 -- ARGV: the channel of all workers, the time, then the encoded commands. Returns their encoded replies.
 
+-- A command or a function that is missing is in one of the files that have not run yet.
+local lazy = {
+  __index = function(functions, key)
+    table.remove(files, 1)()
+    return functions[key]
+  end,
+}
+setmetatable(machine, lazy)
+setmetatable(commands, lazy)
+
 local function load_header(stored)
   local format, migrating, has_aliases, last, due, members, routed, woken, done, dead, timekeeper, passes, cursor =
     record('>BBBI8I8I8I8I8I8I8c8BI4c0', stored)

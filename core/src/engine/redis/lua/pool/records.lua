@@ -8,7 +8,7 @@ local WAITS = { [BLOCKED] = 1, [DELAYED] = 1, [RETRYING] = 1, [IN_LINE] = 1, [HE
 local RUNS, ENDED = { [RUNNING] = 1, [OPEN] = 1 }, { [DONE] = true, [CANCELLED] = true, [DEAD] = true }
 local FAILED, CRASHED, EXPIRED, PREDECESSOR = 0, 1, 2, 3
 local SHARED, ORDERED, KEYED, RESIDENT = 0, 1, 2, 3
-local SUSPECTS, RESIDENTS, CLAIMS = 16, 200, 128
+local SUSPECTS, RESIDENTS, CLAIMS = 16, 200, 64
 local OK, FENCED, CONFLICT, NOT_FOUND, DAMAGED = '\0', '\5', '\6', '\7', '\10\0'
 
 local now, header = tonumber(ARGV[2]), { format = 0 }

@@ -75,12 +75,12 @@ end
 
 -- `counter` is the field of the header that counts the tasks with these prefixes.
 local function trim_oldest(prefixes, counter, count, age, sweeps)
-  for _ = 1, 160 do
+  for _ = 1, 80 do
     local surplus = header[counter] - count
     if surplus <= 0 and not sweeps then return NEVER end
     local prefix, oldest, id, entry
     for at = 1, #prefixes do
-      local time, found, listed = first(prefixes[at], surplus > 0 and min(surplus, 160) or nil)
+      local time, found, listed = first(prefixes[at], surplus > 0 and min(surplus, 80) or nil)
       if time and (not oldest or time < oldest) then prefix, oldest, id, entry = prefixes[at], time, found, listed end
     end
     if not oldest then return NEVER end

@@ -1,0 +1,37 @@
+//! What a worker remembers between its syncs.
+
+use crate::model::pool::WorkerId;
+use crate::model::pool::command::Synced;
+use crate::model::pool::records::{self, Header};
+
+/// What a worker knows of its current membership.
+#[derive(Default)]
+pub(super) struct Session {
+    pub(super) me: WorkerId,
+    pub(super) has_joined: bool,
+    /// Its last heartbeat.
+    pub(super) beat: u64,
+    /// Whether it closes, and waits no longer for handlers that have not returned.
+    pub(super) is_past_grace: bool,
+    /// The number of the last sync that was sent, and of the last that got a reply.
+    pub(super) number: u64,
+    pub(super) confirmed: u64,
+    pub(super) signalled: u64,
+    /// The last reply, without its lists.
+    pub(super) last: Synced,
+    /// When tasks that have ended are next checked for their age, by the engine's clock.
+    pub(super) sweep: u64,
+}
+
+impl Session {
+    pub(super) fn new(me: WorkerId) -> Self {
+        Self { me, ..Self::default() }
+    }
+
+    /// Whether a sync would bring nothing new.
+    pub(super) const fn knows(&self, stored: &records::Session, header: &Header) -> bool {
+        let last = &self.last;
+        let is_routed = header.members == last.members && header.routed == last.members;
+        stored.number >= self.confirmed && header.woken <= last.stamp && is_routed
+    }
+}
