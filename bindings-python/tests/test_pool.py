@@ -9,7 +9,6 @@ import signal
 import subprocess
 import sys
 import threading
-import time
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -276,23 +275,30 @@ def test_a_thread_past_its_time_limit_keeps_its_place(run, url, bound):
     run(story())
 
 
-def test_the_test_clock_skips_the_idle_time_of_a_worker(run, url):
-    async def story():
-        async with ponos.open(f"{url}?clock=test") as client:
-            pool = await client.pool("p", codec=ponos.json)
-            ticks = asyncio.Queue()
+#: In a process of its own: the clock also moves for each client that another test has left open.
+MONTH = """
+import asyncio, time, ponos
 
-            async def clean(job):
-                ticks.put_nowait(job.id)
+async def main():
+    async with ponos.open("memory://?clock=test") as client:
+        pool, ticks = await client.pool("p"), asyncio.Queue()
 
-            await pool.schedule("nightly", "clean", None, cron="30 3 * * *", overlap="allow")
-            async with pool.work({"clean": clean}):
-                before = time.process_time()
-                await client.advance(timedelta(days=30))
-                assert time.process_time() - before < 10
-                assert len({await ticks.get() for _ in range(30)}) == 30
+        async def clean(job):
+            ticks.put_nowait(job.id)
 
-    run(story())
+        await pool.schedule("nightly", "clean", b"", cron="30 3 * * *", overlap="allow")
+        async with pool.work({"clean": clean}):
+            before = time.process_time()
+            await client.advance(30 * 86_400)
+            print(time.process_time() - before < 10, len({await ticks.get() for _ in range(30)}))
+
+asyncio.run(main())
+"""
+
+
+def test_the_test_clock_skips_the_idle_time_of_a_worker(python):
+    done = python(MONTH)
+    assert done.stdout == "True 30\n", done.stderr
 
 
 def test_the_test_clock_does_not_leak_into_a_later_test(run, url):
