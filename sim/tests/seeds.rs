@@ -3,11 +3,15 @@
 //! `tools/sim.sh` runs many more, with faults: it builds them so that the runtime draws its chance from the seed. Here `select!`
 //! has chance of its own, and a seed is another run each time.
 
-use ponos_sim::case::Case;
+use ponos_sim::case::{Act, Case, Errand, Step};
 use ponos_sim::fault::{Climate, Fault, Trouble, Which};
+use ponos_sim::net::{Door, Weather};
 use ponos_sim::run::run;
 
 const TWO_MINUTES: u64 = 120_000;
+
+/// No new line can be made.
+const SHUT: Weather = Weather { delay: (0, 2), rate: 0, torn: 0, door: Door::Shut };
 
 #[test]
 fn nothing_breaks_while_all_goes_well() {
@@ -20,6 +24,15 @@ fn nothing_breaks_while_all_goes_well() {
         commands += report.commands;
     }
     assert!(calls > 500 && commands > 5_000, "{calls} calls and {commands} commands are next to nothing");
+}
+
+/// Clients and workers come and go, and some die.
+#[test]
+fn nothing_breaks_in_memory() {
+    for seed in 1..=12 {
+        let report = run(&Case::new(seed, 2 * TWO_MINUTES, Climate::Embedded));
+        assert!(report.broken.is_empty(), "seed {seed}: {:#?}", report.broken);
+    }
 }
 
 /// Leases, delays, lives of keys and generations go by elapsed time, whatever the server's clock says meanwhile.
@@ -46,6 +59,23 @@ fn a_pool_goes_on_after_lost_messages_refused_writes_and_cuts() {
     ];
     for seed in 21..=28 {
         let report = run(&Case { faults: faults.clone(), ..Case::new(seed, TWO_MINUTES, Climate::Rough) });
+        assert!(report.broken.is_empty(), "seed {seed}: {:#?}", report.broken);
+    }
+}
+
+/// Replies with claims are lost, and workers lose their leases in the middle of tasks.
+#[test]
+fn a_worker_that_is_cut_off_loses_and_doubles_nothing() {
+    for seed in 31..=33 {
+        let mut case = Case::new(seed, 60_000, Climate::Rough);
+        let tasks = case.steps.iter_mut().filter(|step| step.id.is_multiple_of(3));
+        tasks.for_each(|step| step.act = Act::Task(Errand::Long));
+        let lost =
+            |step: &Step| (step.at + 3, Fault::Break { client: 0, which: Which::All, up: false, bytes: 0 });
+        case.faults = case.steps.iter().step_by(9).map(lost).collect();
+        case.faults.extend([5_000, 20_000].map(|at| (at, Fault::Weather(1, SHUT, 9_000))));
+        case.faults.extend([5_000, 20_000].map(|at| (at, Fault::Cut(1, Which::All))));
+        let report = run(&case);
         assert!(report.broken.is_empty(), "seed {seed}: {:#?}", report.broken);
     }
 }
