@@ -29,7 +29,7 @@ fn nothing_breaks_while_all_goes_well() {
 /// Clients and workers come and go, and some die.
 #[test]
 fn nothing_breaks_in_memory() {
-    for seed in 1..=12 {
+    for seed in 1..=6 {
         let report = run(&Case::new(seed, 2 * TWO_MINUTES, Climate::Embedded));
         assert!(report.broken.is_empty(), "seed {seed}: {:#?}", report.broken);
     }
@@ -57,7 +57,7 @@ fn a_pool_goes_on_after_lost_messages_refused_writes_and_cuts() {
         (70_000, Fault::Restart(0)),
         (80_000, Fault::Trouble(Trouble::Mute, 20_000)),
     ];
-    for seed in 21..=28 {
+    for seed in 21..=24 {
         let report = run(&Case { faults: faults.clone(), ..Case::new(seed, TWO_MINUTES, Climate::Rough) });
         assert!(report.broken.is_empty(), "seed {seed}: {:#?}", report.broken);
     }

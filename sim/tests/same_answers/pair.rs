@@ -66,7 +66,7 @@ impl Pair {
                 let code = real.split(|byte| *byte == b' ').next().unwrap_or_default();
                 *self.stopped.entry(String::from_utf8_lossy(code).into_owned()).or_default() += 1;
             }
-            if real != simulated {
+            if real != simulated && !(is_unordered(&commands[at]) && fields(&real) == fields(&simulated)) {
                 let before: String =
                     commands[at.saturating_sub(12)..=at].iter().map(|words| show(words)).collect();
                 panic!(
@@ -156,6 +156,21 @@ pub(crate) fn show(words: &[Vec<u8>]) -> String {
     let words: Vec<String> =
         words.iter().map(|word| word[..word.len().min(300)].escape_ascii().to_string()).collect();
     format!("  {}\n", words.join(" "))
+}
+
+/// Whether it reads a table of a pool. Its script writes fields in the order of `pairs`, and the server hashes strings in its own way.
+fn is_unordered(command: &Words) -> bool {
+    matches!(&command[..], [name, key] if name == b"HGETALL" && key.windows(4).any(|part| part == b"}:w:"))
+}
+
+/// The fields of a map with their values, sorted; any other answer as it is.
+fn fields(answer: &[u8]) -> Vec<Vec<Vec<u8>>> {
+    if !answer.starts_with(b"%") {
+        return vec![vec![answer.to_vec()]];
+    }
+    let mut fields: Vec<_> = strings(answer).chunks(2).map(<[_]>::to_vec).collect();
+    fields.sort();
+    fields
 }
 
 /// Where the value ends that begins at a place, if all of it is there.

@@ -13,16 +13,21 @@ function redis.status_reply(text) return { ok = text } end
 _G.redis, _G.struct = redis, struct
 local error, tostring, pcall, xpcall = error, tostring, pcall, xpcall
 
--- Lua's own `pcall` uses a spare place of its stack when there are 20 results or more, which a build with assertions forbids.
-local select, unpack = select, unpack
-local function packed(...) return select('#', ...), { ... } end
-local function apply(callee, ...) return packed(callee(...)) end
-
 -- Scripts catch errors as text.
-function _G.pcall(...)
-  local fine, first, results = pcall(apply, ...)
-  if fine then return true, unpack(results, 1, first) end
+local function caught(fine, first, ...)
+  if fine then return true, first, ... end
   return false, type(first) == 'string' and first or sentence(first)
+end
+
+-- With 20 results or more, Lua's own `pcall` uses a spare place of its stack, which a build with assertions forbids.
+local read, unpack = struct.unpack, unpack
+local function read_all(...) return { read(...) } end
+
+function _G.pcall(...)
+  if ... ~= read then return caught(pcall(...)) end
+  local fine, values = caught(pcall(read_all, select(2, ...)))
+  if fine then return true, unpack(values) end
+  return false, values
 end
 
 for _, name in ipairs({ 'print', 'dofile', 'loadfile', 'require', 'module', 'package', 'io', 'coroutine' }) do
