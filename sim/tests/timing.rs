@@ -10,7 +10,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos::pool::{Handlers, Job, Pool, PoolOptions, Resident, TaskOptions, Worker};
+use ponos::pool::{
+    BatchOptions, Handlers, Job, Limit, Moves, Pool, PoolOptions, Resident, TaskOptions, Whose, WorkOptions,
+    Worker,
+};
 use ponos::{Error, Item, Ponos};
 use ponos_sim::fault::{Fault, Trouble};
 use ponos_sim::net::{Net, Weather};
@@ -27,9 +30,13 @@ async fn client(net: &Net, number: usize) -> Ponos {
     ponos::simulation::open("redis://simulated", Arc::new(net.dialer(number))).await.unwrap()
 }
 
+fn options(lease: u64) -> PoolOptions {
+    PoolOptions::default().slots(64).lease(ms(lease))
+}
+
 async fn pool(net: &Net, number: usize, lease: u64) -> (Ponos, Pool) {
     let client = client(net, number).await;
-    let pool = client.pool_with("p", PoolOptions::default().slots(64).lease(ms(lease))).await.unwrap();
+    let pool = client.pool_with("p", options(lease)).await.unwrap();
     (client, pool)
 }
 
@@ -132,6 +139,86 @@ fn tasks_go_on_soon_after_the_server_has_restarted() {
             assert_eq!(runs.info().await.unwrap().starts, 1, "it ran on meanwhile");
         });
     }
+}
+
+/// A pool with so many idle workers, each of its own client. Each has room for one task, which never ends.
+async fn idle_workers(net: &Net, count: usize) -> (Pool, Vec<(Ponos, Worker)>) {
+    let mut workers = Vec::new();
+    for number in 0..count {
+        let (client, pool) = pool(net, number, 5_000).await;
+        let handlers = Handlers::new().on("task", |_: Job| std::future::pending::<Result<(), Error>>());
+        workers
+            .push((client, pool.work_with(handlers, WorkOptions::default().concurrency(1)).await.unwrap()));
+    }
+    sleep(ms(1_000)).await;
+    (workers[0].0.pool_with("p", options(5_000)).await.unwrap(), workers)
+}
+
+/// How many tasks run after so many milliseconds.
+async fn running_after(time: u64, workers: &[(Ponos, Worker)]) -> usize {
+    sleep(ms(time)).await;
+    workers.iter().map(|(_, worker)| worker.running()).sum()
+}
+
+#[test]
+fn a_batch_reaches_all_idle_workers_at_once() {
+    stage(0, 4, &[], async |net| {
+        let (pool, workers) = idle_workers(&net, 4).await;
+        pool.enqueue_many("task", [""; 4], BatchOptions::default()).await.unwrap();
+        assert_eq!(running_after(30, &workers).await, 4);
+    });
+}
+
+#[test]
+fn a_batch_starts_only_what_its_limit_allows() {
+    stage(0, 4, &[], async |net| {
+        let (pool, workers) = idle_workers(&net, 4).await;
+        let limit = Limit { running: Some(2), ..Limit::default() };
+        pool.limit(&Whose::Tenant("t".to_owned()), limit).await.unwrap();
+        let options = BatchOptions::default().task(TaskOptions::default().tenant("t"));
+        pool.enqueue_many("task", [""; 4], options).await.unwrap();
+        assert_eq!(running_after(30, &workers).await, 2);
+        assert_eq!(running_after(1_000, &workers).await, 2);
+    });
+}
+
+#[test]
+fn a_task_does_not_wait_for_an_idle_worker_that_is_dead() {
+    // The same seed makes the same worker the first to be woken.
+    for dead in 0..2 {
+        stage(0, 3, &[], async |net| {
+            let (_, workers) = idle_workers(&net, 2).await;
+            let (_client, pool) = pool(&net, 2, 5_000).await;
+            net.kill(dead);
+            pool.enqueue("task", "").await.unwrap();
+            assert_eq!(running_after(50, &workers).await, 1, "worker {dead} is dead");
+        });
+    }
+}
+
+#[test]
+fn a_task_whose_notice_is_lost_starts_within_five_heartbeats() {
+    stage(0, 1, &[(500, Fault::Trouble(Trouble::Mute, 20_000))], async |net| {
+        let (pool, workers) = idle_workers(&net, 1).await;
+        pool.enqueue("task", "").await.unwrap();
+        assert_eq!(running_after(5_050, &workers).await, 1);
+    });
+}
+
+#[test]
+fn a_task_with_a_key_runs_on_when_a_worker_joins() {
+    stage(0, 2, &[], async |net| {
+        let ((_one, old), (_other, new)) = (pool(&net, 0, 5_000).await, pool(&net, 1, 5_000).await);
+        let (worker, _) = work(&old).await;
+        for key in 0..KEYS {
+            let options = TaskOptions::default().key(key.to_string()).moves(Moves::Always);
+            old.enqueue_with("task", "", options).await.unwrap();
+        }
+        sleep(ms(100)).await;
+        let (_joined, starts) = work(&new).await;
+        sleep(2 * WorkOptions::default().grace).await;
+        assert_eq!((worker.running(), starts.lock().len()), (KEYS, 0));
+    });
 }
 
 /// Lines without a delay make time stand still for a worker that syncs again and again.

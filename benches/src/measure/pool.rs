@@ -65,7 +65,7 @@ async fn dispatch(pool: &Pool) -> Result<[Sample; 3]> {
         Ok::<_, ponos::Error>(())
     };
     let worker = pool.work(Handlers::new().resident("reside", reside)).await?;
-    // Not measured: the worker takes its slots meanwhile.
+    // Not measured: the worker joins meanwhile.
     dispatch_keys(pool, 0..100).await?;
     let idle = dispatch_keys(pool, 100..DISPATCHED).await?;
     dispatch_keys(pool, DISPATCHED..RUNNING).await?;

@@ -105,14 +105,14 @@ impl Story {
     }
 
     #[track_caller]
-    fn is_broken_by<T>(mut self, invariant: &str, change: impl FnOnce(&mut Self) -> T) {
+    fn broken_by<T>(mut self, invariant: &str, change: impl FnOnce(&mut Self) -> T) {
         assert!(!self.breaks(invariant), "it was broken before");
         change(&mut self);
         assert!(self.breaks(invariant), "the change was not noticed");
     }
 
     #[track_caller]
-    fn is_excused_by<T>(mut self, invariant: &str, change: impl FnOnce(&mut Self) -> T) {
+    fn excused_by<T>(mut self, invariant: &str, change: impl FnOnce(&mut Self) -> T) {
         assert!(self.breaks(invariant), "it was not noticed");
         change(&mut self);
         assert!(!self.breaks(invariant), "the change is no excuse");
@@ -121,35 +121,35 @@ impl Story {
 
 #[test]
 fn a_lost_task_and_a_crash_that_costs_a_retry_are_noticed() {
-    Story::new().is_broken_by("tasks end", |story| story.first().end = None);
-    Story::new().is_broken_by("tasks end", |story| story.history.tasks.left.push(Default::default()));
-    Story::with_failover(7_000).is_broken_by("tasks end", |story| story.history.tasks.runs[1].attempt = 2);
+    Story::new().broken_by("tasks end", |story| story.first().end = None);
+    Story::new().broken_by("tasks end", |story| story.history.tasks.left.push(Default::default()));
+    Story::with_failover(7_000).broken_by("tasks end", |story| story.history.tasks.runs[1].attempt = 2);
 }
 
 #[test]
 fn a_late_write_and_a_fence_that_does_not_rise_are_noticed() {
     const NAME: &str = "old runs write nothing";
     for story in [|| Story::with_failover(7_000), Story::with_key] {
-        story().is_broken_by(NAME, |story| {
-            story.first().writes.push(TaskWrite { began: at(8_000), failed: None })
+        story().broken_by(NAME, |story| {
+            story.first().writes.push(TaskWrite { began: at(8_000), failed: None });
         });
-        story().is_broken_by(NAME, |story| story.first().fence = 9_000);
+        story().broken_by(NAME, |story| story.first().fence = 9_000);
     }
-    Story::new().is_broken_by(NAME, |story| story.run("b", 1, 3_000, 4_000).fence = 1_000);
+    Story::new().broken_by(NAME, |story| story.run("b", 1, 3_000, 4_000).fence = 1_000);
 }
 
 #[test]
 fn a_run_beside_the_next_one_of_its_task_or_key_is_noticed() {
     Story::with_failover(7_000)
-        .is_broken_by("old runs stop in time", |story| story.first().ended = Some(at(7_001)));
-    Story::with_key().is_broken_by("keys run in turn", |story| story.first().ended = Some(at(3_001)));
+        .broken_by("old runs stop in time", |story| story.first().ended = Some(at(7_001)));
+    Story::with_key().broken_by("keys run in turn", |story| story.first().ended = Some(at(3_001)));
 }
 
 #[test]
 fn a_key_that_moves_without_a_change_of_workers_is_noticed() {
     let mut story = Story::with_key();
     story.first().worker = 1;
-    story.is_excused_by("keys stay", |story| story.worker(1).closes = Some(2_500));
+    story.excused_by("keys stay", |story| story.worker(1).closes = Some(2_500));
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn a_run_after_the_result_is_noticed() {
         at: at(2_001),
         result: Ok("0".to_owned()),
     });
-    story.is_broken_by("ended tasks stay ended", |story| story.run("a", 1, 3_000, 4_000).attempt);
+    story.broken_by("ended tasks stay ended", |story| story.run("a", 1, 3_000, 4_000).attempt);
 }
 
 #[test]
@@ -168,18 +168,18 @@ fn a_task_beyond_the_limit_is_noticed() {
     let mut story = Story::new();
     let add = |story: &mut Story| LIMITED.0.clone_into(&mut story.run("b", 1, 3_000, 4_000).tenant);
     (0..LIMITED.1).for_each(|_| add(&mut story));
-    story.is_broken_by("limits hold", add);
+    story.broken_by("limits hold", add);
 }
 
 #[test]
 fn a_tick_that_is_left_out_is_noticed() {
     let mut story = Story::new();
     let tick = |story: &mut Story, ms: u64| {
-        "tick".clone_into(&mut story.run(&format!("tick@{ms}"), 0, ms, ms).payload)
+        "tick".clone_into(&mut story.run(&format!("tick@{ms}"), 0, ms, ms).payload);
     };
     tick(&mut story, 20_000);
     tick(&mut story, 40_000);
-    story.is_broken_by("schedules tick once", |story| tick(story, 80_000));
+    story.broken_by("schedules tick once", |story| tick(story, 80_000));
 }
 
 #[test]
@@ -187,16 +187,16 @@ fn a_message_that_a_resident_has_lost_is_noticed() {
     let mut story = Story::new();
     story.ask("", Errand::Short, 7).act = Act::Notify(0);
     story.history.tasks.kept = vec![vec!["7".to_owned()]];
-    story.is_broken_by("residents hear all", |story| story.history.tasks.kept[0].clear());
+    story.broken_by("residents hear all", |story| story.history.tasks.kept[0].clear());
 }
 
 #[test]
 fn a_task_that_waits_beside_a_worker_with_room_is_noticed() {
     const NAME: &str = "no task waits in vain";
-    Story::with_wait().is_excused_by(NAME, |story| story.run("c", 1, 1_000, 3_000).attempt);
-    Story::with_wait().is_excused_by(NAME, |story| story.worker(1).lacks = Some("long"));
-    Story::with_wait().is_excused_by(NAME, |story| story.worker(1).closes = Some(1_000));
-    Story::with_wait().is_excused_by(NAME, |story| story.case.faults.push((0, Fault::Cut(1, Which::All))));
+    Story::with_wait().excused_by(NAME, |story| story.run("c", 1, 1_000, 3_000).attempt);
+    Story::with_wait().excused_by(NAME, |story| story.worker(1).lacks = Some("long"));
+    Story::with_wait().excused_by(NAME, |story| story.worker(1).closes = Some(1_000));
+    Story::with_wait().excused_by(NAME, |story| story.case.faults.push((0, Fault::Cut(1, Which::All))));
 }
 
 #[test]
@@ -208,8 +208,8 @@ fn a_failover_of_more_than_six_and_a_half_seconds_is_noticed() {
 #[test]
 fn a_healthy_task_that_is_cancelled_or_run_again_is_noticed() {
     const NAME: &str = "healthy tasks go on";
-    Story::new().is_broken_by(NAME, |story| story.first().told = Some(CancelLevel::Draining));
-    Story::new().is_broken_by(NAME, |story| story.run("a", 1, 3_000, 4_000).attempt);
+    Story::new().broken_by(NAME, |story| story.first().told = Some(CancelLevel::Draining));
+    Story::new().broken_by(NAME, |story| story.run("a", 1, 3_000, 4_000).attempt);
     // What happens to the other worker is no excuse.
     let stopped = || {
         let mut story = Story::new();
@@ -217,7 +217,7 @@ fn a_healthy_task_that_is_cancelled_or_run_again_is_noticed() {
         story.case.faults.push((0, Fault::Cut(1, Which::All)));
         story
     };
-    stopped().is_excused_by(NAME, |story| story.worker(0).gone = Some(2_000));
-    stopped().is_excused_by(NAME, |story| story.worker(0).closes = Some(1_500));
-    stopped().is_excused_by(NAME, |story| story.case.faults.push((0, Fault::Cut(0, Which::All))));
+    stopped().excused_by(NAME, |story| story.worker(0).gone = Some(2_000));
+    stopped().excused_by(NAME, |story| story.worker(0).closes = Some(1_500));
+    stopped().excused_by(NAME, |story| story.case.faults.push((0, Fault::Cut(0, Which::All))));
 }
