@@ -58,7 +58,7 @@ def test_what_2aa90445_enqueues_while_its_pool_is_migrated_is_run_or_refused(ser
                         accepted[(await pool.enqueue("echo", number, **options)).id] = number
                         if number == 2000:
                             print("running", flush=True)
-                except ponos.InvalidError:
+                except ponos.InternalError:
                     pass
 
             worker = await pool.work({"echo": slow}, concurrency=4)

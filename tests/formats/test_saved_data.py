@@ -171,7 +171,7 @@ def test_clients_finish_a_migration_that_another_one_has_begun(requests):
             (pool, tasks), _ = await asyncio.gather(saved_pool(one), saved_pool(other))
             for name in ("done", "dead", "parked", "running", "delayed"):
                 assert (await tasks[name].info()).state == name
-            assert len(await pool.tasks("queued")) == 6
+            assert len(await pool.tasks("queued", 99)) == 6
         proxy.close()
 
     with fixture.running() as server:
