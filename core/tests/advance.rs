@@ -7,7 +7,7 @@
 
 use std::time::{Duration, Instant};
 
-use ponos::pool::TaskOptions;
+use ponos::pool::{Handlers, Job, Overlap, ScheduleOptions, TaskOptions, When};
 use ponos::stream::{PublishOptions, SinkOptions};
 use ponos::{ErrorKind, Event, Ponos, Result, SetOptions};
 use ponos_test_support::soon;
@@ -126,5 +126,19 @@ async fn a_task_waits_from_the_moment_at_which_it_is_due() -> Result<()> {
     let found: Vec<_> = backlog.iter().map(|each| (each.priority, each.tasks, hours(each.oldest))).collect();
     assert_eq!(found, [(0, 2, 3), (1, 1, 1)]);
     client.close().await;
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn a_month_with_a_worker_on_another_thread_has_all_its_ticks() -> Result<()> {
+    let _one = CLOCK.lock().await;
+    let client = Ponos::open("memory://month?clock=test").await?;
+    let (pool, _map) = (client.pool("p").await?, client.map("m").await?);
+    let (tell, ticks) = tokio::sync::mpsc::unbounded_channel();
+    let _worker = pool.work(Handlers::new().on("k", move |_: Job| std::future::ready(tell.send(())))).await?;
+    let options = ScheduleOptions::default().overlap(Overlap::Allow);
+    pool.schedule("s", When::Every(HOUR * 12), "k", "", options).await?;
+    soon("a month", client.advance(HOUR * 720 + HOUR / 2)).await?;
+    assert_eq!((ticks.len(), pool.schedule_info("s").await?.missed), (60, 0));
     Ok(())
 }

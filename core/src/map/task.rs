@@ -50,7 +50,7 @@ impl Drop for Task {
 impl Task {
     /// Follows the map until the task is stopped.
     pub(super) async fn run(mut self) {
-        let mut check = time::now() + time::jitter(SILENCE);
+        let mut check = time::awake() + time::jitter(SILENCE);
         loop {
             let (need, early) = self.local.need();
             // While no message can come there is nothing to wait for.
@@ -61,14 +61,15 @@ impl Task {
                 Need::Nothing if early.is_some_and(|since| since + patience <= time::now()) => {
                     self.repair().await
                 }
-                Need::Nothing if check <= time::now() => {
-                    check = time::now() + time::jitter(SILENCE);
+                Need::Nothing if check <= time::awake() => {
+                    check = time::awake() + time::jitter(SILENCE);
                     self.check().await
                 }
                 Need::Nothing => {
-                    let expiry = self.expire().await;
-                    let wake = [Some(check), early.map(|since| since + patience), expiry];
-                    self.idle(wake.into_iter().flatten().min().unwrap_or(check)).await;
+                    // A test's clock goes in short steps while keys may expire, so that it does not run away from this task.
+                    let expiry = self.expire().await.map(|expiry| expiry.min(time::now() + SILENCE));
+                    self.idle(check, early.map(|since| since + patience).into_iter().chain(expiry).min())
+                        .await;
                     Ok(())
                 }
             };
@@ -95,10 +96,12 @@ impl Task {
         }
     }
 
-    async fn idle(&self, until: Instant) {
+    /// The check goes by [`time::awake`], so that a test's clock can skip it.
+    async fn idle(&self, check: Instant, until: Option<Instant>) {
         tokio::select! {
             () = self.local.kick.notified() => {}
-            () = time::sleep_until(until) => {}
+            () = time::sleep_awake(check) => {}
+            () = time::sleep_until(until.unwrap_or(check)), if until.is_some() => {}
         }
     }
 

@@ -21,8 +21,9 @@ static AHEAD: AtomicU64 = AtomicU64::new(0);
 static AHEAD_AWAKE: AtomicU64 = AtomicU64::new(0);
 static WAITING: Mutex<Waiting> = Mutex::new(Waiting { timers: [BTreeMap::new(), BTreeMap::new()], last: 0 });
 static SOONER: Condvar = Condvar::new();
-/// When each handler began that is running, by the machine's clock.
-static BUSY: Mutex<Vec<Instant>> = Mutex::new(Vec::new());
+/// The work that the clock waits for, by number.
+static BUSY: Mutex<BTreeMap<u64, Work>> = Mutex::new(BTreeMap::new());
+static LAST_WORK: AtomicU64 = AtomicU64::new(0);
 
 /// The clocks that a timer can go by: [`now`](super::now) and [`awake`](super::awake).
 const CLOCKS: [fn() -> Instant; 2] = [super::now, super::awake];
@@ -140,30 +141,69 @@ impl Drop for Until {
     }
 }
 
-/// A handler that is running. The clock waits a little for it, so that a quick task does not seem to take a day.
-pub(crate) struct Busy(Option<Instant>);
+struct Work {
+    /// When it is due.
+    from: Option<Instant>,
+    patience: Duration,
+    /// Since when the clock has waited for it, by the machine's clock.
+    awaited: Option<Instant>,
+}
+
+/// Work that the clock waits for, because it may run on another thread.
+pub(crate) struct Busy(Option<u64>);
 
 impl Busy {
-    pub(crate) fn new() -> Self {
-        Self(is_on().then(super::machine).inspect(|began| BUSY.lock().push(*began)))
+    /// For a handler: a quick one does not seem to take a day, and a slow one does not stop the clock.
+    pub(crate) fn handler() -> Self {
+        Self::new(Duration::from_millis(200))
+    }
+
+    /// For work of the library, which is only slow if the machine is.
+    pub(crate) fn library() -> Self {
+        Self::new(Duration::from_secs(5))
+    }
+
+    fn new(patience: Duration) -> Self {
+        Self(is_on().then(|| {
+            let number = LAST_WORK.fetch_add(1, Ordering::Relaxed);
+            BUSY.lock().insert(number, Work { from: Some(super::now()), patience, awaited: None });
+            number
+        }))
+    }
+
+    /// There is nothing to do until this moment, or until [`Busy::resume`].
+    pub(crate) fn rest(&self, until: Option<Instant>) {
+        self.change(|work| (work.from, work.awaited) = (until, None));
+    }
+
+    pub(crate) fn resume(&self) {
+        self.change(|work| work.from = Some(super::now()));
+    }
+
+    fn change(&self, change: impl FnOnce(&mut Work)) {
+        self.0.and_then(|number| BUSY.lock().get_mut(&number).map(change));
     }
 }
 
 impl Drop for Busy {
     fn drop(&mut self) {
-        let Some(began) = self.0 else { return };
-        let mut busy = BUSY.lock();
-        if let Some(at) = busy.iter().position(|other| *other == began) {
-            busy.remove(at);
-        }
+        self.0.and_then(|number| BUSY.lock().remove(&number));
     }
+}
+
+/// How far the clock may go before there is work to wait for.
+fn free_time() -> Duration {
+    let (mut busy, now, machine) = (BUSY.lock(), super::now(), super::machine());
+    let free = |work: &mut Work| {
+        let free = work.from?.saturating_duration_since(now);
+        let is_given_up = free.is_zero() && machine - *work.awaited.get_or_insert(machine) >= work.patience;
+        (!is_given_up).then_some(free)
+    };
+    busy.values_mut().filter_map(free).min().unwrap_or(Duration::MAX)
 }
 
 /// How often all other tasks may run before the clock is set further.
 const TURNS: usize = 64;
-
-/// How long the clock waits for a handler, in real time.
-const PATIENCE: Duration = Duration::from_millis(200);
 
 /// How much of the start and of the end of an advance leases see: enough to notice a dead worker, and to show the living ones.
 const SEEN: (Duration, Duration) = (Duration::from_secs(12), Duration::from_secs(2));
@@ -172,7 +212,7 @@ const SEEN: (Duration, Duration) = (Duration::from_secs(12), Duration::from_secs
 pub(crate) async fn advance(by: Duration) {
     let (start, mut is_over) = (super::now(), false);
     loop {
-        settle().await;
+        let free = settle().await;
         if is_over {
             return;
         }
@@ -181,23 +221,24 @@ pub(crate) async fn advance(by: Duration) {
         let skips = passed >= SEEN.0 && left > SEEN.1;
         let most = if skips { left - SEEN.1 } else { left };
         let most = if passed < SEEN.0 { most.min(SEEN.0 - passed) } else { most };
-        let step = WAITING.lock().next(if skips { 1 } else { 2 }).map_or(most, |next| next.min(most));
+        let step =
+            WAITING.lock().next(if skips { 1 } else { 2 }).map_or(most, |next| next.min(most)).min(free);
         set(step, skips);
         is_over = step == left;
     }
 }
 
-/// Lets other tasks do what the last setting has brought.
-async fn settle() {
+/// Lets other tasks do what the last setting has brought. Returns the [`free_time`] after that.
+async fn settle() -> Duration {
     loop {
         for _ in 0..TURNS {
             yield_now().await;
         }
-        let is_busy = || BUSY.lock().last().is_some_and(|began| super::machine() - *began < PATIENCE);
-        if !is_busy() {
-            return;
+        let free = free_time();
+        if !free.is_zero() {
+            return free;
         }
-        while is_busy() {
+        while free_time().is_zero() {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     }

@@ -68,7 +68,7 @@ impl Runner {
         self: &Arc<Self>,
         chore: impl FnOnce(Arc<Self>) -> F,
     ) {
-        let (runner, chore, busy) = (self.clone(), chore(self.clone()), Busy::new());
+        let (runner, chore, busy) = (self.clone(), chore(self.clone()), Busy::library());
         self.tasks.spawn(async move {
             // A conflict means that another worker was faster.
             if let Some(error) = chore.await.err().filter(|error| error.kind() != ErrorKind::Conflict) {

@@ -40,7 +40,7 @@ impl Runner {
         state.tasks += usize::from(!run.task.is_resident());
         (state.suspects, state.open) = (state.suspects.saturating_add(run.task.suspicion()), state.open + 1);
         state.runs.insert((run.task.id.clone(), run.task.head.fence), run.clone());
-        self.tasks.spawn(self.clone().run(run, Busy::new()));
+        self.tasks.spawn(self.clone().run(run, Busy::handler()));
     }
 
     async fn run(self: Arc<Self>, run: Arc<Run>, _busy: Busy) {
@@ -76,7 +76,7 @@ impl Runner {
             state.suspects = state.suspects.saturating_sub(run.task.suspicion());
             run.control.send_modify(|control| control.has_returned = true);
         }
-        self.wake.notify_one();
+        self.wake_scheduler();
     }
 
     /// Calls the handler, and waits for the writes that it has begun.

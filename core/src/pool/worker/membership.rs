@@ -130,7 +130,7 @@ impl Runner {
             self.lease_end.store(state.lease.until(), Ordering::SeqCst);
             if has_ended {
                 state.must_sync = true;
-                self.wake.notify_one();
+                self.wake_scheduler();
                 self.renewed.notify_one();
             }
         }

@@ -23,6 +23,7 @@ use crate::model::pool::{NEVER, TaskId};
 use crate::pool::Pool;
 use crate::pool::options::WorkOptions;
 use crate::rt::{Tasks, set};
+use crate::time::settable::Busy;
 use crate::time::{self, Instant};
 
 /// How long a worker on standby waits for the one that was woken.
@@ -40,6 +41,8 @@ pub(crate) struct Runner {
     pub(super) state: Mutex<State>,
     /// Wakes the scheduler.
     pub(super) wake: Notify,
+    /// Keeps a test's clock from skipping what the scheduler has to do.
+    pub(super) busy: Busy,
     /// Wakes the loop of the lease.
     pub(super) renewed: Notify,
     /// Until when it may act, by [`Runner::clock`]. Each poll of a handler reads it.
@@ -91,7 +94,7 @@ impl PoolSink for Subscriber {
             Notice::Standby(_) | Notice::Changed(_) => return,
         }
         drop(state);
-        runner.wake.notify_one();
+        runner.wake_scheduler();
     }
 
     fn restored(&self) {
@@ -111,6 +114,7 @@ struct Ending(Arc<Runner>);
 impl Drop for Ending {
     fn drop(&mut self) {
         self.0.lease_end.store(0, Ordering::SeqCst);
+        self.0.busy.rest(None);
         self.0.ended.send_replace(true);
     }
 }
@@ -144,6 +148,7 @@ impl Runner {
             tasks: Tasks::new().ok_or_else(|| shared.closed())?,
             state: Mutex::new(state),
             wake: Notify::new(),
+            busy: Busy::library(),
             renewed: Notify::new(),
             lease_end: AtomicU64::new(0),
             is_routing: AtomicBool::new(false),
@@ -181,7 +186,7 @@ impl Runner {
             run.returned(self.options.grace).await;
         }
         self.state.lock().session.is_past_grace = true;
-        self.wake.notify_one();
+        self.wake_scheduler();
         time::sleep(self.pool.shared.options.lease).await;
     }
 
@@ -203,9 +208,17 @@ impl Runner {
         self.state.lock().runs.values().for_each(|run| run.stop(CancelLevel::Fenced));
     }
 
+    /// Has the scheduler look at the state, after that was changed.
+    pub(super) fn wake_scheduler(&self) {
+        if !self.has_ended() {
+            self.busy.resume();
+        }
+        self.wake.notify_one();
+    }
+
     pub(super) fn sync_now(&self) {
         self.state.lock().must_sync = true;
-        self.wake.notify_one();
+        self.wake_scheduler();
     }
 
     pub(super) fn running(&self) -> usize {
@@ -219,7 +232,7 @@ impl Runner {
             state.runs.values().for_each(|run| run.drain(self.options.grace));
         }
         drop(state);
-        self.wake.notify_one();
+        self.wake_scheduler();
     }
 
     pub(super) fn is_closing(&self) -> bool {

@@ -133,7 +133,7 @@ impl Runner {
         }
         if self.is_closing() {
             let has_drained = state.runs.is_empty() || (session.is_past_grace && state.open == 0);
-            return if has_drained { Next::Leave } else { Next::Wait(None) };
+            return if has_drained { Next::Leave } else { self.rest(None) };
         }
         let at =
             |time: u64| (time < NEVER).then(|| time::now() + Duration::from_millis(time.saturating_sub(now)));
@@ -146,7 +146,13 @@ impl Runner {
         }
         // Timers that keep another worker busy are overdue all the time.
         let due = if session.last.keeps_time { due } else { due.max(now + time::whole_ms(lag) / 2) };
-        Next::Wait(at(due).into_iter().chain(state.standby).min())
+        self.rest(at(due).into_iter().chain(state.standby).min())
+    }
+
+    /// To be called with the state locked, so that no change comes in between.
+    fn rest(&self, until: Option<Instant>) -> Next {
+        self.busy.rest(until);
+        Next::Wait(until)
     }
 
     fn request(&self, state: &mut State, now: u64) -> Sync {
