@@ -179,6 +179,43 @@ def test_defaults_of_a_kind_hold_unless_a_call_gives_others(run, app):
     run(story())
 
 
+def test_an_older_program_starts_and_leaves_a_newer_schedule_as_it_is(run, url, caplog):
+    async def story():
+        for version in (2, 1):
+            app = ponos.App(url, "p")
+            app.task("k")(lambda job: None)
+            app.schedule("nightly", f"kind{version}", b"", cron="@daily", schedule_version=version)
+            async with app.work():
+                assert [each.kind for each in await (await app.open()).pool.schedules()] == ["kind2"]
+            apps.append(app)
+        for app in apps:
+            await app.close()
+
+    apps = []
+    run(story())
+    assert '"nightly" has a newer version than 1' in caplog.text
+
+
+def test_a_dead_letter_is_resumed_with_a_value_or_with_its_bytes(run, url):
+    app = ponos.App(url, "p")
+
+    @app.task(retries=0)
+    async def invert(x: int):
+        return 1 / x
+
+    async def story():
+        async with app.work():
+            for payload in ({"x": 2}, b'{"x":2}'):
+                task = (await invert.enqueue(0)).task
+                with pytest.raises(ponos.ConflictError):
+                    await task.result()
+                await task.resume_with(payload)
+                assert await task.result() == 0.5
+        await app.close()
+
+    run(story())
+
+
 def test_hooks_schedules_and_options(run, url):
     app = ponos.App(url, "p", scope="shop", lease=3, versions=["tick=1"], keep_done=10)
     said, ticked = [], asyncio.Event()

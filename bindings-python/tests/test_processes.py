@@ -130,6 +130,16 @@ def test_the_job_works_from_a_child(start, shop, pool):
     assert [pool.ask("sum", number, 10) for number in (1, 2)] == [11, 13]
 
 
+def test_residents_leave_the_children_to_tasks_and_their_own_end_with_them(start, pool):
+    start("--processes", "1")
+    resident = pool.dispatch("spins", "spins", False)
+    pool.dispatch("sums", "sum", 10)
+    assert (pool.ask("sum", 1, 30), pool.enqueue("does", ["6 * 7"]).result(timeout=30)) == (11, 42)
+    spinning = pids(resident)
+    resident.cancel()
+    wait_for_end(*spinning)
+
+
 def test_a_time_limit_and_a_cancellation_kill_the_child_and_what_it_has_started(start, pool):
     start("--processes", "1")
     limited = pool.enqueue("spins", True, time_limit=0.5, retries=0)

@@ -1337,7 +1337,8 @@ class Pool(Held[V]):
                     headers,
                     keep_result,
                 ],
-            )
+            ),
+            self._codec,
         )
 
     async def enqueue_many(
@@ -1647,7 +1648,8 @@ class Pool(Held[V]):
                 key,
                 self._encode(payload),
                 [task_id, tenant, retry_after, moves, version, wait_for_room, wait_for_start],
-            )
+            ),
+            self._codec,
         )
 
     async def reconcile(
@@ -2012,7 +2014,7 @@ class Pool(Held[V]):
         Errors: `InvalidError` if this is not the id of a task.
         Cost: none; the first call on the task shows whether it exists.
         """
-        return Task(self._ask("pool.task", id))
+        return Task(self._ask("pool.task", id), self._codec)
 
     async def resident(self, key: str, *, tenant: str | None = None) -> Task[V]:
         """Returns the resident of a key, whether it runs or waits for a worker.
@@ -2023,7 +2025,7 @@ class Pool(Held[V]):
         Errors: `NotFoundError` if there is none; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
         """
-        return Task(await do(self._ask, "pool.resident", key, [tenant]))
+        return Task(await do(self._ask, "pool.resident", key, [tenant]), self._codec)
 
     async def tasks(
         self,
@@ -2255,7 +2257,9 @@ class Task(Held[V]):
 
     async def resume_with(self, payload: V) -> None:
         """Starts it again as `resume` does, with another payload."""
-        await do(self._ask, "task.resume_with", self._encode(payload))
+        await do(
+            self._ask, "task.resume_with", payload if isinstance(payload, bytes) else self._encode(payload)
+        )
 
     async def watch_progress(self) -> AsyncIterator[str]:
         """Yields the progress that its handler reports, until the task has ended: see `next_progress`."""

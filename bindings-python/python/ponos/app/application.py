@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Generic, ParamSpec, Protocol, TypeVar, ov
 from .. import (
     Client,
     Codec,
+    ConflictError,
     InvalidError,
     Job,
     KindOptions,
@@ -243,7 +244,10 @@ class App(Generic[V]):
                 await _call(hook)
             stack.push_async_callback(self._stop)
             for (_, name), (kind, payload, given) in self._schedules.items():
-                await pool.schedule(name, kind, payload, **given)
+                try:
+                    await pool.schedule(name, kind, payload, **given)
+                except ConflictError as newer:  # an older program still has to start, as in a rollback
+                    _log.warning("%s", newer)
             if self.processes:
                 from .processes import Processes  # and with it `multiprocessing`
 

@@ -103,12 +103,25 @@ class Processes:
 
     async def run(self, job: Job[Any]) -> Encoded | None:
         """The handler of every kind."""
+        result = await (self._run_resident(job) if _is_resident(job) else self._run_task(job))
+        return None if result is None else Encoded(result)
+
+    async def _run_resident(self, job: Job[Any]) -> bytes | None:
+        """A resident gets a further child: the worker's concurrency does not count it, so tasks need all the others."""
+        child = await self._start_one()
+        try:
+            return await child.run(job)
+        finally:
+            await asyncio.shield(child.stop())
+            self._children.discard(child)
+
+    async def _run_task(self, job: Job[Any]) -> bytes | None:
         child, replaced = await self._idle.get()
         while child.spent.is_set():
             _log.warning("an idle child process has ended, and is replaced")
             child, replaced = await self._idle.get()
         try:
-            result = await child.run(job)
+            return await child.run(job)
         except (ProcessDied, asyncio.CancelledError):
             if cancellation() in (None, "deadline"):
                 # This task keeps its place meanwhile, or the next one would spend its own time limit waiting.
@@ -120,7 +133,6 @@ class Processes:
                 child.spent.set()
             if not child.spent.is_set():
                 self._idle.put_nowait((child, replaced))
-        return None if result is None else Encoded(result)
 
     def _is_used_up(self, child: Process) -> bool:
         tasks, memory = self._app.max_tasks, self._app.max_memory
@@ -132,6 +144,14 @@ class Processes:
             keeper.cancel()
         await asyncio.gather(*self._keepers, return_exceptions=True)
         await asyncio.gather(*(child.stop() for child in self._children))
+
+
+def _is_resident(job: Job[Any]) -> bool:
+    try:
+        job._ask("job.kept")
+    except InvalidError:
+        return False
+    return True
 
 
 def _setup(app: App[Any]) -> Setup:

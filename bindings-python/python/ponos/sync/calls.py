@@ -1274,7 +1274,8 @@ class Pool(Held[V]):
                     headers,
                     keep_result,
                 ],
-            )
+            ),
+            self._codec,
         )
 
     def enqueue_many(
@@ -1584,7 +1585,8 @@ class Pool(Held[V]):
                 key,
                 self._encode(payload),
                 [task_id, tenant, retry_after, moves, version, wait_for_room, wait_for_start],
-            )
+            ),
+            self._codec,
         )
 
     def reconcile(self, kind: str, keys: Topics, payload: V, *, tenant: str | None = None) -> Reconciled:
@@ -1945,7 +1947,7 @@ class Pool(Held[V]):
         Errors: `InvalidError` if this is not the id of a task.
         Cost: none; the first call on the task shows whether it exists.
         """
-        return Task(self._ask("pool.task", id))
+        return Task(self._ask("pool.task", id), self._codec)
 
     def resident(self, key: str, *, tenant: str | None = None) -> Task[V]:
         """Returns the resident of a key, whether it runs or waits for a worker.
@@ -1956,7 +1958,7 @@ class Pool(Held[V]):
         Errors: `NotFoundError` if there is none; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
         """
-        return Task(do(self._ask, "pool.resident", key, [tenant]))
+        return Task(do(self._ask, "pool.resident", key, [tenant]), self._codec)
 
     def tasks(
         self,
@@ -2184,7 +2186,7 @@ class Task(Held[V]):
 
     def resume_with(self, payload: V) -> None:
         """Starts it again as `resume` does, with another payload."""
-        do(self._ask, "task.resume_with", self._encode(payload))
+        do(self._ask, "task.resume_with", payload if isinstance(payload, bytes) else self._encode(payload))
 
     def watch_progress(self) -> Iterator[str]:
         """Yields the progress that its handler reports, until the task has ended: see `next_progress`."""

@@ -139,6 +139,10 @@ impl Runner {
                 Err(error) => Outcome::GiveUp(error.message().to_owned()),
             },
             Ok(Ok(done)) => done.outcome(),
+            // Its error is the answer to its cancellation.
+            Ok(Err(error)) if run.cancellation().level() == Some(CancelLevel::Cancelled) => {
+                Outcome::Failed(error)
+            }
             Ok(Err(error)) => {
                 tracing::warn!(?id, ?kind, attempt, error = ?first_line(&error), "the handler failed");
                 Outcome::Failed(error)

@@ -178,7 +178,7 @@ impl Runner {
     pub(super) fn lose_membership(&self) {
         tracing::warn!(
             pool = self.pool.name(),
-            "others have taken this worker for dead: it stops what runs and joins again"
+            "others have taken this worker for dead, or the server has lost data: it stops what runs and joins again"
         );
         self.state.lock().session.has_joined = false;
         self.lease_end.store(0, Ordering::SeqCst);

@@ -282,6 +282,10 @@ fn passes(surface: &Surface, operation: &Operation) -> (Vec<String>, Vec<String>
         takes.push(format!("{name}: {}{alone}", annotation(surface, kind)));
         sends.push(sent(name, kind));
     }
+    if operation.id == "task.resume_with" {
+        // Programs of 2aa90445 pass bytes that they have encoded themselves.
+        sends[0] = format!("payload if isinstance(payload, bytes) else {}", sends[0]);
+    }
     if operation.result == "Serving" {
         takes.push("handler: Callable[[Delivery[V]], object]".to_owned());
     }
@@ -533,7 +537,7 @@ fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String
         "i64" | "u64" | "usize" | "Sum" => ("int", format!("return {call}")),
         "Duration" => ("float", format!("return {call} / 1e6")),
         "String" => ("str", format!("return {call}")),
-        "Task" => ("Task[V]", format!("return Task({call})")),
+        "Task" => ("Task[V]", format!("return Task({call}, self._codec)")),
         "Value" => ("V", format!("return ({call}).decoded()")),
         "Vec<Value>" => ("list[V]", format!("return [each.decoded() for each in {call}]")),
         "Option<Value>" => {

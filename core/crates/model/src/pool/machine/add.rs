@@ -184,7 +184,7 @@ impl Machine<'_> {
 
     /// Tells some followers that a task has ended; returns whether none is left to tell. Those of a dead letter go on waiting,
     /// because it can be resumed, unless it is being dropped.
-    pub(super) fn settle(&mut self, mut before: Task, is_dropped: bool) -> bool {
+    pub(super) fn settle(&mut self, before: &mut Task, is_dropped: bool) -> bool {
         let (state, all) = (before.head.state, keys::followers(&before.id));
         let stays = state == State::Dead && !is_dropped;
         let entries = self.page(&all.clone().then(if stays { &[0][..] } else { &[] }), PAGE);
@@ -196,7 +196,7 @@ impl Machine<'_> {
                 self.task(id).filter(|task| (task.head.state, task.head.order) == (State::Blocked, order));
             let Some(mut task) = task else { continue };
             if state == State::Done {
-                self.copy_result(&before, &mut task, position);
+                self.copy_result(before, &mut task, position);
             } else if task.spec.ends_batch {
                 task.head.failed += 1;
             } else {
@@ -209,7 +209,7 @@ impl Machine<'_> {
         }
         if entries.len() < PAGE && !stays {
             before.head.has_followers = false;
-            self.save(&before);
+            self.save(before);
             if before.head.discards {
                 self.delete(&keys::body(&*before.id));
             }

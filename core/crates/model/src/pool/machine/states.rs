@@ -175,6 +175,10 @@ impl Machine<'_> {
         task.head.cause = cause;
         let stamp = self.stamp();
         self.set_state(&mut task, state, stamp, 0);
+        // Its followers enter the line before the key is free, or later tasks of the key would overtake them.
+        if state == State::Done && task.head.holds_key && task.head.has_followers {
+            self.settle(&mut task, false);
+        }
         self.release_key(&mut task);
         if task.is_resident() {
             self.delete_listed(&keys::of_tenant(keys::RESIDENTS, &task.spec.key, &task.spec.tenant));

@@ -64,7 +64,7 @@ impl Machine<'_> {
             }
             Timer::Followers => {
                 let task = self.task(subject).filter(|task| task.head.state.has_ended());
-                if task.is_some_and(|task| !self.settle(task, false)) {
+                if task.is_some_and(|mut task| !self.settle(&mut task, false)) {
                     self.set_timer(now, timer, subject);
                     return PAGE;
                 }
@@ -136,7 +136,7 @@ impl Machine<'_> {
                 return expiry;
             }
             match self.listed_task(&[state as u8], stamp, &id) {
-                Some(task) if task.head.has_followers && !self.settle(task.clone(), true) => break,
+                Some(task) if task.head.has_followers && !self.settle(&mut task.clone(), true) => break,
                 Some(task) => self.remove(task),
                 None if is_dead => self.header.dead = self.header.dead.saturating_sub(1),
                 None => self.header.done = self.header.done.saturating_sub(1),

@@ -158,6 +158,16 @@ fn a_key_moves_between_its_tasks_and_no_running_task_is_touched() {
 }
 
 #[test]
+fn a_task_after_another_of_its_key_is_not_overtaken() {
+    let (mut pool, keyed) = (Pool::new(1), Spec { routing: Routing::Keyed, key: "k".into(), ..spec() });
+    pool.add(&keyed, "a");
+    let (after, tasks) = (vec!["a".into()], vec![("b".into(), Bytes::new())]);
+    pool.apply(Command::Add(Add { spec: keyed.encode(), after, tasks, ..Add::default() }));
+    pool.add(&keyed, "c");
+    assert_eq!([pool.claim(1, 9), pool.sync(1, 9, vec![pool.end("a")])], ["a", "b"]);
+}
+
+#[test]
 fn a_handler_that_lingers_keeps_its_key_until_it_returns() {
     let mut pool = Pool::new(2);
     pool.add(&Spec { routing: Routing::Ordered, key: "k".into(), ..spec() }, "a b");

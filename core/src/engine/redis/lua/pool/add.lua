@@ -158,7 +158,7 @@ local function add_tasks(add, is_limited)
   return OK
 end
 
-local function settle(before, is_dropped)
+function machine.settle(before, is_dropped)
   local state, all = before.state, 'f' .. name(before.id)
   local stays = state == DEAD and not is_dropped
   local entries = range(stays and all .. '\0' or all, PAGE)

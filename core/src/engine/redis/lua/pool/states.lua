@@ -131,6 +131,7 @@ local function finish(task, state, cause)
   if task.deadline > 0 then remove('z' .. number(task.deadline) .. 'E' .. task.id, 'z') end
   task.cause = cause
   set_state(task, state, stamp())
+  if state == DONE and task.holds_key == 1 and task.has_followers == 1 then machine.settle(task, false) end
   release_key(task)
   if task.spec.routing == RESIDENT then delete_listed(resident_of(task.spec)) end
   if state == DEAD then

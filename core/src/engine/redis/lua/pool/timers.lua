@@ -21,7 +21,7 @@ local function fire(timer, subject)
     end
   elseif timer == 'F' then
     local task = task_by(subject)
-    if task and ENDED[task.state] and not settle(task, false) then return set_timer(now, timer .. subject) or PAGE end
+    if task and ENDED[task.state] and not machine.settle(task, false) then return set_timer(now, timer .. subject) or PAGE end
   elseif timer == 'L' then
     include(freed, subject)
   elseif timer == 'N' then
@@ -89,7 +89,7 @@ local function trim_oldest(prefixes, counter, count, age, sweeps)
     local task = listed_task(prefix, entry, id)
     if not task then
       header[counter] = max(0, header[counter] - 1)
-    elseif task.has_followers == 1 and not settle(task, true) then
+    elseif task.has_followers == 1 and not machine.settle(task, true) then
       break
     else
       remove_task(task)
