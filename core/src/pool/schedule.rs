@@ -217,7 +217,7 @@ impl Pool {
             let declared = self.shared.apply(Command::Declare(schedule.declare(version))).await;
             declared.map(drop).map_err(|error| match error.kind() {
                 ErrorKind::Conflict => {
-                    Error::conflict(format!("the schedule {name:?} has a newer version than {version}, and stays as it is: to change it, declare it with a higher one"))
+                    Error::conflict(format!("the schedule {:?} has a newer version than {version}, and stays as it is: to change it, declare it with a higher one", schedule.name))
                 }
                 _ => error,
             })

@@ -8,9 +8,9 @@ use std::time::Duration;
 use super::runner::{Runner, State};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::backoff::doubled;
-use crate::model::pool::NEVER;
 use crate::model::pool::command::{Command, Reply, Sync};
 use crate::model::pool::records::SUSPECTS;
+use crate::model::pool::{NEVER, keys};
 use crate::pool::shared::accepted;
 use crate::time::{self, Instant};
 
@@ -108,12 +108,28 @@ impl Runner {
         }
     }
 
-    async fn wait(&self, until: Option<Instant>) {
+    async fn wait(self: &Arc<Self>, until: Option<Instant>) {
         let Some(until) = until else { return self.wake.notified().await };
         tokio::select! {
             biased;
             () = self.wake.notified() => {}
-            () = time::sleep_until(until) => self.state.lock().must_sync = true,
+            () = time::sleep_until(until) => {
+                let state = &mut *self.state.lock();
+                if state.standby.take_if(|standby| *standby == until).is_some() {
+                    self.tasks.spawn(self.clone().step_in());
+                } else {
+                    state.must_sync = true;
+                }
+            }
+        }
+    }
+
+    /// Syncs if a task is still ready when its standby is over. Nearly always none is, and to look costs far less than a sync.
+    async fn step_in(self: Arc<Self>) {
+        let turns = keys::turns(&keys::group_lane(&self.options.group));
+        let first = self.pool.shared.read(|| self.link.range(&turns, &turns, 1)).await;
+        if !first.is_ok_and(|entries| entries.is_empty()) {
+            self.sync_now();
         }
     }
 
