@@ -133,7 +133,7 @@ def test_the_job_works_from_a_child(start, shop, pool):
 def test_residents_leave_the_children_to_tasks_and_their_own_end_with_them(start, pool):
     start("--processes", "1")
     resident = pool.dispatch("spins", "spins", False)
-    pool.dispatch("sums", "sum", 10)
+    assert pool.dispatch("sums", "sum", 10).next_progress("") == "waiting"
     assert (pool.ask("sum", 1, 30), pool.enqueue("does", ["6 * 7"]).result(timeout=30)) == (11, 42)
     spinning = pids(resident)
     resident.cancel()

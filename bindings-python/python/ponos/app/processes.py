@@ -148,7 +148,7 @@ class Processes:
 
 def _is_resident(job: Job[Any]) -> bool:
     try:
-        job._ask("job.kept")
+        _ = job.kept  # which a task does not have
     except InvalidError:
         return False
     return True
