@@ -109,7 +109,8 @@ def load(version: int) -> Keys:
 
 def save(keys: Keys, path: Path) -> None:
     lines = (f"{json.dumps(key)}: {json.dumps(value)}" for key, value in keys.items())
-    path.write_text("{\n" + ",\n".join(lines) + "\n}\n")
+    # The stored errors of tasks have tracebacks, which name this folder.
+    path.write_text(("{\n" + ",\n".join(lines) + "\n}\n").replace(f"{HERE}/", ""))
 
 
 if __name__ == "__main__":

@@ -190,6 +190,19 @@ async fn defaults_of_a_kind_apply_where_a_task_has_no_option_of_its_own() -> Res
     pool.enqueue_with("k", "2000", TaskOptions::default().time_limit(MINUTE)).await?.result().await.map(drop)
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_handler_that_keeps_the_time_itself_fails_by_its_time_limit() -> Result<()> {
+    let pool = Ponos::open("memory://own-timer").await?.pool("p").await?;
+    let keeps_time = async |job: Job| {
+        sleep(job.time_left().unwrap_or_default().saturating_sub(Duration::from_millis(2))).await;
+        Err::<(), _>("cancelled")
+    };
+    let _worker = pool.work(Handlers::new().on("k", keeps_time)).await?;
+    let task = pool.enqueue_with("k", "", TaskOptions::default().time_limit(SECOND).retries(0)).await?;
+    assert!(task.result().await.is_err_and(|error| error.message().contains("time limit")));
+    Ok(())
+}
+
 #[tokio::test]
 async fn middleware_carries_a_header_from_the_caller_to_the_handler() {
     everywhere(async |url| {

@@ -4,6 +4,7 @@ use std::future::{pending, poll_fn};
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
+use std::time::Duration;
 
 use tracing::Instrument;
 
@@ -21,6 +22,9 @@ use crate::pool::reads::unreadable;
 use crate::rt::span;
 use crate::time;
 use crate::time::settable::Busy;
+
+/// How much the timers of two languages may differ.
+const EARLY: Duration = Duration::from_millis(3);
 
 impl Runner {
     /// Begins the run of a task that the engine has handed over.
@@ -139,6 +143,10 @@ impl Runner {
                 Err(error) => Outcome::GiveUp(error.message().to_owned()),
             },
             Ok(Ok(done)) => done.outcome(),
+            // A handler that keeps the time itself, as a context of Go does, may fail just before the timer here.
+            Ok(Err(_)) if run.deadline.is_some_and(|deadline| deadline <= time::now() + EARLY) => {
+                run.time_out()
+            }
             // Its error is the answer to its cancellation.
             Ok(Err(error)) if run.cancellation().level() == Some(CancelLevel::Cancelled) => {
                 Outcome::Failed(error)

@@ -178,7 +178,7 @@ impl Run {
         }
     }
 
-    fn time_out(&self) -> Outcome {
+    pub(super) fn time_out(&self) -> Outcome {
         self.tell(CancelLevel::Deadline);
         let limit = Duration::from_millis(self.options.time_limit.unwrap_or_default());
         let (id, kind) = (self.task.id.as_str(), self.task.spec.kind.as_str());
