@@ -1,4 +1,4 @@
-//! What pools are to reach when tasks take time, beside the task queue of the same language.
+//! Benchmark goals for tasks that take time, relative to BullMQ in Node and asynq in Go.
 
 use super::{Bar, RATE, at_most, bar};
 
@@ -9,7 +9,7 @@ const NODE: Pair = ("ponos node", "bullmq");
 const GO: Pair = ("ponos go", "asynq");
 const BACKLOG: &str = "backlog durations=\"heavy\" workers=4";
 
-/// At most so many times the peer's figure.
+/// A goal with an upper bound on the ratio to the peer's figure.
 const fn near(what: &'static str, pair: Pair, label: &'static str, figure: &'static str, wanted: f64) -> Bar {
     bar(what, (pair.0, label, figure), (pair.1, label, figure), wanted, false).shown()
 }

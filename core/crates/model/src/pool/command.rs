@@ -1,4 +1,4 @@
-//! What clients ask of the machine, what it replies, and what it announces.
+//! The commands, replies and notices of the state machine.
 //!
 //! Every command can be sent again if its reply was lost: an id, a fence, a number or a token makes it count once.
 

@@ -1,6 +1,6 @@
 //! A worker's lease, and the failure detector by which it judges other workers.
 //!
-//! Guarantees: a worker stops before anybody evicts it. It counts its lease from when it *sent* the last heartbeat that was
+//! Guarantees: a worker stops before its eviction. It counts its lease from when it *sent* the last heartbeat that was
 //! confirmed, and acts for 85 % of it. Others count from when they saw that heartbeat, which is later, and wait for 95 %. Time in
 //! which the observer could not see does not count: after an outage of the engine, every worker has a whole lease again.
 //!
@@ -14,7 +14,7 @@ use super::WorkerId;
 /// How often a worker renews, in milliseconds, unless its lease is short.
 const RENEWAL: u64 = 1_000;
 
-/// In a pool with so many workers, each looks at the others only after every second renewal: one of them looks soon enough.
+/// The pool size from which a worker checks heartbeats only after every second renewal: one of the workers checks soon enough.
 const MANY: usize = 6;
 
 /// A worker's own lease, and what it has seen of the heartbeats of others.
@@ -37,7 +37,7 @@ pub struct Lease {
 }
 
 impl Lease {
-    /// A worker that has not joined yet, in a pool with leases of so many milliseconds.
+    /// The state of a worker before it joins. The length of the lease is in milliseconds.
     #[must_use]
     pub fn new(lease: u64) -> Self {
         let watch = Watch::default();

@@ -55,7 +55,7 @@ codes!(State {
 });
 
 impl State {
-    /// Whether it is final, unless somebody resumes the task.
+    /// Whether it is a terminal state. Only a dead letter can leave one, when it is resumed.
     #[must_use]
     pub const fn has_ended(self) -> bool {
         matches!(self, Self::Done | Self::Cancelled | Self::Dead)

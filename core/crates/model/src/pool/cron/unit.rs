@@ -1,4 +1,4 @@
-//! What each field of a cron expression counts: its numbers, and their names.
+//! The range of each field of a cron expression, and the names of its values.
 
 const MONTHS: [&str; 12] = [
     "january",

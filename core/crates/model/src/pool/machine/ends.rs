@@ -1,4 +1,4 @@
-//! How runs end, and how users cancel and resume tasks.
+//! Completion, cancellation and resumption of tasks.
 
 use super::super::command::{End, Ending, Resume, Write};
 use super::super::keys::{self, Fields, part};
