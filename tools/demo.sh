@@ -39,6 +39,13 @@ finish() {
 }
 trap finish EXIT
 
+# fail NAME WHY: ends the demo with the last lines of a process.
+fail() {
+    echo "demo: $1 $2" >&2
+    if [ -f "$logs/$1" ]; then tail -n 25 "$logs/$1" >&2; fi
+    exit 1
+}
+
 source_of() {
     case $1 in
     rust) echo examples/rust/Cargo.toml ;;
@@ -134,17 +141,13 @@ joined() {
         if grep -qs joins "$logs/$name"; then return; fi
         sleep 0.05
     done
-    echo "demo: $name does not join; $logs/$name says why" >&2
-    exit 1
+    fail "$name" "does not join"
 }
 
 # Kills one that is at work, without a warning.
 kill_at_work() {
     local name=$1
-    if ! kill -9 "${running[$name]}"; then
-        echo "demo: $name had ended before it could be killed; see $logs/$name" >&2
-        exit 1
-    fi
+    kill -9 "${running[$name]}" || fail "$name" "had ended before it could be killed"
     wait "${running[$name]}" 2>/dev/null || true
     unset "running[$name]"
     echo "$name is killed in the middle of its work" | tee -a "$logs/$name"
@@ -156,13 +159,12 @@ ended() {
     for _ in $(seq $((seconds * 20))); do
         if ! kill -0 "$pid" 2>/dev/null; then
             unset "running[$name]"
-            wait "$pid"
+            wait "$pid" || fail "$name" "has failed"
             return
         fi
         sleep 0.05
     done
-    echo "demo: $name does not end" >&2
-    return 1
+    fail "$name" "does not end"
 }
 
 all_languages() {

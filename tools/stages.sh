@@ -5,12 +5,13 @@
 #   beside "name" program args…  starts it beside the stages that follow, in the time that they leave
 #   await                        waits for what was started so, and counts it
 #   skip "name" "why"            says that a stage cannot run, because one before it has failed
-#   tally                        the last command: prints the times and the counts, and fails if a stage failed
+#   tally                        the last command: prints the end of each failed stage, the times and the counts; it fails if a stage failed
 #
 # If ONLY is set, only the stages run whose names match this regular expression.
 
 stages_passed=0
 stages_failed=()
+failed_logs=()
 stages_skipped=0
 stage_status=0
 stage_times=()
@@ -24,24 +25,26 @@ trap 'kill "${beside_pids[@]}" 2>/dev/null || true; rm -rf "$beside_logs"' EXIT
 is_wanted() { [[ $1 =~ ${ONLY:-.} ]]; }
 
 stage() {
-    local name=$1 from=$SECONDS
+    local name=$1 from=$SECONDS log=$beside_logs/stage-${#stage_times[@]} copy
     shift
     stage_status=0
     is_wanted "$name" || return 0
     printf '\n=== %s\n' "$name"
     # Not inside an `if` or `||`: that would switch errexit off for a command that is a shell function.
+    exec {copy}> >(tee "$log")
     set +e
     (
         set -e
         unset ONLY # a script that this stage runs has stages of its own
         "$@"
-    )
+    ) >&"$copy" 2>&1
     stage_status=$?
     set -e
-    count "$name" $((SECONDS - from))
+    exec {copy}>&-
+    count "$name" $((SECONDS - from)) "$log"
 }
 
-# count NAME SECONDS: a stage has ended with $stage_status.
+# count NAME SECONDS LOG: a stage has ended with $stage_status.
 count() {
     stage_times+=("$(printf '%5d s  %s' "$2" "$1")")
     if [ "$stage_status" -eq 0 ]; then
@@ -49,6 +52,7 @@ count() {
         printf '=== %s: ok in %d s\n' "$1" "$2"
     else
         stages_failed+=("$1")
+        failed_logs+=("$3")
         printf '=== %s: FAILED (status %d) after %d s\n' "$1" "$stage_status" "$2"
     fi
 }
@@ -72,7 +76,7 @@ await() {
         wait "${beside_pids[each]}" || stage_status=$?
         cat "$log"
         # It has written its last line when it ended.
-        count "${beside_names[each]}" $(($(date -r "$log" +%s) - $(cat "$log.start")))
+        count "${beside_names[each]}" $(($(date -r "$log" +%s) - $(cat "$log.start"))) "$log"
     done
     beside_pids=()
 }
@@ -83,6 +87,12 @@ skip() {
 }
 
 tally() {
+    local each
+    # Those who see only the end of a long log must find the cause there.
+    for each in "${!stages_failed[@]}"; do
+        printf '\n=== the last lines of %s\n' "${stages_failed[each]}"
+        tail -n 40 "${failed_logs[each]}"
+    done
     printf '\n'
     printf '%s\n' "${stage_times[@]}"
     printf '%5d s  in all' "$SECONDS"

@@ -56,7 +56,7 @@ async function count(url) {
     for await (const event of sink) {
       if (event.kind === "deleted") break; // which closes the sink for all workers
       if (event.kind === "gap") throw new Error(`${event.count} flights are missing`);
-      counted += await countOne(event, totals);
+      if (await countOne(event, totals)) counted += 1;
     }
   };
   await Promise.all(Array.from({ length: WORKERS }, work));
@@ -66,7 +66,7 @@ async function count(url) {
 
 /**
  * Adds a flight to the totals in one step with its acknowledgement, so that it is counted once, whatever happens to the
- * consumer; how many are counted by us.
+ * consumer; whether it is counted by us.
  */
 async function countOne(event, totals) {
   const { origin, delay } = event.value;
@@ -74,10 +74,12 @@ async function countOne(event, totals) {
   if (delay >= LATE) txn.incr(`${origin}/late`);
   try {
     await event.ackWith(new Step().map(txn));
-    return 1;
+    return true;
   } catch (error) {
     // We were silent for too long, and another consumer has it.
-    if (error instanceof PonosError && error.code === "PONOS_FENCED") return 0;
+    if (error instanceof PonosError && error.code === "PONOS_FENCED") return false;
+    // A timeout, say. If the step was not done, the flight is delivered again.
+    if (error instanceof PonosError && error.maybeApplied) return false;
     throw error;
   }
 }

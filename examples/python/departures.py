@@ -68,8 +68,8 @@ async def count(url: str) -> None:
                 await sink.close()  # the other workers are at the end with it
             elif event.kind == "gap":
                 raise RuntimeError(f"flights are missing: {event}")
-            else:
-                counted += await count_one(event, totals)
+            elif await count_one(event, totals):
+                counted += 1
 
     await asyncio.gather(*(work() for _ in range(WORKERS)))
     print(f"a consumer ends: it has counted {counted} flights", flush=True)
@@ -87,6 +87,10 @@ async def count_one(event: "ponos.Delivery[Flight]", totals: "ponos.Map[int]") -
         await event.ack_with(ponos.Step().map(txn))
     except ponos.FencedError:
         return False  # we were silent for too long, and another consumer has it
+    except ponos.PonosError as error:
+        if error.maybe_applied:
+            return False  # a timeout, say; if the step was not done, the flight is delivered again
+        raise
     return True
 
 

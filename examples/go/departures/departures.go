@@ -105,6 +105,9 @@ func count(ctx context.Context) error {
 			if errors.Is(err, ponos.ErrFenced) {
 				continue // we were silent for too long, and another consumer has it
 			}
+			if failure := (*ponos.Error)(nil); errors.As(err, &failure) && failure.MaybeApplied {
+				continue // a timeout, say; if the step was not done, the flight is delivered again
+			}
 			if err != nil {
 				return err
 			}

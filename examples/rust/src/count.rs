@@ -51,6 +51,8 @@ async fn count(event: &Delivery, totals: &Map) -> Result<bool> {
     match event.ack_with(txn).await {
         // Who was silent for too long has lost the flight to another consumer.
         Err(error) if error.kind() == ErrorKind::Fenced => Ok(false),
+        // A timeout, say. If the step was not done, the flight is delivered again.
+        Err(error) if error.maybe_applied() => Ok(false),
         counted => counted.map(|()| true),
     }
 }
