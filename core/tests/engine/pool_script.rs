@@ -27,6 +27,10 @@ impl Script {
         let (_, text) =
             ponos::engine::redis::scripts().into_iter().find(|(name, _)| *name == "APPLY_POOL").unwrap();
         let text = text.replace("'PUBLISH',", "'RPUSH', 'notices',");
+        let text = text.replace(
+            "if is_read and replies then",
+            "if is_read and replies and call('HINCRBY', 'fast', kind, 1) then",
+        );
         Self { hash: redis::cmd("SCRIPT").arg("LOAD").arg(text).query(&mut connection).unwrap(), connection }
     }
 
@@ -94,15 +98,30 @@ fn setting(name: &str, default: u64) -> u64 {
 
 #[test]
 fn the_script_of_pools_replies_and_stores_as_the_machine_does() {
+    compare(Traffic::step);
+}
+
+#[test]
+fn the_fast_path_of_the_script_replies_and_stores_as_the_machine_does() {
+    let (adds, syncs) = compare(Traffic::plain_step);
+    assert!(
+        adds > 100 && syncs > 100,
+        "of 1,000 steps, only {adds} adds and {syncs} syncs took the fast path"
+    );
+}
+
+/// Returns how many adds and syncs of a seed took the fast path, on average.
+fn compare(next_step: fn(&mut Traffic) -> Vec<Command>) -> (u64, u64) {
     let server = RedisServer::start();
     let mut script = Script::load(&server);
     // To read the whole store is slow. After a failure, compare it at each step to find the first difference.
     let interval = setting("PONOS_COMPARE_EVERY", 100);
-    for seed in setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 12) {
+    let (seeds, mut fast) = (setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 12), (0, 0));
+    for seed in seeds.clone() {
         let _ = server.command(&["FLUSHALL"]);
         let mut traffic = Traffic::new(seed);
         for step in 1..=1_000 {
-            let commands = traffic.step();
+            let commands = next_step(&mut traffic);
             let place = || format!("seed {seed}, step {step}: {commands:?}");
             let applied =
                 machine::apply(&mut traffic.store, traffic.now, &commands.iter().collect::<Vec<_>>());
@@ -126,5 +145,9 @@ fn the_script_of_pools_replies_and_stores_as_the_machine_does() {
                 );
             }
         }
+        let (adds, syncs): (Option<u64>, Option<u64>) =
+            redis::cmd("HMGET").arg("fast").arg(2).arg(3).query(&mut script.connection).unwrap();
+        fast = (fast.0 + adds.unwrap_or(0), fast.1 + syncs.unwrap_or(0));
     }
+    (fast.0 / (seeds.end - seeds.start), fast.1 / (seeds.end - seeds.start))
 }

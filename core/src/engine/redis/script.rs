@@ -93,9 +93,18 @@ fn step() -> String {
     streams(groups) + "function kinds.map" + &whole(rest).replace("--POOL\n", &pool())
 }
 
-/// The machine of pools. A file that exports no local names becomes a function, which `machine.lua` calls when it is needed. Lua
-/// allows only 200 local names, and each call of a script pays for all functions that it defines.
+/// The fast path of pools, then their whole machine. Each call of a script pays for all functions that it defines, and Lua allows only
+/// 200 local names. So a file of the machine that exports no local names becomes a function, which `machine.lua` calls when it is needed.
 fn pool() -> String {
+    let fast_path = [
+        include_str!("lua/pool/prelude.lua"),
+        "do\n",
+        include_str!("lua/pool/fast/plan.lua"),
+        include_str!("lua/pool/fast/add.lua"),
+        include_str!("lua/pool/fast/sync.lua"),
+        include_str!("lua/pool/fast/apply.lua"),
+        "end\n",
+    ];
     let shared = [
         include_str!("lua/pool/store.lua"),
         include_str!("lua/pool/records.lua"),
@@ -112,7 +121,7 @@ fn pool() -> String {
         include_str!("lua/pool/schedules.lua"),
         include_str!("lua/pool/import.lua"),
     ];
-    let (shared, files) = (shared.concat(), files.join("end, function()\n"));
+    let (shared, files) = (fast_path.concat() + &shared.concat(), files.join("end, function()\n"));
     format!("{shared}local files = {{ function()\n{files}end }}\n{}", include_str!("lua/pool/machine.lua"))
 }
 

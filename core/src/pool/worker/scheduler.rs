@@ -24,7 +24,7 @@ const SECOND_IN_LINE: Duration = Duration::from_millis(350);
 const SWEEP: u64 = 1_000;
 
 /// The most ends in one call, and about the most bytes.
-const ENDS: (usize, usize) = (64, 1 << 20);
+const ENDS: (usize, usize) = (24, 1 << 20);
 
 /// What the scheduler does next.
 enum Next {
@@ -33,11 +33,13 @@ enum Next {
     Leave,
 }
 
+/// How long to wait after so many calls in a row have failed.
+pub(super) fn backoff(failures: u32) -> Duration {
+    time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures)))
+}
+
 async fn pause(failures: u32) {
-    time::sleep_awake(
-        time::awake() + time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures))),
-    )
-    .await;
+    time::sleep_awake(time::awake() + backoff(failures)).await;
 }
 
 impl Runner {

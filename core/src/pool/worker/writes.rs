@@ -1,15 +1,14 @@
 //! The writes of a handler. Each is repeated until the engine has answered, or the run is over.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use tokio::sync::oneshot;
 
 use super::job::Job;
 use super::run::{Control, Run};
 use super::runner::Runner;
+use super::scheduler::backoff;
 use crate::error::{ErrorKind, Result};
-use crate::model::backoff::doubled;
 use crate::model::pool::command::{Command, Reply};
 use crate::model::pool::keys::{self, Fields, part};
 use crate::model::pool::records::{Inbox, State};
@@ -17,9 +16,6 @@ use crate::model::pool::wire::Wire;
 use crate::pool::shared::{accepted, fenced};
 use crate::step::{Companion, StepBuilder};
 use crate::time;
-
-/// The first and the longest pause between two attempts, in milliseconds.
-const BACKOFF: (u64, u64) = (20, 1_000);
 
 impl Job {
     /// Applies a command, together with a step if there is one. `settle` learns whether it was applied. All this also happens if
@@ -85,10 +81,7 @@ impl Runner {
                 Err(error) if matches!(error.kind(), ErrorKind::Invalid | ErrorKind::Closed) => {
                     return Err(error);
                 }
-                _ => {
-                    time::sleep(time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures))))
-                        .await;
-                }
+                _ => time::sleep(backoff(failures)).await,
             }
         }
         Err(fenced().with_maybe_applied(failures > 0))

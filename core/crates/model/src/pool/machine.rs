@@ -28,7 +28,7 @@ use super::wire::Wire;
 use super::{FORMAT, NEVER};
 
 /// How many entries a step handles of a list that may be long.
-const PAGE: usize = 64;
+const PAGE: usize = 24;
 
 /// How many times a step may look at a class or hold a queue.
 const EFFORT: i64 = 512;

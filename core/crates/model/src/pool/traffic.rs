@@ -1,5 +1,7 @@
 //! Random commands for tests of the machine and of its copies. Most of them fit the state of the pool, and some do not.
 
+mod plain;
+
 use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
 
@@ -235,7 +237,7 @@ impl Traffic {
         let stamp = self.record::<Header>(keys::HEADER).map_or(0, |header| header.stamp);
         let mut ends = Vec::new();
         for entry in self.entries(&keys::claims(worker)) {
-            if !self.one_in(3) && ends.len() < 64 {
+            if !self.one_in(3) && ends.len() < 36 {
                 let claim = self.claim_of(keys::task_of(&entry).and_then(|id| self.task(id)).as_ref());
                 ends.push(self.end(claim));
             }

@@ -16,7 +16,7 @@ pub(super) const CHORE: u64 = 1_000;
 const TIMED: [State; 3] = [State::Delayed, State::Retrying, State::Open];
 
 /// How many tasks that have ended a sync deletes. It is more than a sync ends.
-const TRIMMED: usize = 80;
+const TRIMMED: usize = 30;
 
 impl Machine<'_> {
     pub(super) fn run_timers(&mut self) {
@@ -80,7 +80,7 @@ impl Machine<'_> {
             Timer::Reroute => self.reroute(),
             Timer::Worker => self.reclaim(keys::split(b"", subject).0, subject.get(8) == Some(&1)),
         }
-        if matches!(timer, Timer::Garbage | Timer::Reroute | Timer::Worker) { PAGE / 2 } else { 1 }
+        if matches!(timer, Timer::Garbage | Timer::Reroute | Timer::Worker) { PAGE } else { 1 }
     }
 
     /// Moves some keyed tasks that are ready to the workers that have their keys now.

@@ -1,6 +1,4 @@
 -- The twin of `apply` in model/pool/machine.rs. The other files of this folder are in front of it, in one script.
---
--- ARGV: the channel of all workers, the time, then the encoded commands. Returns their encoded replies.
 
 -- A command or a function that is missing is in one of the files that have not run yet.
 local lazy = {

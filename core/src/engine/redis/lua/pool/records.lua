@@ -1,17 +1,17 @@
 -- The keys and records of model/pool/keys.rs and records.rs. Flags are 0 or 1, and the id of a worker is its eight bytes.
 -- Tasks, queues and accounts are decoded once, and encoded when the step ends.
 
-local NEVER, FORMAT, PAGE, NOBODY = 2 ^ 51, 3, 64, '\0\0\0\0\0\0\0\0'
-local NEW, BLOCKED, DELAYED, RETRYING, IN_LINE, HELD, READY = byte('nbdylkr', 1, -1)
-local RUNNING, OPEN, PARKED, DONE, CANCELLED, DEAD = byte('uapocx', 1, -1)
+local NEVER, PAGE = 2 ^ 51, 24
+local NEW, BLOCKED, DELAYED, RETRYING, IN_LINE, HELD = byte('nbdylk', 1, -1)
+local OPEN, PARKED, CANCELLED, DEAD = byte('apcx', 1, -1)
 local WAITS = { [BLOCKED] = 1, [DELAYED] = 1, [RETRYING] = 1, [IN_LINE] = 1, [HELD] = 1, [READY] = 1, [PARKED] = 1 }
 local RUNS, ENDED = { [RUNNING] = 1, [OPEN] = 1 }, { [DONE] = true, [CANCELLED] = true, [DEAD] = true }
 local FAILED, CRASHED, EXPIRED, PREDECESSOR = 0, 1, 2, 3
 local SHARED, ORDERED, KEYED, RESIDENT = 0, 1, 2, 3
-local SUSPECTS, RESIDENTS, CLAIMS = 16, 200, 64
+local SUSPECTS, RESIDENTS = 16, 200
 local OK, FENCED, CONFLICT, NOT_FOUND, DAMAGED = '\0', '\5', '\6', '\7', '\10\0'
 
-local now, header = tonumber(ARGV[2]), { format = 0 }
+local header = { format = 0 }
 -- The functions that more than one file calls.
 local machine = {}
 

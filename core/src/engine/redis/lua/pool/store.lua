@@ -1,12 +1,6 @@
 -- The store of a pool: `Store` of model/pool/store.rs, with a cache.
 --
--- KEYS: the tables of records, accounts, limits and routes, the index, the heartbeats. Writes are collected and sent together,
--- so a batch of tasks costs about as many commands as one task.
-
--- Each use of a global name costs a look-up.
-local call, pack, read, sub, byte = redis.call, struct.pack, struct.unpack, string.sub, string.byte
-local unpack, pcall, concat, min, max, floor = unpack, pcall, table.concat, math.min, math.max, math.floor
-local RECORDS, ACCOUNTS, LIMITS, ROUTES, INDEX, HEARTBEATS = KEYS[1], KEYS[2], KEYS[3], KEYS[4], KEYS[5], KEYS[6]
+-- Writes are collected and sent together, so a batch of tasks costs about as many commands as one task.
 
 -- A function takes only some thousand arguments.
 local function call_with(command, key, values)
@@ -53,7 +47,6 @@ end
 
 -- By the first letter of entries: those to add (true) or to remove (false), and the first entries of some prefixes.
 local edits, pages = {}, {}
-local LAST = '\255\255\255\255\255\255\255\255\255'
 
 local function flush_index(only)
   local adds, drops, count = {}, {}, 0

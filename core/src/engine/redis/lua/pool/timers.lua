@@ -30,11 +30,11 @@ local function fire(timer, subject)
   elseif timer == 'S' then
     machine.remind(subject)
   elseif timer == 'G' then
-    return collect(subject) or PAGE / 2
+    return collect(subject) or PAGE
   elseif timer == 'R' then
-    return machine.reroute() or PAGE / 2
+    return machine.reroute() or PAGE
   elseif timer == 'W' then
-    return machine.reclaim(sub(subject, 1, 8), byte(subject, 9) == 1) or PAGE / 2
+    return machine.reclaim(sub(subject, 1, 8), byte(subject, 9) == 1) or PAGE
   end
   return 1
 end
@@ -75,12 +75,12 @@ end
 
 -- `counter` is the field of the header that counts the tasks with these prefixes.
 local function trim_oldest(prefixes, counter, count, age, sweeps)
-  for _ = 1, 80 do
+  for _ = 1, TRIMMED do
     local surplus = header[counter] - count
     if surplus <= 0 and not sweeps then return NEVER end
     local prefix, oldest, id, entry
     for at = 1, #prefixes do
-      local time, found, listed = first(prefixes[at], surplus > 0 and min(surplus, 80) or nil)
+      local time, found, listed = first(prefixes[at], surplus > 0 and min(surplus, TRIMMED) or nil)
       if time and (not oldest or time < oldest) then prefix, oldest, id, entry = prefixes[at], time, found, listed end
     end
     if not oldest then return NEVER end

@@ -1,0 +1,78 @@
+//! Random commands of which most suit the fast path of the script, and some miss it by one detail.
+
+use bytes::Bytes;
+use smol_str::format_smolstr;
+
+use super::Traffic;
+use crate::hash;
+use crate::pool::command::{Add, Claim, Command, Ending, Sync};
+use crate::pool::records::{Member, Served, Spec};
+use crate::pool::store::Table;
+use crate::pool::wire::Wire;
+
+impl Traffic {
+    /// As [`Traffic::step`], but most tasks have no key and succeed, and limits do not last.
+    pub fn plain_step(&mut self) -> Vec<Command> {
+        if self.one_in(if self.steps < 20 { 2 } else { 15 }) {
+            return self.step();
+        }
+        self.now += self.pick(&[0, 0, 1, 7, 300]);
+        if let Some(limit) = self.store.tables[Table::Limits as usize].keys().next().cloned()
+            && self.one_in(4)
+        {
+            return vec![Command::Limit((limit.into(), Bytes::new()))];
+        }
+        match self.below(40) {
+            0 | 1 if self.store.heartbeats.len() < 5 => {
+                let kinds =
+                    (0..3).map(|kind| Served { kind: format_smolstr!("kind{kind}"), lowest: 0, highest: 2 });
+                let member = Member { kinds: kinds.collect(), ..self.member() };
+                vec![Command::Join((hash::mix(self.draws) | 2, member))]
+            }
+            0 | 1 => vec![self.route()],
+            2 => vec![Command::Cancel(self.id_in(b"r"))],
+            3 => vec![Command::Add(self.plain_add()); 2],
+            4..16 => (0..self.pick(&[1, 1, 3])).map(|_| Command::Add(self.plain_add())).collect(),
+            _ => vec![Command::Sync(self.plain_sync())],
+        }
+    }
+
+    fn plain_add(&mut self) -> Add {
+        let (other, spec, tenant) = (self.add(), self.spec(), self.name("t", 2));
+        let spec = Spec { kind: spec.kind, priority: spec.priority, crashes: 3, tenant, ..Spec::default() };
+        let count = if self.one_in(30) { 40 } else { self.pick(&[1, 1, 1, 3]) };
+        let tasks = (0..count).map(|_| (self.name("t.", 1 << 40), self.value())).collect();
+        let mut add = Add { spec: spec.encode(), tasks, ..Add::default() };
+        match self.below(50) {
+            0 => add.parent = Claim { id: self.id_in(b"u"), fence: 1 },
+            1 => add.due = self.now + self.below(2),
+            2 => add.deadline = self.now + 5_000,
+            3 => add.after = vec![self.id_in(b"ruo")],
+            4 => (add.last, add.last_spec) = (other.last, other.last_spec),
+            5 | 6 => (add.spec, add.tasks, add.until) = (other.spec, other.tasks, other.until),
+            // The alias of an imported task, if the pool has any.
+            7..10 => add.tasks[0].0 = self.name("t:t0.own", 20),
+            10 if self.seed == 0 => {
+                add.tasks.iter_mut().take(3).for_each(|task| task.1 = vec![b'v'; 600_000].into())
+            }
+            _ => {}
+        }
+        add
+    }
+
+    fn plain_sync(&mut self) -> Sync {
+        let mut sync = self.sync();
+        for end in &mut sync.ends {
+            if !self.one_in(40) {
+                end.claim.fence = self.task(end.claim.id.clone()).map_or(0, |task| task.head.fence);
+                (end.ending, end.lingers) = (self.pick(&[Ending::Done, Ending::Discard]), false);
+            }
+        }
+        match self.below(100) {
+            0 | 1 => sync.keep_done.count = self.entries(b"o").len().saturating_sub(30) as u64,
+            2 | 3 => sync.keep_dead.count = 0,
+            _ => {}
+        }
+        sync
+    }
+}

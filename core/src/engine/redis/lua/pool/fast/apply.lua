@@ -1,0 +1,84 @@
+-- The end of the fast path: if there is a plan, it is written and the script returns.
+
+local function count_tasks()
+  local names, moves = {}, {}
+  for _, shape in pairs(shapes) do
+    for side = 1, shape.added + shape.claimed + shape.ended > 0 and 2 or 0 do
+      local name = side == 1 and 't' .. shape.tenant or 'k' .. shape.kind
+      local move = moves[name]
+      if not move then
+        move = { added = 0, claimed = 0, ended = 0 }
+        names[#names + 1], moves[name] = name, move
+      end
+      move.added, move.claimed, move.ended = move.added + shape.added, move.claimed + shape.claimed, move.ended + shape.ended
+    end
+  end
+  local stored, kept, dropped = names[1] and call('HMGET', ACCOUNTS, unpack(names)), {}, {}
+  for at = 1, #names do
+    local move, value = moves[names[at]], stored[at]
+    local waiting, running, next = 0, 0, 0
+    if value and #value >= 24 then waiting, running, next = read('>I8I8I8', value) end
+    waiting, running = max(0, waiting + move.added - move.claimed), max(0, running - move.ended) + move.claimed
+    if waiting + running + next > 0 then
+      kept[#kept + 1], kept[#kept + 2] = names[at], pack('>I8I8I8', waiting, running, next)
+    else
+      dropped[#dropped + 1] = names[at]
+    end
+  end
+  if kept[1] then call('HSET', ACCOUNTS, unpack(kept)) end
+  if dropped[1] then call('HDEL', ACCOUNTS, unpack(dropped)) end
+end
+
+-- What `wake` needs of a worker's session, if the worker is idle and serves this kind.
+local function idle_session(worker, kind, version)
+  local records = call('HMGET', RECORDS, 'K' .. worker .. kind, 'w' .. worker)
+  local _, lowest, highest = read('>I2c0I4I4', records[1] or CLEAR)
+  if not records[1] or version < lowest or highest < version then return end
+  local last, draining, suspects, group, idle = read(SESSION, records[2])
+  if idle ~= '' then return pack(SESSION, last, draining, suspects, #group, group, 0, ''), idle end
+end
+
+-- See `wake_for` in workers.lua. `notified` keeps a worker from getting a notice twice.
+local function wake(class, notified)
+  local lane, _, kind, version = read('>I2c0BI2c0I4', class)
+  local prefix, found, from = pack('>c1I2c0', 'i', #lane - 1, sub(lane, 2)), 0, nil
+  repeat
+    local entries = range(prefix, '2', from)
+    for at = 1, #entries do
+      local worker = sub(entries[at], -8)
+      local is_read, busy, idle = pcall(idle_session, worker, kind, version)
+      if is_read and busy then
+        found = found + 1
+        if found == 1 then
+          call('ZREM', INDEX, idle)
+          set('w' .. worker, busy)
+          header.woken = stamp()
+        end
+        local notice = pack('Bc8', found, worker)
+        if not notified[notice] then
+          notified[notice] = true
+          redis.pcall('PUBLISH', ARGV[1] .. string.format('-%08x%08x', read('>I4I4', worker)), notice)
+        end
+        if found == 2 then return end
+      end
+    end
+    from = entries[2] and entries[2] .. '\0'
+  until not from
+end
+
+local kind = byte(ARGV[3])
+local is_read, replies = false, nil
+if kind == 2 or kind == 3 then is_read, replies = pcall(kind == 2 and plan_adds or plan_sync) end
+if is_read and replies then
+  if removes[1] then call('ZREM', INDEX, unpack(removes)) end
+  if adds[1] then call('ZADD', INDEX, unpack(adds)) end
+  count_tasks()
+  local notified = {}
+  for at = 1, #ready do wake(ready[at], notified) end
+  set('H', pack('>BBBI8I8I8I8I8I8I8c8c0', FORMAT, 0, header.has_aliases, header.stamp, header.due, header.members, header.routed,
+    header.woken, header.done, header.dead, header.timekeeper, header.rest))
+  call('HSET', RECORDS, unpack(sets))
+  if deletes[1] then call('HDEL', RECORDS, unpack(deletes)) end
+  if changes[1] then redis.pcall('PUBLISH', ARGV[1] .. 'e', concat(changes)) end
+  return replies
+end

@@ -1,0 +1,60 @@
+-- The fast path: adds and syncs of plain tasks, in a pool without limits. The whole machine takes several times as long for them,
+-- because each call of a script defines its functions anew, and because it decodes every field.
+--
+-- A plain task has no key, unique name, deadline, predecessor or follower, and has not failed.
+--
+-- A planner only reads. For any other case it returns nothing, and for a damaged record it may raise. The whole machine then applies
+-- the commands. Both must store and reply the same bytes: tests/engine/pool_script.rs checks that.
+
+local QUEUE, SESSION = '>I8I8I4B', '>I8BBI2c0I4c0'
+-- A head is read in two parts. The second is the same for all plain tasks of a kind, tenant and priority: its counters and flags are 0.
+local HEAD_START, CLEAR = '>BI8I8I8I8c8I8I4I4I4', '\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0'
+local HEAD = HEAD_START .. 'c0'
+
+-- The plan: records to set and to delete, entries to add and to remove, changes for callers, and the classes that have ready tasks.
+local sets, deletes, adds, removes, changes, ready = {}, {}, {}, {}, {}, {}
+-- By the second part of their heads, what tasks share, and how many of them are added, claimed and ended.
+local shapes, header = {}, nil
+
+local function range(prefix, limit, from)
+  return call('ZRANGEBYLEX', INDEX, '[' .. (from or prefix), '(' .. prefix .. LAST, 'LIMIT', '0', limit)
+end
+
+local function set(key, value)
+  local count = #sets
+  sets[count + 1], sets[count + 2] = key, value
+end
+
+local function insert(entry)
+  local count = #adds
+  adds[count + 1], adds[count + 2] = '0', entry
+end
+
+local function stamp()
+  local next = header.stamp + 1
+  if next < now * 1000 then next = now * 1000 end
+  header.stamp = next
+  return next
+end
+
+-- Returns whether the pool is open and has no limits.
+local function load_header(stored)
+  local format, migrating, has_aliases, last, due, members, routed, woken, done, dead, timekeeper, behind =
+    read('>BBBI8I8I8I8I8I8I8c8', stored)
+  header = {
+    has_aliases = has_aliases, stamp = last, due = due, members = members, routed = routed, woken = woken, done = done, dead = dead,
+    timekeeper = timekeeper, rest = sub(stored, behind),
+  }
+  return format == FORMAT and migrating == 0 and call('EXISTS', LIMITS) == 0
+end
+
+-- The shape of the tasks whose heads end with these bytes, if they are plain.
+local function new_shape(rest)
+  local counters, discards, flags, _, _, kind, version, tenant, priority, _, _, _, routing, _, _, _, hold, _, alias =
+    read('>c17Bc2I2c0c4I2c0c4I2c0BI4BBBI2c0I4I4BI2c0I2c0', rest)
+  if counters .. '\0' .. flags ~= CLEAR or routing + hold + #alias > 0 then return end
+  shapes[rest] = {
+    rest = rest, discards = discards, kind = kind, version = version, tenant = tenant, priority = priority, added = 0, claimed = 0, ended = 0,
+  }
+  return shapes[rest]
+end

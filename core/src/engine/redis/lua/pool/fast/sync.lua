@@ -1,0 +1,172 @@
+-- The fast path of a sync: it ends plain tasks that have succeeded, claims the next ones, and removes the oldest results.
+
+local function plan_ends(command, at, count, worker)
+  local ids, keys, starts = {}, {}, {}
+  for index = 1, count do
+    local id, _, ending, _, _, lingers, size, behind = read('>I2c0I8BI8I4BI4', command, at)
+    -- Only success, with a result that is kept (2) or discarded (3); and no shadow, whose id begins with a tilde.
+    if ending < 2 or ending > 3 or lingers == 1 or byte(id) == 126 then return end
+    ids[index], keys[index], starts[index], at = id, 'j' .. id, at + 2 + #id, behind + size
+  end
+  local heads, prefix = call('HMGET', RECORDS, unpack(keys)), 'u' .. worker
+  for index = 1, count do
+    local id, head = ids[index], heads[index]
+    local claim, ending, _, failures, _, result = read('>I8BI8I4BI4c0', command, starts[index])
+    local state, _, order, since, fence, holder, deadline, size, runs, _, behind = read(HEAD_START, head)
+    local rest = sub(head, behind)
+    local shape = shapes[rest] or new_shape(rest)
+    if not shape or state ~= RUNNING or fence ~= claim or holder ~= worker or deadline + shape.discards > 0 then return end
+    if ending == 3 then rest = sub(rest, 1, 17) .. '\1' .. sub(rest, 19) end
+    if ending == 2 and #result > 0 then set('b' .. id, result) else deletes[#deletes + 1] = 'b' .. id end
+    local time = stamp()
+    set(keys[index], pack(HEAD, DONE, time, order, since, fence, NOBODY, 0, size, runs, failures, rest))
+    insert(pack('>BI8c0', DONE, time, id))
+    removes[#removes + 1], changes[index] = pack('>c0I8c0', prefix, fence, id), pack('>BI2c0', 5, #id, id)
+    shape.ended = shape.ended + 1
+  end
+  header.done = header.done + count
+  return true
+end
+
+-- The ready queues that the worker serves, in the order of their classes. With many, a sync could run out of effort.
+local function served_queues(worker, group)
+  local entries, queues, keys = range(pack('>c1I2c1c0', 't', #group + 1, 'g', group), '17'), {}, {}
+  if entries[17] or range('t\0\9w' .. worker, '1')[1] then return end
+  if not entries[1] then return queues end
+  local all = {}
+  for at = 1, #entries do
+    local entry = entries[at]
+    local mode, kind, version, turn, behind = read('>BI2c0I4I8', entry, #group + 5)
+    local class, tenant = sub(entry, 2, behind - 9), sub(entry, behind)
+    if mode > 0 then return end
+    local key = pack('>c1c0I2c0', 'r', class, #tenant, tenant)
+    all[at] = { key = key, class = class, tenant = tenant, version = version, turn = turn, entry = entry, size = 0, taken = 0, page = false }
+    keys[2 * at - 1], keys[2 * at] = 'K' .. worker .. kind, key
+  end
+  local records = call('HMGET', RECORDS, unpack(keys))
+  for at = 1, #all do
+    local queue, served = all[at], records[2 * at - 1]
+    local _, lowest, highest = read('>I2c0I4I4', served or CLEAR)
+    if served and lowest <= queue.version and queue.version <= highest then
+      local size, turn, _, held = read(QUEUE, records[2 * at])
+      if size == 0 or held == 1 or turn ~= queue.turn then return end
+      queues[#queues + 1], queue.size = queue, size
+    end
+  end
+  return queues
+end
+
+-- The queue with the next task: of the tenant whose turn it is, the one whose first task has the lowest rank.
+local function next_queue(queues, room)
+  local first
+  for at = 1, #queues do
+    local queue = queues[at]
+    if queue.size > 0 and (not first or queue.turn < first.turn) then first = queue end
+  end
+  local best, lowest
+  for at = 1, first and #queues or 0 do
+    local queue = queues[at]
+    if queue.size > 0 and queue.tenant == first.tenant then
+      queue.page = queue.page or range(queue.key, min(room, CLAIMS + 1))
+      local rank = read('>I8', queue.page[queue.taken + 1], #queue.key + 1)
+      if not best or rank < lowest then best, lowest = queue, rank end
+    end
+  end
+  return best
+end
+
+-- Chooses the tasks to claim. Returns their ids and fences, and whether the worker must sync again for more.
+local function choose_tasks(queues, room)
+  local ids, fences, count = {}, {}, 0
+  local queue = room > 0 and next_queue(queues, room)
+  while queue and count < CLAIMS do
+    count, queue.taken, queue.size = count + 1, queue.taken + 1, queue.size - 1
+    local entry = queue.page[queue.taken]
+    ids[count], fences[count], removes[#removes + 1] = sub(entry, #queue.key + 9), stamp(), entry
+    for at = 1, #queues do
+      local each = queues[at]
+      if each.size > 0 and each.tenant == queue.tenant then each.turn = stamp() end
+    end
+    queue = count < room and next_queue(queues, room)
+  end
+  for at = 1, #queues do
+    local each = queues[at]
+    local entry = each.size > 0 and pack('>c1c0I8c0', 't', each.class, each.turn, each.tenant)
+    if entry ~= each.entry then
+      removes[#removes + 1] = each.entry
+      if entry then set(each.key, pack(QUEUE, each.size, each.turn, 0, 0)) else deletes[#deletes + 1] = each.key end
+      if entry then insert(entry) end
+    end
+    if entry and ready[#ready] ~= each.class then ready[#ready + 1] = each.class end
+  end
+  return ids, fences, queue
+end
+
+-- Returns the reply, with room for its first part.
+local function plan_starts(ids, fences, worker)
+  local out, keys, prefix, bytes = { '' }, {}, 'u' .. worker, 0
+  if not ids[1] then return out end
+  for at = 1, #ids do keys[at] = 'j' .. ids[at] end
+  local heads = call('HMGET', RECORDS, unpack(keys))
+  for at = 1, #ids do
+    local id, head, fence = ids[at], heads[at], fences[at]
+    local state, _, order, since, _, _, deadline, size, runs, failures, behind = read(HEAD_START, head)
+    local rest = sub(head, behind)
+    local shape = shapes[rest] or new_shape(rest)
+    if not shape or state ~= READY or deadline > 0 or bytes + size >= 1048576 then return end
+    head = pack(HEAD, RUNNING, now, order, since, fence, worker, 0, size, min(runs + 1, 4294967295), failures, rest)
+    set(keys[at], head)
+    insert(pack('>c0I8c0', prefix, fence, id))
+    heads[at], keys[at], bytes, shape.claimed = head, 'b' .. id, bytes + size, shape.claimed + 1
+  end
+  local bodies = call('HMGET', RECORDS, unpack(keys))
+  for at = 1, #ids do
+    local id, head, body = ids[at], heads[at], bodies[at] or ''
+    out[2 * at], out[2 * at + 1] = pack('>I2c0I4c0I4', #id, id, #head, head, #body), body
+  end
+  return out
+end
+
+local function plan_trim(count)
+  local entries, cancelled, keys = range('o', count), range('c', '1')[1], {}
+  if #entries < count or (cancelled and read('>I8', cancelled, 2) < read('>I8', entries[count], 2)) then return end
+  for at = 1, count do keys[at] = 'j' .. sub(entries[at], 10) end
+  local heads, deleted, removed = call('HMGET', RECORDS, unpack(keys)), #deletes, #removes
+  for at = 1, count do
+    local rest = sub(heads[at], 62)
+    if byte(heads[at]) ~= DONE or not (shapes[rest] or new_shape(rest)) then return end
+    deletes[deleted + 2 * at - 1], deletes[deleted + 2 * at], removes[removed + at] = keys[at], 'b' .. sub(keys[at], 2), entries[at]
+  end
+  header.done = header.done - count
+  return true
+end
+
+local function plan_sync()
+  local command = ARGV[3]
+  local worker, serial, confirmed, _, _, recovers, free, suspects, _, running, weight, sweeps, done_count, _, dead_count, _, ends, at =
+    read('>c8I8I8I8I8BI4BBI4I4BI8I8I8I8I4', command, 2)
+  local stored = not ARGV[4] and recovers + sweeps == 0 and call('HMGET', RECORDS, 'H', 'w' .. worker)
+  if not stored or not load_header(stored[1]) or header.due <= now or header.dead > dead_count then return end
+  local last, draining, last_suspects, group, idle = read(SESSION, stored[2])
+  local surplus = header.done + ends - done_count
+  if last < confirmed or serial <= last or draining == 1 or surplus >= TRIMMED or range('s' .. worker, '1')[1] then return end
+  local queues = served_queues(worker, group)
+  if not queues or (ends > 0 and not plan_ends(command, at, ends, worker)) then return end
+  local ids, fences, more = choose_tasks(queues, free)
+  local out = plan_starts(ids, fences, worker)
+  if not out or (surplus > 0 and not plan_trim(surplus)) then return end
+
+  if idle ~= '' then removes[#removes + 1], idle = idle, '' end
+  if #ids < free and not more then
+    local load = floor((running + #ids) * 1000 / max(weight, 1))
+    idle, last_suspects = pack('>c1I2c0I8I8c8', 'i', #group, group, load, stamp(), worker), suspects
+    insert(idle)
+  end
+  set('w' .. worker, pack(SESSION, serial, 0, last_suspects, #group, group, #idle, idle))
+  if header.timekeeper == NOBODY then header.timekeeper = worker end
+  out[1] = pack('>BI8I8I8I8I8I8I4BBBI4', 3, header.stamp, 0, header.due, header.members, header.routed, 0, 0,
+    header.timekeeper == worker and 1 or 0, 0, more and 1 or 0, #ids)
+  -- No signals, overdue tasks, schedules or tasks that were given up.
+  out[#out + 1] = sub(CLEAR, 1, 16)
+  return { concat(out) }
+end

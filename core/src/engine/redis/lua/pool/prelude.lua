@@ -1,0 +1,16 @@
+-- The names that the whole script of pools shares.
+--
+-- KEYS: the tables of records, accounts, limits and routes, the index, the heartbeats.
+-- ARGV: the channel of all workers, the time, then the encoded commands. The script returns their encoded replies.
+
+-- Each use of a global name costs a look-up.
+local call, pack, read, sub, byte = redis.call, struct.pack, struct.unpack, string.sub, string.byte
+local unpack, pcall, concat, min, max, floor = unpack, pcall, table.concat, math.min, math.max, math.floor
+local RECORDS, ACCOUNTS, LIMITS, ROUTES, INDEX, HEARTBEATS = KEYS[1], KEYS[2], KEYS[3], KEYS[4], KEYS[5], KEYS[6]
+local now = tonumber(ARGV[2])
+
+local FORMAT, NOBODY, READY, RUNNING, DONE = 3, '\0\0\0\0\0\0\0\0', byte('ruo', 1, -1)
+-- The most tasks that a sync claims, and that it removes.
+local CLAIMS, TRIMMED = 24, 30
+-- Sorts behind every entry of a prefix.
+local LAST = '\255\255\255\255\255\255\255\255\255'
