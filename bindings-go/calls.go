@@ -1183,10 +1183,17 @@ func (r *Ring) DeclareLost(ctx context.Context, peers []string) error {
 // takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes fail, and it
 // waits for those in flight.
 //
-// Errors: [ErrClosed] if it has left already.
-// Cost: as long as the others need to copy the keys of this peer.
+// Errors: [ErrClosed] if it has left already; [ErrTimeout] after "leave_timeout" of the URL (default 25 seconds): the
+// peer has ended then, as if it had died.
+// Cost: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that the ring can do
+// without.
 func (r *Ring) Leave(ctx context.Context) error {
 	return tell(ctx, r.handle, "ring.leave")
+}
+
+// Shutdown leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged.
+func (r *Ring) Shutdown(ctx context.Context) error {
+	return tell(ctx, r.handle, "ring.shutdown")
 }
 
 // Close ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A second
@@ -1915,14 +1922,14 @@ func OpenWith(ctx context.Context, url string, o OpenOptions) (*Client, error) {
 // Consul's), and "file:/etc/peers" for a file with an address in each line; they are looked up every two seconds. Then
 // "min_members" in the URL says how many peers begin the ring: more than half of all.
 //
-// The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret", "advertise",
-// "copies" (on how many peers each key is kept, default 3), "partitions", "id" (the name of this peer, if its address
-// can change), "zone", "weight", "timeout", "join_timeout", "max_value" and "max_memory" (about how many bytes the keys
-// of this peer may take before writes are refused). With "ca", "cert" and "key" (PEM files) connections are encrypted,
-// and each peer shows a certificate that the authority "ca" has signed.
+// The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret", "old_secret",
+// "advertise", "copies" (on how many peers each key is kept, default 3), "partitions", "id" (the name of this peer, if
+// its address can change), "zone", "weight", "timeout", "join_timeout", "leave_timeout", "max_value" and "max_memory"
+// (about how much the keys of this peer may take before writes are refused, such as "512MB"). With "ca", "cert" and
+// "key" (PEM files) connections are encrypted, and each peer shows a certificate that the authority "ca" has signed.
 //
-// Errors: [ErrInvalid] for a bad URL, or if the address is in use; [ErrUnavailable] if the peer is not in a ring after
-// 30 seconds: the message says who was not there.
+// Errors: [ErrInvalid] for a bad URL or file of peers, or if the address is in use; [ErrUnavailable] if the peer is not
+// in a ring after 30 seconds: the message says who was not there, or why it has refused.
 // Consistency: when this returns, the peer is a member and takes calls; it gets the keys that it has to keep later: see
 // Ready of its status.
 // Cost: a connection to and from each peer.

@@ -75,6 +75,8 @@ type JoinOptions struct {
 	Secret string
 	// Advertise: where others reach this peer, if it listens at "0.0.0.0".
 	Advertise string
+	// OldSecret: the secret that some peers still have, while the ring changes to Secret.
+	OldSecret string
 }
 
 func (o JoinOptions) record() *record {
@@ -82,6 +84,7 @@ func (o JoinOptions) record() *record {
 	given.add("peers", listed(o.Peers))
 	given.add("secret", unless(o.Secret, ""))
 	given.add("advertise", unless(o.Advertise, ""))
+	given.add("old_secret", unless(o.OldSecret, ""))
 	return given
 }
 

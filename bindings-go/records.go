@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "6393e72243daaf8a"
+var schema = "3acd47d9a8e34ed8"
 
 // StopReason says: why a handler should stop, mildest first.
 type StopReason string
@@ -597,7 +597,8 @@ func readRingEvent(a *answer) (r RingEvent) {
 type RingStatus struct {
 	// Members: the peers, by their addresses.
 	Members []MemberInfo
-	// Ready: whether this peer has all data that it should have. Wait for this before you stop the next peer.
+	// Ready: whether it is safe to stop the next peer: every member is there and has all data that it should have, and none
+	// is leaving.
 	Ready bool
 	// Keys: how many keys this peer keeps.
 	Keys int
@@ -621,6 +622,9 @@ type RingStatus struct {
 	// Lag: the longest delay of its work in the last minute or two, because the process was busy or stopped. From a second
 	// on, others may suspect it.
 	Lag time.Duration
+	// Serving: whether this peer serves calls: it hears most members, and has not left. It stays true during hand-overs, so
+	// use it for a readiness probe.
+	Serving bool
 }
 
 func readRingStatus(a *answer) (r RingStatus) {
@@ -639,6 +643,7 @@ func readRingStatus(a *answer) (r RingStatus) {
 	r.WaitingFor = all((*answer).text)(a)
 	r.Ignored = a.u64()
 	r.Lag = a.duration()
+	r.Serving = a.flag()
 	return r
 }
 

@@ -245,6 +245,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "ring.declare_lost", writes: false, local: false, begin: ring_declare_lost }
         }
         "ring.leave" => &Operation { name: "ring.leave", writes: false, local: false, begin: ring_leave },
+        "ring.shutdown" => {
+            &Operation { name: "ring.shutdown", writes: false, local: false, begin: ring_shutdown }
+        }
         "ring.close" => &Operation { name: "ring.close", writes: false, local: false, begin: ring_close },
         "store.get" => &Operation { name: "store.get", writes: false, local: false, begin: store_get },
         "store.entry" => &Operation { name: "store.entry", writes: false, local: false, begin: store_entry },
@@ -1124,6 +1127,11 @@ fn ring_leave(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.leave()))
 }
 
+fn ring_shutdown(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Ring = target(on)?;
+    Ok(waits(on.shutdown()))
+}
+
 fn ring_close(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Ring = target(on)?;
     Ok(waits(on.close()))
@@ -1783,13 +1791,14 @@ impl Options for api::IncrOptions {
 
 impl Options for api::JoinOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("peers", None), ("secret", None), ("advertise", None)];
+        &[("peers", None), ("secret", None), ("advertise", None), ("old_secret", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
             peers: args.option("peers")?,
             secret: args.option("secret")?,
             advertise: args.option("advertise")?,
+            old_secret: args.option("old_secret")?,
         })
     }
 }
@@ -2517,6 +2526,7 @@ impl From<ponos::ring::RingStatus> for Plain {
             Self::List(of.waiting_for.into_iter().map(Into::into).collect()),
             of.ignored.into(),
             of.lag.into(),
+            of.serving.into(),
         ])
     }
 }

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "6393e72243daaf8a";
+pub(crate) const SCHEMA: &str = "3acd47d9a8e34ed8";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -71,6 +71,7 @@ pub(crate) const NAMES: &[&str] = &[
     "min_version",
     "moves",
     "not_before",
+    "old_secret",
     "order",
     "ordered",
     "overlap",

@@ -32,3 +32,13 @@ test("the results of a command are reconciled by a function", async () => {
   });
   await ring.leave();
 });
+
+test("the end of `await using` hands the keys over", async () => {
+  const first = await joinRing("ring://127.0.0.1:0?copies=1&partitions=16");
+  await (await first.store("s", { codec: json() })).set("k", 1);
+  const second = await joinRing("ring://127.0.0.1:0", { peers: [first.address] });
+  await first[Symbol.asyncDispose]();
+  assert.equal((await second.status()).members.length, 1);
+  assert.equal(await (await second.store("s", { codec: json() })).get("k"), 1);
+  await second.close();
+});

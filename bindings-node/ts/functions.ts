@@ -47,14 +47,14 @@ export async function open(url: string | URL, options?: Options.OpenOptions): Pr
  * begin the ring: more than half of all.
  *
  * The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret",
- * "advertise", "copies" (on how many peers each key is kept, default 3), "partitions", "id" (the name of
- * this peer, if its address can change), "zone", "weight", "timeout", "join_timeout", "max_value" and
- * "max_memory" (about how many bytes the keys of this peer may take before writes are refused). With "ca",
- * "cert" and "key" (PEM files) connections are encrypted, and each peer shows a certificate that the
- * authority "ca" has signed.
+ * "old_secret", "advertise", "copies" (on how many peers each key is kept, default 3), "partitions", "id"
+ * (the name of this peer, if its address can change), "zone", "weight", "timeout", "join_timeout",
+ * "leave_timeout", "max_value" and "max_memory" (about how much the keys of this peer may take before writes
+ * are refused, such as "512MB"). With "ca", "cert" and "key" (PEM files) connections are encrypted, and each
+ * peer shows a certificate that the authority "ca" has signed.
  *
- * *Errors*: `invalid` for a bad URL, or if the address is in use; `unavailable` if the peer is not in a ring
- * after 30 seconds: the message says who was not there.
+ * *Errors*: `invalid` for a bad URL or file of peers, or if the address is in use; `unavailable` if the peer
+ * is not in a ring after 30 seconds: the message says who was not there, or why it has refused.
  * *Consistency*: when this returns, the peer is a member and takes calls; it gets the keys that it has to
  * keep later: see `ready` of its status.
  * *Cost*: a connection to and from each peer.

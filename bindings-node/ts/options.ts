@@ -56,6 +56,8 @@ export interface JoinOptions extends CallOptions {
   secret?: string | undefined;
   /** Where others reach this peer, if it listens at "0.0.0.0". */
   advertise?: string | undefined;
+  /** The secret that some peers still have, while the ring changes to `secret`. */
+  oldSecret?: string | undefined;
 }
 
 /** How a map is opened. */

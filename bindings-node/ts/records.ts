@@ -7,7 +7,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "6393e72243daaf8a";
+export const SCHEMA = "3acd47d9a8e34ed8";
 
 /**
  * Why a handler should stop, mildest first.
@@ -562,7 +562,10 @@ export const ringEvent = ([number, kind, address]: RingEventFields): RingEvent =
 export interface RingStatus {
   /** The peers, by their addresses. */
   readonly members: MemberInfo[];
-  /** Whether this peer has all data that it should have. Wait for this before you stop the next peer. */
+  /**
+   * Whether it is safe to stop the next peer: every member is there and has all data that it should have, and
+   * none is leaving.
+   */
   readonly ready: boolean;
   /** How many keys this peer keeps. */
   readonly keys: number;
@@ -593,6 +596,11 @@ export interface RingStatus {
    * second on, others may suspect it.
    */
   readonly lagMs: number;
+  /**
+   * Whether this peer serves calls: it hears most members, and has not left. It stays true during hand-overs,
+   * so use it for a readiness probe.
+   */
+  readonly serving: boolean;
 }
 
 /** @internal As it crosses the border. */
@@ -609,6 +617,7 @@ export type RingStatusFields = [
   waitingFor: string[],
   ignored: bigint,
   lagMs: bigint,
+  serving: boolean,
 ];
 
 /** @internal */
@@ -625,6 +634,7 @@ export const ringStatus = ([
   waitingFor,
   ignored,
   lagMs,
+  serving,
 ]: RingStatusFields): RingStatus =>
   data({
     members: members.map(memberInfo),
@@ -639,6 +649,7 @@ export const ringStatus = ([
     waitingFor,
     ignored: Number(ignored),
     lagMs: Number(lagMs) / 1e3,
+    serving,
   });
 
 /** The state of a schedule. */

@@ -116,11 +116,18 @@ export class Ring extends Opener {
    * ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and
    * writes fail, and it waits for those in flight.
    *
-   * *Errors*: `closed` if it has left already.
-   * *Cost*: as long as the others need to copy the keys of this peer.
+   * *Errors*: `closed` if it has left already; `timeout` after "leave_timeout" of the URL (default 25
+   * seconds): the peer has ended then, as if it had died.
+   * *Cost*: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that
+   * the ring can do without.
    */
   async leave(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "ring.leave", [], options);
+  }
+
+  /** Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged. */
+  async shutdown(options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "ring.shutdown", [], options);
   }
 
   /**
@@ -133,7 +140,7 @@ export class Ring extends Opener {
 
   /** Closes it: what `await using` calls. */
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.close();
+    await this.shutdown();
   }
 }
 

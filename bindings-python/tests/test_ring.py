@@ -43,3 +43,16 @@ def test_the_results_of_a_command_are_reconciled_by_a_function(run):
         await ring.leave()
 
     run(story())
+
+
+def test_the_end_of_a_block_hands_the_keys_over(run):
+    async def story():
+        async with ponos.join_ring("ring://127.0.0.1:0?copies=1&partitions=16") as first:
+            await (await first.store("s")).set("k", b"v")
+            second = await ponos.join_ring("ring://127.0.0.1:0", peers=[first.address])
+        assert [member.address for member in (await second.status()).members] == [second.address]
+        assert await (await second.store("s")).get("k") == b"v"
+        async with second:
+            await second.close()  # a peer that has ended has nothing to leave
+
+    run(story())

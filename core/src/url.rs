@@ -17,6 +17,8 @@ pub use options::OpenOptions;
 pub(crate) use options::add;
 #[cfg(feature = "ring")]
 pub use ring::RingUrl;
+#[cfg(feature = "ring")]
+pub(crate) use ring::{PeerUrl, is_address};
 
 /// What a URL says.
 #[derive(Clone, PartialEq, Eq)]

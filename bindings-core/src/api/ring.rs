@@ -23,14 +23,14 @@ use crate::args::{Needed, Sum, Value};
 /// for a file with an address in each line; they are looked up every two seconds. Then "min_members" in the URL says how many peers begin
 /// the ring: more than half of all.
 ///
-/// The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret", "advertise", "copies" (on how many
+/// The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret", "old_secret", "advertise", "copies" (on how many
 /// peers each key is kept, default 3), "partitions", "id" (the name of this peer, if its address can change),
-/// "zone", "weight", "timeout", "join_timeout", "max_value" and "max_memory" (about how
-/// many bytes the keys of this peer may take before writes are refused). With "ca", "cert" and "key" (PEM files) connections are encrypted,
+/// "zone", "weight", "timeout", "join_timeout", "leave_timeout", "max_value" and "max_memory" (about how
+/// much the keys of this peer may take before writes are refused, such as "512MB"). With "ca", "cert" and "key" (PEM files) connections are encrypted,
 /// and each peer shows a certificate that the authority "ca" has signed.
 ///
-/// *Errors*: `Invalid` for a bad URL, or if the address is in use; `Unavailable` if the peer is not in a ring after 30 seconds: the message
-/// says who was not there. *Consistency*: when this returns, the peer is a member and takes calls; it gets the keys that it has to keep
+/// *Errors*: `Invalid` for a bad URL or file of peers, or if the address is in use; `Unavailable` if the peer is not in a ring after 30 seconds: the message
+/// says who was not there, or why it has refused. *Consistency*: when this returns, the peer is a member and takes calls; it gets the keys that it has to keep
 /// later: see `ready` of its status. *Cost*: a connection to and from each peer.
 pub async fn join_ring(url: String, options: JoinOptions) -> Result<Ring> {
     ponos::ring::Ring::join_with(&url, options.core()).await.map(Ring)
@@ -45,12 +45,15 @@ pub struct JoinOptions {
     pub secret: Option<String>,
     /// Where others reach this peer, if it listens at "0.0.0.0".
     pub advertise: Option<String>,
+    /// The secret that some peers still have, while the ring changes to `secret`.
+    pub old_secret: Option<String>,
 }
 
 impl JoinOptions {
     fn core(self) -> ponos::ring::JoinOptions {
         let mut options = ponos::ring::JoinOptions::default();
         (options.peers, options.secret, options.advertise) = (self.peers, self.secret, self.advertise);
+        options.old_secret = self.old_secret;
         options
     }
 }
@@ -333,9 +336,17 @@ impl Ring {
     /// Leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last peer of a ring takes the data with
     /// it. The peer takes calls until the others have its keys. Then new reads and writes fail, and it waits for those in flight.
     ///
-    /// *Errors*: `Closed` if it has left already. *Cost*: as long as the others need to copy the keys of this peer.
+    /// *Errors*: `Closed` if it has left already; `Timeout` after "leave_timeout" of the URL (default 25 seconds): the peer has ended then,
+    /// as if it had died. *Cost*: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that the ring
+    /// can do without.
     pub async fn leave(self) -> Result<()> {
         self.0.leave().await
+    }
+
+    /// Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged.
+    pub async fn shutdown(self) -> Result<()> {
+        self.0.shutdown().await;
+        Ok(())
     }
 
     /// Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A second call does nothing.

@@ -2190,7 +2190,7 @@ class Pool(Held[V]):
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        await self.close()
+        await self.shutdown()
 
 
 class Task(Held[V]):
@@ -3336,8 +3336,8 @@ class Ring(Held[Any]):
     """This process as a peer of a ring, made by `ponos.join_ring`: share it between tasks, threads and event loops.
 
     Each key is kept on several peers, and any peer takes any call. Peers can come, go and die while the ring
-    works: the others make new copies. `async with` closes it at the end; `leave` hands over first what only this
-    peer has.
+    works: the others make new copies. At the end of `async with` it leaves the ring, and hands its keys over;
+    `close` ends it at once.
     """
 
     __slots__ = ()
@@ -3494,10 +3494,16 @@ class Ring(Held[Any]):
         ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes
         fail, and it waits for those in flight.
 
-        Errors: `ClosedError` if it has left already.
-        Cost: as long as the others need to copy the keys of this peer.
+        Errors: `ClosedError` if it has left already; `TimeoutError` after "leave_timeout" of the URL (default 25
+        seconds): the peer has ended then, as if it had died.
+        Cost: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that the ring
+        can do without.
         """
         await do(self._ask, "ring.leave")
+
+    async def shutdown(self) -> None:
+        """Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged."""
+        await do(self._ask, "ring.shutdown")
 
     async def close(self) -> None:
         """Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A
@@ -3512,7 +3518,7 @@ class Ring(Held[Any]):
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        await self.close()
+        await self.shutdown()
 
 
 class DeliveryCalls:

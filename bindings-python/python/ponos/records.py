@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "6393e72243daaf8a"
+SCHEMA = "3acd47d9a8e34ed8"
 
 
 @dataclass(frozen=True)
@@ -221,7 +221,9 @@ class RingStatus(Data):
     members: list[MemberInfo]
     """The peers, by their addresses."""
     ready: bool
-    """Whether this peer has all data that it should have. Wait for this before you stop the next peer."""
+    """Whether it is safe to stop the next peer: every member is there and has all data that it should have, and none
+    is leaving.
+    """
     keys: int
     """How many keys this peer keeps."""
     bytes: int
@@ -246,6 +248,10 @@ class RingStatus(Data):
     """The longest delay of its work in the last minute or two, because the process was busy or stopped. From a
     second on, others may suspect it. In seconds.
     """
+    serving: bool
+    """Whether this peer serves calls: it hears most members, and has not left. It stays true during hand-overs, so
+    use it for a readiness probe.
+    """
 
     @classmethod
     def _of(cls, found: Any) -> RingStatus:
@@ -262,6 +268,7 @@ class RingStatus(Data):
             found[9],
             found[10],
             found[11] / 1e6,
+            found[12],
         )
 
 

@@ -1,6 +1,7 @@
 //! How a peer finds the others: it asks again and again where they are.
 
 use std::future::Future;
+use std::net::SocketAddr;
 use std::path::Path;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -11,7 +12,7 @@ use tokio::sync::watch;
 use crate::error::{Error, Result};
 use crate::rt::Tasks;
 use crate::time;
-use crate::url::RingUrl;
+use crate::url::{RingUrl, is_address};
 
 /// How often it is asked.
 const AGAIN: Duration = Duration::from_secs(2);
@@ -48,8 +49,9 @@ impl Found {
         match news {
             Ok(addresses) => self.sources[source] = Source { addresses, error: None },
             Err(error) => {
-                tracing::debug!(target: "ponos::ring", %error, "other peers cannot be looked up");
-                self.sources[source].error = Some(error.to_string());
+                if self.sources[source].error.replace(error.to_string()).is_none() {
+                    tracing::warn!(target: "ponos::ring", %error, "other peers cannot be looked up");
+                }
             }
         }
         self.addresses = self.sources.iter().flat_map(|source| source.addresses.iter().cloned()).collect();
@@ -96,11 +98,15 @@ impl Discovery for Named {
     }
 }
 
+/// Where a host with a port is.
+pub(super) async fn lookup(name: &str) -> Result<Vec<SocketAddr>> {
+    let found = tokio::net::lookup_host(name).await;
+    Ok(found.map_err(|error| Error::unavailable(format!("{name} has no address: {error}")))?.collect())
+}
+
 /// All addresses of a host name, with its port.
 async fn resolve(name: &str) -> Result<Vec<String>> {
-    let found = tokio::net::lookup_host(name).await;
-    let found = found.map_err(|error| Error::unavailable(format!("{name} has no address: {error}")))?;
-    let mut addresses: Vec<String> = found.map(|address| address.to_string()).collect();
+    let mut addresses: Vec<String> = lookup(name).await?.iter().map(SocketAddr::to_string).collect();
     addresses.sort_unstable(); // a name server may give them in turn
     addresses.dedup();
     Ok(addresses)
@@ -122,8 +128,7 @@ async fn serve(service: &str) -> Result<Vec<String>> {
         let RData::SRV(place) = &record.data else { continue };
         match resolver.lookup_ip(place.target.clone()).await {
             Ok(hosts) => {
-                addresses
-                    .extend(hosts.iter().map(|host| std::net::SocketAddr::new(host, place.port).to_string()));
+                addresses.extend(hosts.iter().map(|host| SocketAddr::new(host, place.port).to_string()));
             }
             // It may have gone, or not be there yet.
             Err(error) => {
@@ -141,7 +146,7 @@ fn resolver(server: Option<&str>) -> Result<hickory_resolver::TokioResolver, Box
     use hickory_resolver::net::runtime::TokioRuntimeProvider;
 
     let Some(server) = server else { return Ok(hickory_resolver::TokioResolver::builder_tokio()?.build()?) };
-    let server: std::net::SocketAddr = server.parse()?;
+    let server: SocketAddr = server.parse()?;
     let mut named = NameServerConfig::udp_and_tcp(server.ip());
     named.connections.iter_mut().for_each(|connection| connection.port = server.port());
     let config = ResolverConfig::from_parts(None, Vec::new(), vec![named]);
@@ -156,7 +161,29 @@ async fn serve(service: &str) -> Result<Vec<String>> {
 
 /// The addresses in a file.
 fn read(path: &Path) -> Result<Vec<String>> {
-    let text = std::fs::read_to_string(path)
+    let (addresses, others): (Vec<_>, Vec<_>) =
+        entries_of(path)?.into_iter().partition(|entry| is_address(entry));
+    if addresses.is_empty() && !others.is_empty() { Err(no_address_in(path)) } else { Ok(addresses) }
+}
+
+/// The error does not quote the file: by mistake it may be one with a secret.
+pub(super) fn no_address_in(path: &Path) -> Error {
+    Error::invalid(format!(
+        "{} has no address: write a host and a port in each line, such as 10.0.0.5:7400",
+        path.display()
+    ))
+}
+
+/// The entries of a file of peers. Addresses are ASCII, so any encoding will do for its comments.
+pub(super) fn entries_of(path: &Path) -> Result<Vec<String>> {
+    let bytes = std::fs::read(path)
         .map_err(|error| Error::unavailable(format!("{} cannot be read: {error}", path.display())))?;
-    Ok(RingUrl::peers_in(&text))
+    // Windows PowerShell writes UTF-16.
+    let unit: fn([u8; 2]) -> u16 = match bytes[..] {
+        [0xFF, 0xFE, ..] => u16::from_le_bytes,
+        [0xFE, 0xFF, ..] => u16::from_be_bytes,
+        _ => return Ok(RingUrl::peers_in(&String::from_utf8_lossy(&bytes))),
+    };
+    let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
+    Ok(RingUrl::peers_in(&String::from_utf16_lossy(&units)))
 }

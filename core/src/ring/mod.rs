@@ -16,6 +16,7 @@
 //! # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod checks;
 mod command;
 mod discovery;
 mod entries;
@@ -49,11 +50,12 @@ pub use crate::url::RingUrl;
 
 use self::process::{Handle, Process};
 use self::store::Kind;
-use crate::error::{Error, Result};
+use crate::error::{Error, ErrorKind, Result};
 use crate::model::name;
 use crate::model::ring::counter::Parts;
 use crate::rt::Tasks;
 use crate::time;
+use crate::url::PeerUrl;
 
 /// How often it is looked whether the ring is as it should be.
 const AGAIN: Duration = Duration::from_millis(20);
@@ -67,6 +69,7 @@ pub struct Ring {
 
 struct Shared {
     url: RingUrl,
+    leave_timeout: Duration,
     address: String,
     peer: Handle,
     tasks: Arc<Tasks>,
@@ -87,7 +90,7 @@ impl Drop for Shared {
 pub struct RingStatus {
     /// The peers, by their addresses.
     pub members: Vec<MemberInfo>,
-    /// Whether this peer has all data that it should have. Wait for this before you stop the next peer.
+    /// Whether it is safe to stop the next peer: every member is there and has all data that it should have, and none is leaving.
     pub ready: bool,
     /// How many keys this peer keeps.
     pub keys: usize,
@@ -111,6 +114,9 @@ pub struct RingStatus {
     /// The longest delay of its work in the last minute or two, because the process was busy or stopped. From a second on, others may
     /// suspect it.
     pub lag: Duration,
+    /// Whether this peer serves calls: it hears most members, and has not left. It stays true during hand-overs, so use it for a
+    /// readiness probe.
+    pub serving: bool,
 }
 
 /// A peer of a ring.
@@ -157,10 +163,11 @@ impl Ring {
     /// `ca`, `cert` and `key` (PEM files) connections are encrypted, and each peer shows a certificate that the authority `ca` has signed.
     ///
     /// Other parameters are `advertise` (where others reach this peer, if it listens at `0.0.0.0`), `copies` (on how many peers each key is
-    /// kept, default 3), `partitions`, `id`, `zone`, `weight`, `timeout`, `join_timeout` and `max_value`; see [`RingUrl`].
+    /// kept, default 3), `partitions`, `id`, `zone`, `weight`, `timeout`, `join_timeout`, `max_value` and `max_memory`; see [`RingUrl`]. `leave_timeout` limits
+    /// [`Ring::leave`].
     ///
-    /// *Errors*: `Invalid` for a bad URL, or if the address stays in use for half a second; `Unavailable` if the peer is not in a ring after `join_timeout`: the
-    /// message says who was not there. *Consistency*: when this returns, the peer is a member and takes calls; the keys that it is to keep come later, see
+    /// *Errors*: `Invalid` for a bad URL or file of peers, or if the address stays in use for half a second; `Unavailable` if the peer is not in a ring after `join_timeout`: the
+    /// message says who was not there, or why it has refused. *Consistency*: when this returns, the peer is a member and takes calls; the keys that it is to keep come later, see
     /// [`RingStatus::ready`]. Wait for that before you stop another peer. *Cost*: a connection to and from each peer.
     pub async fn join(url: &str) -> Result<Self> {
         Self::join_with(url, JoinOptions::default()).await
@@ -173,11 +180,14 @@ impl Ring {
         joined.await.map_err(|error| error.at("ring.join", ""))
     }
 
-    async fn begin(url: RingUrl, discovery: Option<Arc<dyn Discovery>>) -> Result<Self> {
+    async fn begin(url: PeerUrl, discovery: Option<Arc<dyn Discovery>>) -> Result<Self> {
         let tasks =
             Arc::new(Tasks::new().ok_or_else(|| Error::invalid("a ring is joined inside a tokio runtime"))?);
         let (address, peer) = Process::begin(&url, discovery, tasks.clone()).await?;
-        let ring = Self { shared: Arc::new(Shared { url, address, peer, tasks, parts: Mutex::default() }) };
+        let PeerUrl { ring: url, leave_timeout, .. } = url;
+        let ring = Self {
+            shared: Arc::new(Shared { url, leave_timeout, address, peer, tasks, parts: Mutex::default() }),
+        };
         let late = time::now() + ring.shared.url.join_timeout;
         loop {
             match ring.peer(|peer| peer.missing())? {
@@ -297,12 +307,31 @@ impl Ring {
     /// peer of a ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes fail with
     /// `Closed`, and it waits for those in flight.
     ///
-    /// *Errors*: `Closed` if it has left already. *Cost*: as long as the others need to copy this peer's keys. To give up, drop the future
-    /// and call [`Ring::close`].
+    /// *Errors*: `Closed` if it has left already; `Timeout` after `leave_timeout` of the URL (default 25 seconds): the peer has ended then,
+    /// as after [`Ring::close`]. *Cost*: as long as the others need to copy this peer's keys. It does not wait for a dead peer that the ring
+    /// can do without.
     pub async fn leave(&self) -> Result<()> {
-        let left = async { self.peer(Process::leave)?.await.map_err(|_| closed()) }.await;
+        let limit = self.shared.leave_timeout;
+        let left = async {
+            tokio::select! {
+                left = self.peer(Process::leave)? => left.map_err(|_| closed()),
+                () = time::sleep(limit) => Err(Error::timeout(format!(
+                    "the others have not taken this peer's keys within {limit:?}, and it has ended: what only it had is lost; raise leave_timeout if the hand-over needs longer"
+                ))),
+            }
+        };
+        let left = left.await;
         self.close().await;
         left.map_err(|error| error.at("ring.leave", ""))
+    }
+
+    /// Leaves the ring as [`Ring::leave`] does, unless this peer has ended. It never fails: a leave that runs out of time is logged.
+    pub async fn shutdown(&self) {
+        if let Err(error) = self.leave().await
+            && error.kind() != ErrorKind::Closed
+        {
+            tracing::warn!(target: "ponos::ring", %error, "the peer has ended without handing over");
+        }
     }
 
     /// Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A second call does nothing.

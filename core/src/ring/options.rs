@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::Discovery;
 use crate::error::{Error, Result};
-use crate::url::{RingUrl, add};
+use crate::url::{PeerUrl, RingUrl, add};
 
 /// Options for joining a ring. Each has the same meaning as the parameter of the URL with its name, and may not be given in both.
 #[derive(Clone, Default)]
@@ -14,6 +14,8 @@ pub struct JoinOptions {
     pub peers: Vec<String>,
     /// What only peers of this ring know.
     pub secret: Option<String>,
+    /// The secret that some peers still have, while the ring changes to `secret`.
+    pub old_secret: Option<String>,
     /// Where others reach this peer.
     pub advertise: Option<String>,
     /// Another way to find the other peers, in place of `peers`. The URL has to have `min_members` then.
@@ -22,21 +24,26 @@ pub struct JoinOptions {
 
 impl JoinOptions {
     /// All that the URL and these options say.
-    pub(super) fn with(self, text: &str) -> Result<RingUrl> {
+    pub(super) fn with(self, text: &str) -> Result<PeerUrl> {
         let peers = Some(self.peers.join(",")).filter(|peers| !peers.is_empty());
-        let parameters = [("peers", peers), ("secret", self.secret), ("advertise", self.advertise)];
+        let parameters = [
+            ("peers", peers),
+            ("secret", self.secret),
+            ("old_secret", self.old_secret),
+            ("advertise", self.advertise),
+        ];
         let url = match url::Url::parse(text) {
             Ok(mut url) => {
                 add(&mut url, parameters)?;
-                RingUrl::parse(url.as_str())?
+                PeerUrl::parse(url.as_str())?
             }
-            Err(_) => RingUrl::parse(text)?, // which says what is wrong
+            Err(_) => PeerUrl::parse(text)?, // which says what is wrong
         };
         match self.discovery {
-            Some(_) if !url.peers.is_empty() => {
+            Some(_) if !url.ring.peers.is_empty() => {
                 Err(Error::invalid("peers and discovery are two ways to find the others: give one"))
             }
-            Some(_) if url.min_members.is_none() => Err(RingUrl::needs_min_members()),
+            Some(_) if url.ring.min_members.is_none() => Err(RingUrl::needs_min_members()),
             _ => Ok(url),
         }
     }
@@ -50,9 +57,9 @@ mod tests {
     fn options_are_parameters_that_stand_beside_the_url() {
         let (peers, secret) = (vec!["c:3".to_owned(), "d:4".to_owned()], Some("a&b ü".to_owned()));
         let options = JoinOptions { peers, secret, ..JoinOptions::default() };
-        let ring = options.clone().with("ring://0.0.0.0:7400?advertise=b:2").expect("right");
+        let ring = options.clone().with("ring://0.0.0.0:7400?advertise=b:2").expect("right").ring;
         assert_eq!((ring.peers, &*ring.secret), (vec!["c:3".into(), "d:4".into()], "a&b ü"));
-        let refused = options.with("ring://0.0.0.0:7400?peers=a:1").expect_err("twice");
+        let refused = options.with("ring://0.0.0.0:7400?peers=a:1").map(drop).expect_err("twice");
         assert!(refused.to_string().contains("peers is given twice: in the url and beside it"), "{refused}");
     }
 }

@@ -12,6 +12,7 @@ use foldhash::HashMap;
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot, watch};
 
+use super::checks::{check_files, check_protection, count_others};
 use super::command::{Handlers, Ran};
 use super::discovery::{self, Discovery, Found};
 use super::events::Events;
@@ -27,10 +28,11 @@ use crate::model::ring::peer::{Input, Moment, Output, Peer, Pulled, Rules, TICK}
 use crate::model::ring::placement::Seat;
 use crate::model::ring::record::Key;
 use crate::model::ring::request::{Done, Op, Options, Unmet, Why};
+use crate::model::ring::view::majority;
 use crate::model::ring::{PartitionId, PeerId};
 use crate::rt::{Tasks, free};
 use crate::time::{self, Instant};
-use crate::url::RingUrl;
+use crate::url::{PeerUrl, RingUrl};
 use crate::wire::{Arrival, Settings, Tls, Urgency, Wire};
 
 /// How many commands that have ended may wait.
@@ -125,10 +127,12 @@ pub(super) struct Process {
 impl Process {
     /// Begins to listen, and runs in one of the `tasks`. Returns where others reach it.
     pub(super) async fn begin(
-        url: &RingUrl,
+        PeerUrl { ring: url, old_secret, .. }: &PeerUrl,
         discovery: Option<Arc<dyn Discovery>>,
         tasks: Arc<Tasks>,
     ) -> Result<(String, Handle)> {
+        check_protection(url).await?;
+        check_files(&url.peers)?;
         let peer = Handle::default();
         let arrives = peer.clone();
         let arrive = move |arrival| arrives.with(|process| process.arrive(arrival));
@@ -139,7 +143,8 @@ impl Process {
                 let why = "say where others reach this peer: advertise=10.0.0.5:7400";
                 return Err(Error::invalid(format!("{at} is no address for others; {why}")));
             }
-            Ok(Settings { ring: url.name.clone(), secret: url.secret.clone(), address, tls })
+            let secrets = old_secret.iter().chain([&url.secret]).cloned().collect();
+            Ok(Settings { ring: url.name.clone(), secrets, address, tls })
         };
         let wire = Wire::listen(&url.listen, settings, Arc::new(arrive), tasks.clone()).await?;
         let found = discovery::start(discovery, &url.peers, &tasks);
@@ -147,7 +152,7 @@ impl Process {
         let zone = if url.zone.is_empty() { name } else { &url.zone };
         let (name, zone) = (stable(name.as_bytes()), stable(zone.as_bytes()));
         let seat = Seat { name, weight: url.weight, zone };
-        let rules = rules(url, wire.address());
+        let rules = rules(url, wire.address()).await;
         let (ended, ran) = mpsc::channel(ENDED);
         let process = Self {
             seat,
@@ -394,6 +399,10 @@ impl Process {
             if !silent.is_empty() {
                 why.push(format!("these do not answer: {}", silent.join(", ")));
             }
+            let refusals = silent
+                .iter()
+                .filter_map(|address| Some(format!("{address}: {}", self.wire.refusal(address)?)));
+            why.extend(refusals.take(5));
             if self.peer.skew().ignored > 0 {
                 why.push(format!("the clock of another peer differs by {} ms", self.peer.skew().ahead));
             }
@@ -440,14 +449,13 @@ impl Process {
         };
         let mut members: Vec<MemberInfo> = layout.members().iter().map(member).collect();
         members.sort_by(|one, other| one.address.cmp(&other.address));
-        let ready = self.peer.is_whole() && !view.is_moving();
         let (keys, bytes, hints) = (self.keys(), self.peer.bytes(), self.peer.hints());
         let (incoming, outgoing) = (self.peer.incoming(), self.peer.outgoing());
         let Pulled { transferred, repaired } = self.peer.pulled();
         let (waiting_for, ignored) = (self.awaited(), self.peer.skew().ignored);
         RingStatus {
             members,
-            ready,
+            ready: self.peer.is_ready(),
             keys,
             bytes,
             hints,
@@ -458,6 +466,7 @@ impl Process {
             waiting_for,
             ignored,
             lag: self.lag.longest(),
+            serving: self.peer.is_serving(),
         }
     }
 
@@ -476,10 +485,12 @@ impl Process {
 
 /// What the URL says of the ring. If it does not say how many peers have to be there to begin it, that is more than half of the listed
 /// ones, this one counted in any case: so two halves of a network do not begin two.
-fn rules(url: &RingUrl, own: &str) -> Rules {
+async fn rules(url: &RingUrl, own: &str) -> Rules {
     let sizes = Sizes { partitions: url.partitions, copies: url.copies };
-    let all = 1 + url.peers.iter().filter(|address| *address != own).count();
-    let min_members = url.min_members.unwrap_or(all / 2 + 1);
+    let min_members = match url.min_members {
+        Some(least) => least,
+        None => majority(1 + count_others(&url.peers, own).await),
+    };
     let has_any_port = url.listen.ends_with(":0") && url.advertise.is_none();
     let is_unknown = has_any_port && url.peers.is_empty() && url.min_members.is_none();
     Rules { min_members, is_unknown, sizes, max_memory: url.max_memory, ..Rules::default() }

@@ -12,6 +12,7 @@ const KNOWN: &[&str] = &[
     "peers",
     "advertise",
     "secret",
+    "old_secret",
     "id",
     "zone",
     "weight",
@@ -20,6 +21,7 @@ const KNOWN: &[&str] = &[
     "min_members",
     "timeout",
     "join_timeout",
+    "leave_timeout",
     "max_value",
     "max_memory",
     "ca",
@@ -61,7 +63,7 @@ pub struct RingUrl {
     pub join_timeout: Duration,
     /// The largest value in bytes (`max_value`, default 1 MiB).
     pub max_value: usize,
-    /// About how many bytes of memory the keys of this peer may take before writes are refused (`max_memory`, default: no limit). What other
+    /// About how many bytes of memory the keys of this peer may take before writes are refused (`max_memory`, such as `512MB`; default: no limit). What other
     /// peers hand over it takes in any case.
     pub max_memory: usize,
     /// TLS between peers (`ca`, `cert` and `key`): each shows a certificate that this authority has signed. It has to be valid for the host
@@ -69,18 +71,17 @@ pub struct RingUrl {
     pub tls: Option<TlsFiles>,
 }
 
-impl RingUrl {
-    /// The addresses in the text of a `file:` of peers: one in each line, with comments after `#`.
-    pub(crate) fn peers_in(text: &str) -> Vec<String> {
-        let address = |line: &str| line.split('#').next().unwrap_or_default().trim().to_owned();
-        text.lines().map(address).filter(|address| !address.is_empty()).collect()
-    }
+/// All that a `ring://` URL says. Programs may list the fields of [`RingUrl`], so later parameters stand here.
+pub(crate) struct PeerUrl {
+    pub(crate) ring: RingUrl,
+    /// How long a leave may take (`leave_timeout`). The default fits into the 30 seconds that Kubernetes gives a pod to stop.
+    pub(crate) leave_timeout: Duration,
+    /// The secret that some peers still have, while the ring changes to another one (`old_secret`). An empty one is none.
+    pub(crate) old_secret: Option<String>,
+}
 
-    /// Reads a URL.
-    ///
-    /// # Errors
-    /// `Invalid` for an unknown parameter or a value out of its limits; the message never has the secret.
-    pub fn parse(text: &str) -> Result<Self> {
+impl PeerUrl {
+    pub(crate) fn parse(text: &str) -> Result<Self> {
         let example = "write one like ring://127.0.0.1:7400?peers=127.0.0.1:7401,127.0.0.1:7402";
         let url = url::Url::parse(text);
         let url =
@@ -89,10 +90,73 @@ impl RingUrl {
             let message = format!("a ring is joined at a ring:// url, not {}://; {example}", url.scheme());
             return Err(Error::invalid(message));
         }
+        // It would cut a secret short, and drop all parameters behind it.
+        if url.fragment().is_some() {
+            return Err(Error::invalid("a url has no #fragment; write # inside a secret as %23"));
+        }
         let parameters = Parameters::read(&url, KNOWN)?;
         let (Some(host), Some(port)) = (url.host_str(), url.port()) else {
             return Err(Error::invalid(format!("a ring url has a host and a port; {example}")));
         };
+        let ring = RingUrl::read(format!("{host}:{port}"), url.path(), &parameters)?;
+        let leave_timeout = parameters.duration("leave_timeout")?.unwrap_or(Duration::from_secs(25));
+        let old_secret = parameters.text("old_secret").filter(|secret| !secret.is_empty()).map(str::to_owned);
+        Ok(Self { ring, leave_timeout, old_secret })
+    }
+}
+
+/// Whether a text is a host with a port.
+pub(crate) fn is_address(text: &str) -> bool {
+    text.rsplit_once(':')
+        .is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port > 0))
+}
+
+/// A number of bytes, with or without a unit: `2000000`, `64MB`, `1.5 GiB`, or `512Mi` as Kubernetes writes it.
+fn bytes_in(text: &str) -> Option<u64> {
+    let (number, unit) =
+        text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len()));
+    let unit = unit.trim().to_ascii_lowercase();
+    let unit = unit.strip_suffix('b').unwrap_or(&unit);
+    let (prefix, base) = unit.strip_suffix('i').map_or((unit, 1_000_f64), |prefix| (prefix, 1_024_f64));
+    let power = ["", "k", "m", "g", "t"].iter().position(|known| *known == prefix)?;
+    #[allow(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "it has no sign, and the cast saturates"
+    )]
+    Some((number.parse::<f64>().ok()? * base.powi(i32::try_from(power).ok()?)) as u64)
+}
+
+fn max_memory(text: &str) -> Result<usize> {
+    let bytes = bytes_in(text).filter(|bytes| *bytes >= 1 << 20);
+    bytes.map(|bytes| usize::try_from(bytes).unwrap_or(usize::MAX)).ok_or_else(|| {
+        Error::invalid(format!(
+            "max_memory={text:?} must be a size from 1048576 bytes, such as 512MB or 2GiB"
+        ))
+    })
+}
+
+impl RingUrl {
+    /// The entries in the text of a `file:` of peers. Lines, spaces, commas or semicolons separate them, and `#` begins a comment.
+    pub(crate) fn peers_in(text: &str) -> Vec<String> {
+        let separates = |c: char| c.is_whitespace() || ",;\"'\u{feff}".contains(c);
+        let lines = text.split(['\n', '\r']).filter_map(|line| line.split('#').next());
+        lines
+            .flat_map(|line| line.split(separates))
+            .filter(|entry| !entry.is_empty())
+            .map(str::to_owned)
+            .collect()
+    }
+
+    /// Reads a URL.
+    ///
+    /// # Errors
+    /// `Invalid` for an unknown parameter or a value out of its limits; the message never has the secret.
+    pub fn parse(text: &str) -> Result<Self> {
+        PeerUrl::parse(text).map(|url| url.ring)
+    }
+
+    fn read(listen: String, path: &str, parameters: &Parameters<'_>) -> Result<Self> {
         let text = |name: &str| parameters.text(name).unwrap_or_default().to_owned();
         let partitions =
             parameters.number("partitions", 1, 16_384)?.unwrap_or_else(|| RING_PARTITIONS.into());
@@ -110,8 +174,8 @@ impl RingUrl {
             return Err(Self::needs_min_members());
         }
         let ring = Self {
-            listen: format!("{host}:{port}"),
-            name: decode(url.path().trim_matches('/'))?,
+            listen,
+            name: decode(path.trim_matches('/'))?,
             advertise: parameters.text("advertise").map(str::to_owned),
             peers,
             min_members,
@@ -125,24 +189,15 @@ impl RingUrl {
             join_timeout: parameters.duration("join_timeout")?.unwrap_or(Duration::from_secs(30)),
             max_value: parameters.number("max_value", 1, super::MAX_VALUE_LIMIT as u64)?.unwrap_or(1 << 20)
                 as usize,
-            max_memory: parameters.number("max_memory", 1 << 20, u64::MAX)?.unwrap_or(u64::MAX) as usize,
+            max_memory: parameters.text("max_memory").map_or(Ok(usize::MAX), max_memory)?,
             tls: (tls != TlsFiles::default()).then_some(tls),
         };
         let has_no_port = |peer: &str| peer.starts_with("file:") || peer.starts_with("srv:");
         let listed = ring.peers.iter().filter(|peer| !has_no_port(peer));
         for address in listed.map(|peer| peer.trim_start_matches("dns:")).chain(ring.advertise.as_deref()) {
-            let port =
-                address.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse::<u16>().ok()?)));
-            if port.is_none_or(|(host, port)| host.is_empty() || port == 0) {
+            if !is_address(address) {
                 return Err(Error::invalid(format!("{address:?} must be an address such as 10.0.0.5:7400")));
             }
-        }
-        let is_alone = ["127.", "localhost", "[::1]"].iter().any(|local| host.starts_with(local));
-        if ring.secret.is_empty() && ring.tls.is_none() && !is_alone {
-            let why = "others could read and change everything: give all peers the same secret=…, or certificates (ca, cert, key)";
-            return Err(Error::invalid(format!(
-                "a ring at {host} can be reached from other machines; {why}"
-            )));
         }
         check_timeout(ring.timeout)?;
         Ok(ring)
@@ -188,6 +243,24 @@ mod tests {
         assert!(refused("ring://localhost:1?peers=a").contains("such as 10.0.0.5:7400"));
         assert!(refused("ring://localhost:1?peers=dns:a").contains("min_members=… says how many"));
         assert!(refused("ring://localhost:1?peers=dns:a&min_members=2").contains("\"a\" must be an address"));
-        assert!(refused("ring://0.0.0.0:7400").contains("give all peers the same secret"));
+        assert!(refused("ring://localhost:1?max_memory=2 apples").contains("such as 512MB"));
+        let cut = refused("ring://localhost:1?secret=ab#7Kq9&ca=none.pem");
+        assert!(cut.contains("%23") && !cut.contains("7Kq9"), "{cut}");
+    }
+
+    #[test]
+    fn max_memory_takes_units() {
+        for (text, bytes) in [
+            ("2000000", 2_000_000),
+            ("64MB", 64_000_000),
+            ("64 mb", 64_000_000),
+            ("512Mi", 512 << 20),
+            ("1.5GiB", 3 << 29),
+        ] {
+            assert_eq!(
+                RingUrl::parse(&format!("ring://localhost:1?max_memory={text}")).expect(text).max_memory,
+                bytes
+            );
+        }
     }
 }

@@ -1,10 +1,12 @@
 //! A connection that this process has opened: it sends what waits, reads the answers, and connects again when it is lost.
 
+use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::{FutureExt, Stream, StreamExt, stream};
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
@@ -35,15 +37,22 @@ const TELL: Duration = Duration::from_secs(1);
 /// A connection to an address. It ends with its last handle.
 pub(super) struct Link {
     queue: Arc<Queue>,
-    is_open: Arc<AtomicBool>,
+    health: Arc<Health>,
     _handle: oneshot::Sender<()>,
+}
+
+#[derive(Default)]
+struct Health {
+    is_open: AtomicBool,
+    /// Why the last attempt has failed, if somebody has answered at the address.
+    refusal: Mutex<Option<String>>,
 }
 
 impl Link {
     pub(super) fn new(address: &str, shared: Arc<Shared>, tasks: &Tasks) -> Self {
-        let (queue, is_open) = (Arc::<Queue>::default(), Arc::<AtomicBool>::default());
+        let (queue, health) = (Arc::<Queue>::default(), Arc::<Health>::default());
         let (handle, dropped) = oneshot::channel();
-        let open = keep_open(address.to_owned(), shared, queue.clone(), is_open.clone());
+        let open = keep_open(address.to_owned(), shared, queue.clone(), health.clone());
         tasks.spawn(async move {
             tokio::select! {
                 biased;
@@ -51,7 +60,7 @@ impl Link {
                 _ = dropped => {}
             }
         });
-        Self { queue, is_open, _handle: handle }
+        Self { queue, health, _handle: handle }
     }
 
     /// Has a message sent, unless too many wait.
@@ -60,31 +69,38 @@ impl Link {
     }
 
     pub(super) fn is_open(&self) -> bool {
-        self.is_open.load(Ordering::Relaxed)
+        self.health.is_open.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn refusal(&self) -> Option<String> {
+        self.health.refusal.lock().clone()
     }
 }
 
-async fn keep_open(address: String, shared: Arc<Shared>, queue: Arc<Queue>, is_open: Arc<AtomicBool>) {
+async fn keep_open(address: String, shared: Arc<Shared>, queue: Arc<Queue>, health: Arc<Health>) {
     let (mut pause, mut has_warned) = (PAUSES.0, false);
     loop {
         shared.wait_to_try(&address).await;
         let executor = Executor::default();
         let connection = async {
             let answers = connect(&address, &shared, &queue, &executor).await?;
-            is_open.store(true, Ordering::Relaxed);
+            health.is_open.store(true, Ordering::Relaxed);
+            *health.refusal.lock() = None;
             let ended = receive_all(&shared, answers).await;
             tracing::debug!(target: "ponos::ring", address, ?ended, "a connection has ended");
-            is_open.store(false, Ordering::Relaxed);
+            health.is_open.store(false, Ordering::Relaxed);
             Ok::<_, Status>(())
         };
         match executor.run(connection).await {
             Ok(()) => (pause, has_warned) = (PAUSES.0, false),
             Err(error) => {
                 tracing::debug!(target: "ponos::ring", address, %error, "a peer cannot be reached");
-                if !has_warned && matches!(error.code(), Code::Unauthenticated | Code::Unimplemented) {
+                let refusal = refusal_in(&error);
+                if let Some(why) = refusal.as_ref().filter(|_| !has_warned) {
                     has_warned = true;
-                    tracing::warn!(target: "ponos::ring", address, "the handshake with a peer has failed: {}", error.message());
+                    tracing::warn!(target: "ponos::ring", address, "the handshake with a peer has failed: {why}");
                 }
+                *health.refusal.lock() = refusal;
             }
         }
         time::sleep(time::jitter(pause)).await;
@@ -92,6 +108,20 @@ async fn keep_open(address: String, shared: Arc<Shared>, queue: Arc<Queue>, is_o
         // What waits is old by now, and is sent again by those who still want it.
         queue.clear();
     }
+}
+
+/// Why a handshake was refused, by the other end or by TLS here. None if the connection has failed for another reason.
+fn refusal_in(error: &Status) -> Option<String> {
+    if matches!(error.code(), Code::Unauthenticated | Code::Unimplemented) {
+        // A stranger may have written it.
+        return Some(
+            error.message().chars().take(200).map(|c| if c.is_control() { ' ' } else { c }).collect(),
+        );
+    }
+    let mut causes = std::iter::successors(std::error::Error::source(error), |cause| cause.source());
+    let tls = causes
+        .find_map(|cause| cause.downcast_ref::<io::Error>()?.get_ref()?.downcast_ref::<rustls::Error>())?;
+    Some(format!("TLS has failed: {tls}"))
 }
 
 /// Opens a connection, which sends what is in the queue from then on. Both ends prove that they belong to the ring.
@@ -122,7 +152,7 @@ async fn open(
     let mut endpoint =
         Endpoint::from_shared(format!("{scheme}://{address}")).map_err(fault)?.tcp_nodelay(true);
     if let Some(tls) = &settings.tls {
-        endpoint = endpoint.tls_config(tls.client.clone()).map_err(fault)?;
+        endpoint = endpoint.tls_config(tls.configs().client).map_err(fault)?;
     }
     let endpoint =
         endpoint.http2_keep_alive_interval(ASK).keep_alive_timeout(SILENT).keep_alive_while_idle(true);
@@ -140,14 +170,14 @@ async fn open(
     let mut request = Request::new(frames);
     let ring = settings.ring.parse().map_err(|_| Status::invalid_argument("the ring's name"))?;
     request.metadata_mut().insert(RING, ring);
-    Role::Client.prove(&settings.secret, &greeting.nonce, request.metadata_mut());
+    Role::Client.prove(&settings.secrets, &greeting.nonce, request.metadata_mut());
     let nonce = proof::nonce();
     request.metadata_mut().insert_bin(NONCE, MetadataValue::from_bytes(&nonce));
     let mut grpc = grpc.max_encoding_message_size(FRAME).max_decoding_message_size(FRAME);
     grpc.ready().await.map_err(fault)?;
     let response =
         grpc.streaming(request, PathAndQuery::from_static(EXCHANGE), ProstCodec::default()).await?;
-    if !Role::Server.is_proven(&settings.secret, &nonce, response.metadata()) {
+    if !Role::Server.is_proven(&settings.secrets, &nonce, response.metadata()) {
         return Err(Status::unauthenticated("the other end does not know the ring's secret"));
     }
     Ok(response.into_inner())

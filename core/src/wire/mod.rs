@@ -63,8 +63,8 @@ const TRY: Duration = Duration::from_millis(5);
 pub(crate) struct Settings {
     /// The name of the ring.
     pub(crate) ring: String,
-    /// What only its peers know; may be empty.
-    pub(crate) secret: String,
+    /// What only its peers know; it may be empty. During a rotation the old secret comes first: earlier releases read only the first proof.
+    pub(crate) secrets: Vec<String>,
     /// Where others reach this process.
     pub(crate) address: String,
     /// If connections are to be encrypted.
@@ -237,6 +237,11 @@ impl Wire {
     /// Whether there is a connection to an address.
     pub(crate) fn is_open(&self, address: &str) -> bool {
         self.links.get(address).is_some_and(|link| link.is_open())
+    }
+
+    /// Why the last handshake with an address was refused, if it was.
+    pub(crate) fn refusal(&self, address: &str) -> Option<String> {
+        self.links.get(address)?.refusal()
     }
 
     /// Forgets who is not `wanted` any more.

@@ -23,15 +23,20 @@ pub(super) fn nonce() -> Bytes {
 }
 
 impl Role {
-    /// Adds the proof of this end to the headers.
-    pub(super) fn prove(self, secret: &str, nonce: &[u8], headers: &mut MetadataMap) {
-        let proof = hmac::sign(&key(secret), &self.signed(nonce));
-        headers.insert_bin(PROOF, MetadataValue::from_bytes(proof.as_ref()));
+    /// Adds the proofs of this end to the headers, one for each of its secrets.
+    pub(super) fn prove(self, secrets: &[String], nonce: &[u8], headers: &mut MetadataMap) {
+        for secret in secrets {
+            let proof = hmac::sign(&key(secret), &self.signed(nonce));
+            headers.append_bin(PROOF, MetadataValue::from_bytes(proof.as_ref()));
+        }
     }
 
-    /// Whether the headers have the proof of this end.
-    pub(super) fn is_proven(self, secret: &str, nonce: &[u8], headers: &MetadataMap) -> bool {
-        hmac::verify(&key(secret), &self.signed(nonce), &header(headers, PROOF)).is_ok()
+    /// Whether the headers have a proof of this end for one of the secrets. An end has two at most, so more are no further guesses.
+    pub(super) fn is_proven(self, secrets: &[String], nonce: &[u8], headers: &MetadataMap) -> bool {
+        let mut proofs = headers.get_all_bin(PROOF).iter().take(2).filter_map(|proof| proof.to_bytes().ok());
+        proofs.any(|proof| {
+            secrets.iter().any(|secret| hmac::verify(&key(secret), &self.signed(nonce), &proof).is_ok())
+        })
     }
 
     fn signed(self, nonce: &[u8]) -> Vec<u8> {

@@ -49,7 +49,7 @@ pub(super) async fn serve(listener: TcpListener, shared: Arc<Shared>, tasks: Arc
         let exchange = Exchange { shared, caller };
         match tls {
             None => exchange.serve(connection).await,
-            Some(tls) => match tls.server.accept(connection).await {
+            Some(tls) => match tls.configs().server.accept(connection).await {
                 Ok(encrypted) => exchange.serve(encrypted).await,
                 Err(error) => tracing::debug!(target: "ponos::ring", %error, "a TLS handshake has failed"),
             },
@@ -122,7 +122,7 @@ impl Exchange {
         if metadata.get(RING).is_none_or(|ring| ring.as_bytes() != own.ring.as_bytes()) {
             return Err(Status::unauthenticated(caller.refuse(Refusal::Name)));
         }
-        if !Role::Client.is_proven(&own.secret, &caller.nonce, metadata) {
+        if !Role::Client.is_proven(&own.secrets, &caller.nonce, metadata) {
             return Err(Status::unauthenticated(caller.refuse(Refusal::Secret)));
         }
         caller.admit();
@@ -134,7 +134,7 @@ impl Exchange {
             shared,
             caller,
         });
-        Role::Server.prove(&own.secret, &nonce, response.metadata_mut());
+        Role::Server.prove(&own.secrets, &nonce, response.metadata_mut());
         Ok(response)
     }
 }

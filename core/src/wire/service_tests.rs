@@ -20,7 +20,7 @@ use crate::url::TlsFiles;
 const SECRET: &str = "canary-right";
 
 fn settings() -> Settings {
-    Settings { ring: "shop".into(), secret: SECRET.into(), address: String::new(), tls: None }
+    Settings { ring: "shop".into(), secrets: vec![SECRET.into()], address: String::new(), tls: None }
 }
 
 /// The connections of a peer, and what they have passed on.
@@ -91,7 +91,7 @@ impl Attacker {
         attacker.send(END_STREAM, &prefixed(&[])).await;
         let greeting = Greeting::decode(&attacker.read(DATA).await.unwrap()[5..]).unwrap();
         let mut headers = MetadataMap::new();
-        Role::Client.prove(SECRET, &greeting.nonce, &mut headers);
+        Role::Client.prove(&[SECRET.into()], &greeting.nonce, &mut headers);
         let proof = str::from_utf8(headers.get_bin(PROOF).unwrap().as_encoded_bytes()).unwrap();
         attacker.call(EXCHANGE, &[(RING, "shop"), (PROOF, proof)]).await;
         attacker.read(HEADERS).await.unwrap();
@@ -190,7 +190,7 @@ async fn a_wrong_name_secret_or_certificate_is_refused() {
     for (settings, refusal) in [
         (wrong, Refusal::Unfinished),
         (Settings { ring: "other".into(), ..right.clone() }, Refusal::Name),
-        (Settings { secret: "canary-wrong".into(), ..right }, Refusal::Secret),
+        (Settings { secrets: vec!["canary-wrong".into()], ..right }, Refusal::Secret),
     ] {
         let mut stranger = Port::new(settings).await;
         stranger.wire.send_to(port.wire.address(), messages().remove(0));
@@ -326,7 +326,7 @@ async fn nothing_is_read_from_a_server_that_does_not_know_the_secret() {
         let message = Frame::decode(&bytes[5..]).unwrap();
         // It has had another member sign the nonce: clients do that for anybody.
         let mut headers = MetadataMap::from_headers(call.headers().clone());
-        Role::Client.prove(SECRET, &header(&headers, NONCE), &mut headers);
+        Role::Client.prove(&[SECRET.into()], &header(&headers, NONCE), &mut headers);
         let encoder = ProstCodec::<Frame, Frame>::default().encoder();
         let body = EncodeBody::new_server(
             encoder,

@@ -1,7 +1,9 @@
 //! TLS between peers: each shows a certificate that an authority of the ring has signed, and asks for that of the other.
 
 use std::sync::Arc;
+use std::time::Duration;
 
+use parking_lot::Mutex;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
@@ -10,11 +12,29 @@ use tokio_rustls::TlsAcceptor;
 use tonic::transport::{Certificate, ClientTlsConfig, Identity};
 
 use crate::error::{Error, Result};
+use crate::time::{self, Instant};
 use crate::url::TlsFiles;
 
-/// The certificate of a peer, and the authority that it trusts.
+/// How long what was read from the files is used for new connections. So strangers who connect cannot make it read them all the time.
+const FRESH: Duration = Duration::from_secs(1);
+
+/// The certificate of a peer, and the authorities that it trusts. A new connection gets what the files hold now.
 #[derive(Clone)]
 pub(crate) struct Tls {
+    files: TlsFiles,
+    last: Arc<Mutex<Loaded>>,
+}
+
+struct Loaded {
+    configs: Configs,
+    at: Instant,
+    /// Whether the files have failed since.
+    is_stale: bool,
+}
+
+/// What each end of a connection needs.
+#[derive(Clone)]
+pub(super) struct Configs {
     pub(super) client: ClientTlsConfig,
     pub(super) server: TlsAcceptor,
 }
@@ -25,6 +45,30 @@ impl Tls {
     /// # Errors
     /// `Invalid` if one is missing, cannot be read, or does not have what it should.
     pub(crate) fn read(files: &TlsFiles) -> Result<Self> {
+        let last = Loaded { configs: Configs::read(files)?, at: time::now(), is_stale: false };
+        Ok(Self { files: files.clone(), last: Arc::new(Mutex::new(last)) })
+    }
+
+    /// The last configuration that was right: during a renewal, a certificate and its key do not match for a moment.
+    pub(super) fn configs(&self) -> Configs {
+        let mut last = self.last.lock();
+        if time::since(last.at) >= FRESH {
+            last.at = time::now();
+            match Configs::read(&self.files) {
+                Ok(configs) => (last.configs, last.is_stale) = (configs, false),
+                Err(_) if last.is_stale => {}
+                Err(error) => {
+                    last.is_stale = true;
+                    tracing::warn!(target: "ponos::ring", %error, "the certificates cannot be renewed: the earlier ones stay in use");
+                }
+            }
+        }
+        last.configs.clone()
+    }
+}
+
+impl Configs {
+    fn read(files: &TlsFiles) -> Result<Self> {
         let read = |name: &str, file: &Option<std::path::PathBuf>| {
             let needed = "ca, cert and key go together: each peer shows a certificate, and asks for one";
             let file = file.as_ref().ok_or_else(|| Error::invalid(format!("{name} is missing; {needed}")))?;

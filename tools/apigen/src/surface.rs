@@ -149,6 +149,11 @@ impl Object {
     pub(crate) fn has(&self, function: &str) -> bool {
         self.operations.iter().any(|operation| operation.function == function)
     }
+
+    /// The operation that ends it at the end of a block: the graceful one, if it has two.
+    pub(crate) fn ending(&self) -> &'static str {
+        if self.has("shutdown") { "shutdown" } else { "close" }
+    }
 }
 
 /// What can be asked.

@@ -2119,7 +2119,7 @@ class Pool(Held[V]):
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.close()
+        self.shutdown()
 
 
 class Task(Held[V]):
@@ -3250,8 +3250,8 @@ class Ring(Held[Any]):
     """This process as a peer of a ring, made by `ponos.sync.join_ring`: share it between threads.
 
     Each key is kept on several peers, and any peer takes any call. Peers can come, go and die while the ring
-    works: the others make new copies. `with` closes it at the end; `leave` hands over first what only this
-    peer has.
+    works: the others make new copies. At the end of `with` it leaves the ring, and hands its keys over;
+    `close` ends it at once.
     """
 
     __slots__ = ()
@@ -3408,10 +3408,16 @@ class Ring(Held[Any]):
         ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes
         fail, and it waits for those in flight.
 
-        Errors: `ClosedError` if it has left already.
-        Cost: as long as the others need to copy the keys of this peer.
+        Errors: `ClosedError` if it has left already; `TimeoutError` after "leave_timeout" of the URL (default 25
+        seconds): the peer has ended then, as if it had died.
+        Cost: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that the ring
+        can do without.
         """
         do(self._ask, "ring.leave")
+
+    def shutdown(self) -> None:
+        """Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged."""
+        do(self._ask, "ring.shutdown")
 
     def close(self) -> None:
         """Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A
@@ -3426,7 +3432,7 @@ class Ring(Held[Any]):
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.close()
+        self.shutdown()
 
 
 class DeliveryCalls:

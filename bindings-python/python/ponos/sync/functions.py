@@ -82,7 +82,12 @@ def open(
 
 
 def join_ring(
-    url: str, *, peers: Topics = (), secret: str | None = None, advertise: str | None = None
+    url: str,
+    *,
+    peers: Topics = (),
+    secret: str | None = None,
+    advertise: str | None = None,
+    old_secret: str | None = None,
 ) -> Ring:
     """Makes this process a peer of a ring. "ring://127.0.0.1:7400/name" says where the peer listens, and the name of
     the ring. Give all peers the same list of `peers`: the ring begins when more than half of them are there. Use
@@ -101,17 +106,19 @@ def join_ring(
     ring: more than half of all.
 
     The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret",
-    "advertise", "copies" (on how many peers each key is kept, default 3), "partitions", "id" (the name of this
-    peer, if its address can change), "zone", "weight", "timeout", "join_timeout", "max_value" and "max_memory"
-    (about how many bytes the keys of this peer may take before writes are refused). With "ca", "cert" and "key"
-    (PEM files) connections are encrypted, and each peer shows a certificate that the authority "ca" has signed.
+    "old_secret", "advertise", "copies" (on how many peers each key is kept, default 3), "partitions", "id" (the
+    name of this peer, if its address can change), "zone", "weight", "timeout", "join_timeout", "leave_timeout",
+    "max_value" and "max_memory" (about how much the keys of this peer may take before writes are refused, such as
+    "512MB"). With "ca", "cert" and "key" (PEM files) connections are encrypted, and each peer shows a certificate
+    that the authority "ca" has signed.
 
     - `peers`: Where the other peers are: addresses such as "10.0.0.5:7400".
     - `secret`: A secret that all peers of the ring have. It is needed if other machines can reach this peer.
     - `advertise`: Where others reach this peer, if it listens at "0.0.0.0".
+    - `old_secret`: The secret that some peers still have, while the ring changes to `secret`.
 
-    Errors: `InvalidError` for a bad URL, or if the address is in use; `UnavailableError` if the peer is not in a
-    ring after 30 seconds: the message says who was not there.
+    Errors: `InvalidError` for a bad URL or file of peers, or if the address is in use; `UnavailableError` if the
+    peer is not in a ring after 30 seconds: the message says who was not there, or why it has refused.
     Consistency: when this returns, the peer is a member and takes calls; it gets the keys that it has to keep
     later: see `ready` of its status.
     Cost: a connection to and from each peer.
@@ -122,7 +129,7 @@ def join_ring(
         assert users.get("ann") == "admin"
         ring.leave()
     """
-    return joined(url, [peers, secret, advertise])
+    return joined(url, [peers, secret, advertise, old_secret])
 
 
 @overload

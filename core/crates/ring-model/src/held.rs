@@ -122,6 +122,12 @@ impl Held {
         self.without_value(|record| record.gone_since(now))
     }
 
+    /// When its single value expires, if it has one that does.
+    #[must_use]
+    pub fn expires(&self) -> Option<u64> {
+        self.without_value(|record| record.value.as_ref().and(record.expires))
+    }
+
     /// See [`Record::merged`].
     #[must_use]
     pub fn merged(&self, other: &Record) -> Option<Record> {

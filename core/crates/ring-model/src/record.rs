@@ -16,7 +16,7 @@ pub type Key = Bytes;
 /// cannot come back.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// Of two records with one version, both have the same value.
+    /// Of two records with one version, both have the same value, until it has expired.
     pub version: Version,
     /// The value; none if the key was deleted.
     pub value: Option<Bytes>,

@@ -26,6 +26,8 @@ pub struct Partition {
     changed: u64,
     /// About how many bytes of memory its records take.
     bytes: usize,
+    /// No value expires before this time.
+    expires: u64,
 }
 
 /// About how many bytes a record takes beside its key and its values.
@@ -37,7 +39,7 @@ fn size(held: &Held) -> usize {
 
 impl Default for Partition {
     fn default() -> Self {
-        Self { records: Table::default(), leaves: [0; LEAVES], changed: 0, bytes: 0 }
+        Self { records: Table::default(), leaves: [0; LEAVES], changed: 0, bytes: 0, expires: u64::MAX }
     }
 }
 
@@ -78,6 +80,7 @@ impl Partition {
         let sum = &mut self.leaves[leaf(hash)];
         let old = before.map_or(0, |rank| term(hash, rank));
         *sum = sum.wrapping_sub(old).wrapping_add(term(hash, record.rank()));
+        self.expires = self.expires.min(record.expires.unwrap_or(u64::MAX));
         let held = Held::new(key, record, now);
         self.bytes = self.bytes - freed + size(&held);
         self.records.insert(hash, held);
@@ -148,6 +151,27 @@ impl Partition {
             self.put(&key, record, since);
         }
         self.changed = changed;
+    }
+
+    /// Whether a value may have expired that is still stored.
+    #[must_use]
+    pub const fn has_expired(&self, now: Stamp) -> bool {
+        self.expires <= now.ms()
+    }
+
+    /// Frees the values that have expired. Their records stay as those of deleted keys, with the same rank: so no sum changes.
+    pub fn drop_expired(&mut self, now: Stamp) {
+        self.expires = u64::MAX;
+        for held in self.records.iter_mut() {
+            let Some(end) = held.expires() else { continue };
+            if end > now.ms() {
+                self.expires = self.expires.min(end);
+                continue;
+            }
+            let rest = Held::new(held.key(), Record { value: None, ..held.record() }, held.since());
+            self.bytes -= size(held) - size(&rest);
+            *held = rest;
+        }
     }
 
     fn retain(&mut self, mut stays: impl FnMut(&Held) -> bool) {

@@ -79,3 +79,20 @@ fn a_value_expires_at_the_same_time_everywhere() {
     assert!(expiring.value_at(Stamp::at(50)).is_none());
     assert_eq!(expiring.gone_since(Stamp::at(50)), Some(50));
 }
+
+#[test]
+fn an_expired_value_is_freed_and_does_not_come_back() {
+    let (mut partition, value) = (Partition::default(), || Some(vec![0; 5_000].into()));
+    let expiring = |end| Record { value: value(), expires: Some(end), ..record(1, 1, None) };
+    partition.put(&key(1), expiring(100), 0);
+    partition.put(&key(2), expiring(200), 0);
+    let (root, bytes) = (partition.root(), partition.bytes());
+    for (now, freed) in [(99, 0), (100, 5_000), (199, 5_000), (200, 10_000)] {
+        if partition.has_expired(Stamp::at(now)) {
+            partition.drop_expired(Stamp::at(now));
+        }
+        assert_eq!((partition.root(), bytes - partition.bytes()), (root, freed), "at {now}");
+    }
+    assert!(!partition.put(&key(1), expiring(100), 0), "a peer that still has the value has nothing new");
+    assert_eq!(partition.get(&key(1)).and_then(|record| record.gone_since(Stamp::at(300))), Some(100));
+}

@@ -5,6 +5,7 @@
 //! present view. So none of them took writes of earlier views meanwhile.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
 
 use super::layout::Layout;
 use super::message::{Page, Pull};
@@ -56,6 +57,10 @@ pub struct Sync {
     /// Those that it has pulled each partition from, in this view.
     got: BTreeMap<PartitionId, BTreeSet<PeerId>>,
     pulls: BTreeMap<(PartitionId, PeerId), Cursor>,
+    /// What others have offered and differs from what is here. It is pulled when there is room.
+    wanted: BTreeSet<(PartitionId, PeerId)>,
+    /// The last of those that was begun. They take turns: some stay different until all have forgotten what was deleted.
+    turn: (PartitionId, PeerId),
     /// Up to when others have what is here, by the clock here.
     given: BTreeMap<(PartitionId, PeerId), u64>,
     pace: Pace,
@@ -69,7 +74,17 @@ impl Sync {
     pub fn new(me: PeerId) -> Self {
         let (synced, got, pulls, given) =
             (BTreeMap::new(), BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self { me, synced, got, pulls, given, pace: Pace::default(), loaded: 0 }
+        Self {
+            me,
+            synced,
+            got,
+            pulls,
+            wanted: BTreeSet::new(),
+            turn: (0, 0),
+            given,
+            pace: Pace::default(),
+            loaded: 0,
+        }
     }
 
     /// A peer gets its first view. If it has owned a partition since the ring began, it has what there was then: nothing.
@@ -89,6 +104,7 @@ impl Sync {
     pub fn stop(&mut self) {
         self.got.clear();
         self.pulls.clear();
+        self.wanted.clear();
     }
 
     /// Whether an owner has what it owns in a layout.
@@ -141,6 +157,25 @@ impl Sync {
                 let turn = usize::try_from(now / GIVE_UP).unwrap_or(0);
                 self.pull(partition, sources[turn % sources.len()]);
             }
+        }
+        self.wanted.retain(|(_, from)| is_there(*from));
+        self.pull_wanted();
+    }
+
+    /// Gets what a peer has of these partitions, a few at a time.
+    pub fn want(&mut self, partitions: impl Iterator<Item = PartitionId>, from: PeerId) {
+        let places = partitions.map(|partition| (partition, from));
+        self.wanted.extend(places.filter(|place| !self.pulls.contains_key(place)));
+        self.pull_wanted();
+    }
+
+    fn pull_wanted(&mut self) {
+        while self.pulls.len() < PULLS {
+            let behind = self.wanted.range((Bound::Excluded(self.turn), Bound::Unbounded));
+            let Some(&next) = behind.chain(&self.wanted).next() else { return };
+            self.wanted.remove(&next);
+            self.turn = next;
+            self.pull(next.0, next.1);
         }
     }
 
@@ -212,12 +247,17 @@ impl Sync {
         self.given.contains_key(&(partition, to))
     }
 
+    /// Up to when a peer has what is here.
+    #[must_use]
+    pub fn given_to(&self, partition: PartitionId, to: PeerId) -> u64 {
+        self.given.get(&(partition, to)).copied().unwrap_or(0)
+    }
+
     /// Up to when all owners have what is here, this peer aside.
     #[must_use]
     pub fn given(&self, layout: &Layout, partition: PartitionId) -> u64 {
         let others = layout.owners(partition).filter(|owner| *owner != self.me);
-        let given = others.map(|owner| self.given.get(&(partition, owner)).copied().unwrap_or(0));
-        given.min().unwrap_or(u64::MAX)
+        others.map(|owner| self.given_to(partition, owner)).min().unwrap_or(u64::MAX)
     }
 }
 

@@ -38,6 +38,11 @@ impl Table {
         self.records.values().flatten()
     }
 
+    /// All records, to be replaced by others with the same keys.
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut Held> {
+        self.records.values_mut().flatten()
+    }
+
     /// Those whose keys have a hash from the first to the last one, with that hash.
     pub fn between(&self, first: u64, last: u64) -> impl Iterator<Item = (u64, &Held)> {
         let hashes = self.records.range(first..).take_while(move |(hash, _)| **hash <= last);

@@ -282,7 +282,11 @@ fn write(
     if object.operations.iter().any(|it| it.function == "close" && it.waits)
         && !["Scope", "Delivery"].contains(name)
     {
-        out.push_str("\n  /** Closes it: what `await using` calls. */\n  async [Symbol.asyncDispose](): Promise<void> {\n    await this.close();\n  }\n");
+        let _ = writeln!(
+            out,
+            "\n  /** Closes it: what `await using` calls. */\n  async [Symbol.asyncDispose](): Promise<void> {{\n    await this.{}();\n  }}",
+            object.ending()
+        );
     }
     out.push_str("}\n");
     Ok(())

@@ -213,9 +213,11 @@ fn life(out: &mut String, surface: &Surface, object: &Object, class: &Class) {
     }
     let closes = object.operations.iter().any(|operation| operation.function == "close" && operation.waits);
     if closes && !["Scope", "Delivery"].contains(&name) {
-        out.push_str(
+        let _ = writeln!(
+            out,
             "\n    async def __aenter__(self) -> Self:\n        return self\n\n    \
-             async def __aexit__(self, *_: object) -> None:\n        await self.close()\n",
+             async def __aexit__(self, *_: object) -> None:\n        await self.{}()",
+            object.ending()
         );
     }
 }

@@ -62,7 +62,7 @@ const RING: &str = "\
 This process as a peer of a ring, made by `ponos.join_ring`: share it between tasks, threads and event loops.
 
 Each key is kept on several peers, and any peer takes any call. Peers can come, go and die while the ring works: the others make new
-copies. `async with` closes it at the end; `leave` hands over first what only this peer has.";
+copies. At the end of `async with` it leaves the ring, and hands its keys over; `close` ends it at once.";
 
 const STORE: &str = "\
 Keys and values that the peers of a ring keep together, made by `ring.store`.

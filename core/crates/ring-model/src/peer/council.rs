@@ -97,7 +97,11 @@ impl Peer {
         if self.company.there(now).any(|beat| beat.member.follows(&self.me)) {
             return self.end();
         }
-        let Some(place) = there.iter().position(|id| *id == self.me.id) else { return };
+        // A new member has no vote yet. It proposes only what nobody else knows: that members are lost.
+        let knows_more = !self.lost.is_subset(view.lost());
+        let place =
+            there.iter().position(|id| *id == self.me.id).or_else(|| knows_more.then_some(there.len()));
+        let Some(place) = place else { return };
         let next = self.next_view(&view);
         let is_new = |member: &Member| !view.newest().has(member.id);
         let joins = next.as_ref().is_some_and(|next| next.newest().members().iter().any(is_new));
@@ -202,7 +206,7 @@ impl Peer {
         owners.chain(lacking(voters().collect(), majority)).collect()
     }
 
-    fn leaves(&self, peer: PeerId) -> bool {
+    pub(super) fn leaves(&self, peer: PeerId) -> bool {
         self.company.last(peer).is_some_and(|beat| beat.leaves)
     }
 

@@ -1,8 +1,8 @@
-//! What a peer forgets: what it does not own, once all owners have it, and deleted keys, once all owners know that they are deleted.
+//! What a peer forgets: expired values; what it does not own, once all owners have it; and deleted keys, once all owners know that they are deleted.
 
 use super::super::stamp::Stamp;
 use super::super::store::Partition;
-use super::super::view::View;
+use super::super::view::{View, enough};
 use super::super::{PartitionId, PeerId};
 use super::{Output, Peer};
 
@@ -21,6 +21,10 @@ impl Peer {
         {
             let Some(mut held) = self.partitions.remove(&partition) else { continue };
             looked += held.len();
+            if held.has_expired(self.clock.now(self.now.wall)) {
+                // With a stamp that the clock keeps: if the machine's clock is set back, these values stay expired.
+                held.drop_expired(self.clock.next(self.now.wall));
+            }
             if self.keeps(&view, partition, &mut held) {
                 self.partitions.insert(partition, held);
             } else {
@@ -95,7 +99,17 @@ impl Peer {
         let knows = |id: &PeerId| self.company.view(*id) >= Some(view.id());
         let mut held = self.partitions.iter();
         members.iter().all(|id| knows(id) || !self.company.is_there(*id, self.now.here))
-            && held.all(|(partition, held)| held.is_empty() || self.is_taken(view, *partition, held))
+            && held.all(|(partition, held)| held.is_empty() || self.is_handed_over(view, *partition, held))
+    }
+
+    /// Whether enough owners have what is here of a partition, and all that are there. A silent one gets it from the others.
+    fn is_handed_over(&self, view: &View, partition: PartitionId, held: &Partition) -> bool {
+        let owners = view.newest().owners(partition);
+        let (have, lack): (Vec<_>, Vec<_>) =
+            owners.partition(|owner| self.sync.given_to(partition, *owner) > held.changed());
+        !view.is_moving()
+            && have.len() >= enough(have.len() + lack.len())
+            && !lack.iter().any(|owner| self.hears(*owner))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::super::PartitionId;
 use super::super::store::Partition;
+use super::super::view::majority;
 use super::Peer;
 
 /// How many records a peer has pulled from others that it did not have.
@@ -14,6 +15,29 @@ pub struct Pulled {
 }
 
 impl Peer {
+    /// Whether the ring can bear the end of another peer: nothing moves, and every member is there, has all that it owns, and stays.
+    #[must_use]
+    pub fn is_ready(&self) -> bool {
+        let Some(view) = self.view.as_ref().filter(|view| !view.is_moving()) else { return false };
+        let layout = view.newest();
+        let is_sound = |id| {
+            let is_synced = self.company.synced(id, view.id().ring) >= Some(layout.number());
+            self.hears(id) && is_synced && !self.leaves(id)
+        };
+        let mut others = layout.members().iter().map(|member| member.id).filter(|id| *id != self.me.id);
+        layout.has(self.me.id) && self.is_whole() && !self.leaves && others.all(is_sound)
+    }
+
+    /// Whether it takes calls, and hears most members.
+    #[must_use]
+    pub fn is_serving(&self) -> bool {
+        let Some(view) = self.view.as_ref().filter(|_| !self.is_closing) else { return false };
+        let members = view.oldest().members().iter().map(|member| member.id).filter(|id| !view.is_lost(*id));
+        let (heard, all) =
+            members.fold((0, 0), |(heard, all), id| (heard + usize::from(self.hears(id)), all + 1));
+        heard >= majority(all).min(all)
+    }
+
     /// What it has pulled so far.
     #[must_use]
     pub const fn pulled(&self) -> Pulled {

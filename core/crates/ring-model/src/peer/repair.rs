@@ -66,12 +66,9 @@ impl Peer {
                 let empty = Partition::default().root();
                 let root =
                     |partition: &PartitionId| self.partitions.get(partition).map_or(empty, Partition::root);
-                let (same, mut other): (Vec<_>, Vec<_>) =
+                let (same, other): (Vec<_>, Vec<_>) =
                     offered.into_iter().partition(|(partition, theirs)| root(partition) == *theirs);
-                // Others first each time: only a few are pulled at once, and some stay different until all have forgotten what was deleted.
-                let turn = usize::try_from(self.now.here / OFFER).unwrap_or(0) % other.len().max(1);
-                other.rotate_left(turn);
-                other.iter().for_each(|(partition, _)| self.sync.pull(*partition, from));
+                self.sync.want(other.into_iter().map(|(partition, _)| partition), from);
                 let same = same.into_iter().map(|(partition, _)| partition).collect();
                 self.send(from, Body::Taken(same, since));
             }

@@ -9,7 +9,7 @@ use super::super::super::placement::Seat;
 use super::super::super::record::Record;
 use super::super::super::stamp::{Stamp, Version};
 use super::super::super::view::View;
-use super::super::{Moment, Rules};
+use super::super::{Input, Moment, Output, Rules};
 use super::*;
 
 /// A peer at this time, one of two that own the only partition, in a view that it has had since `turned`.
@@ -67,4 +67,33 @@ fn a_peer_that_gets_no_calls_slows_down_if_its_source_is_busy() {
         peer.take(2, Page { partition: 0, from: 0, next: Some(1), records: Vec::new(), since: 0, busy });
         assert_eq!(peer.sync.is_busy(1_000), busy);
     }
+}
+
+#[test]
+fn one_offer_repairs_all_partitions_of_a_ring_of_the_default_size() {
+    let (rules, member) =
+        (Rules::default(), |id| Member { id, seat: Seat { name: id, weight: 1, zone: id } });
+    let view = Arc::new(View::first(1, rules.sizes, vec![member(1), member(2)]));
+    let [mut behind, mut ahead] = [1, 2].map(|id| Peer::new(member(id), rules));
+    for peer in [&mut behind, &mut ahead] {
+        peer.turn(view.clone());
+    }
+    for key in 0..5_000 {
+        let key = Bytes::from(format!("key {key}"));
+        ahead.keep(ahead.partition_of(&key), &key, deleted("", 1).1);
+    }
+    let mut for_behind = ahead.step(Moment::default(), Input::Tick);
+    ahead.offer_all(true);
+    for_behind.append(&mut ahead.out);
+    let deliver = |outputs: Vec<Output>, from, peer: &mut Peer| -> Vec<Output> {
+        let messages = outputs.into_iter().filter_map(|output| match output {
+            Output::Send(_, message) | Output::Announce(message) => Some(message),
+            _ => None,
+        });
+        messages.flat_map(|message| peer.step(Moment::default(), Input::Message(from, message))).collect()
+    };
+    while !for_behind.is_empty() {
+        for_behind = deliver(deliver(for_behind, 2, &mut behind), 1, &mut ahead);
+    }
+    assert_eq!(behind.pulled().repaired, 5_000);
 }
