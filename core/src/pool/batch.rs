@@ -5,12 +5,12 @@ use bytes::Bytes;
 use super::enqueue::NewTasks;
 use super::options::TaskOptions;
 use super::{Pool, Task};
-use crate::error::{Error, Result};
+use crate::error::{Error, ErrorKind, Result};
 use crate::limits::{CALL, PARTS};
 use crate::model::pool::TaskId;
 use crate::model::pool::command::{Add, Command, Reply};
 use crate::model::pool::keys;
-use crate::model::pool::records::Spec;
+use crate::model::pool::records::{InBatch, Spec};
 use crate::model::pool::task::{self, Options};
 use crate::model::pool::wire::Wire;
 
@@ -18,7 +18,7 @@ use crate::model::pool::wire::Wire;
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub struct BatchOptions {
-    /// The options of each task. If there is an [id](TaskOptions::id), it is that of the batch.
+    /// The options of each task. If there is an [id](TaskOptions::id), it is that of the batch: its tasks get it with `-0`, `-1` and so on.
     pub task: TaskOptions,
     /// The kind and the payload of a task that starts when all tasks of the batch have ended.
     pub then: Option<(String, Bytes)>,
@@ -117,13 +117,14 @@ impl Pool {
         let name = new.options.id.as_deref().map_or_else(|| self.shared.new_name(), Into::into);
         let id = |suffix: &dyn std::fmt::Display| task::id(&new.options.tenant, &format!("{name}-{suffix}"));
         let mut ids: Vec<TaskId> = (0..new.payloads.len()).map(|number| id(&number)).collect();
-        let mut add = self.command(new, &ids, false);
+        let member = Spec { batch: InBatch::Member, ..self.template(new, false).spec };
+        let mut add = Add { spec: member.encode(), ..self.command(new, &ids, false) };
         if let Some((kind, payload)) = then {
             let mut options = TaskOptions::default().tenant(&new.options.tenant);
             options.headers.clone_from(&new.options.headers);
             let last = self.prepare(&kind, vec![payload], options)?;
             let body = Options { batch: ids.len() as u32, ..last.options.stored() };
-            let spec = Spec { ends_batch: true, ..self.template(&last, false).spec };
+            let spec = Spec { batch: InBatch::Last, ..self.template(&last, false).spec };
             add = Add {
                 last: id(&"then"),
                 last_spec: spec.encode(),
@@ -133,7 +134,13 @@ impl Pool {
             ids.push(add.last.clone());
         }
         let has_last = !add.last.is_empty();
-        if let Reply::Existing(_) = self.add(new, Command::Add(add)).await? {
+        let explain = |error: Error| match error.kind() {
+            ErrorKind::Conflict => Error::conflict(format!(
+                "the tasks of this batch get the ids {name:?} with -0, -1 and so on, and a single task has one of them: choose another task_id"
+            )),
+            _ => error,
+        };
+        if let Reply::Existing(_) = self.add(new, Command::Add(add)).await.map_err(explain)? {
             // The batch was added in format 2, and has the ids of that format.
             let aliases =
                 self.shared.get(&ids.iter().map(|id| keys::alias(&**id)).collect::<Vec<_>>()).await?;

@@ -196,6 +196,9 @@ impl Pool {
                 (ErrorKind::Conflict, Some(unique)) => {
                     format!("another task has the unique name {:?}", unique.name)
                 }
+                (ErrorKind::Conflict, None) if !is_resident => {
+                    format!("a task of a batch has the id {name:?}: choose another task_id")
+                }
                 (ErrorKind::Conflict, None) => {
                     format!("the key {key:?} has a resident already: notify it, or stop it first")
                 }

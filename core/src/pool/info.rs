@@ -184,7 +184,7 @@ impl Shared {
             let mut next = || if head.has_parts { parts.next().flatten() } else { None };
             let (error, progress) =
                 (next().map(|error| String::from_utf8_lossy(&error).into_owned()), next());
-            let is_blocked = head.state == State::Blocked && !spec.ends_batch;
+            let is_blocked = head.state == State::Blocked && !spec.ends_batch();
             let reason =
                 if is_blocked { self.dead_predecessor(task).await? } else { reason(task, error.as_deref()) };
             let state = TaskState::of(head.state);

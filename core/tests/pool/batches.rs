@@ -95,3 +95,29 @@ async fn a_batch_ends_also_if_a_worker_dies_with_some_of_its_tasks() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn a_batch_and_a_single_task_that_would_share_an_id_do_not_answer_for_each_other() {
+    everywhere(async |url| {
+        let pool = open(&Ponos::open(&url).await?).await?;
+        let id = |name: &str| TaskOptions::default().id(name);
+        let batch =
+            |name: &str| pool.enqueue_many("part", ["a", "b", "c"], BatchOptions::default().task(id(name)));
+        pool.enqueue_with("part", "single", id("order-1")).await?;
+        let refused = batch("order").await.expect_err("its second task would be order-1");
+        assert!(
+            refused.kind() == ErrorKind::Conflict && refused.message().contains("a single task"),
+            "{refused}"
+        );
+        batch("invoice").await?;
+        let refused =
+            pool.enqueue_with("part", "single", id("invoice-1")).await.expect_err("the batch has it");
+        assert!(
+            refused.kind() == ErrorKind::Conflict && refused.message().contains("of a batch"),
+            "{refused}"
+        );
+        assert_eq!(pool.counts().await?[0].waiting, 4);
+        Ok(())
+    })
+    .await;
+}

@@ -205,3 +205,36 @@ async fn a_task_that_kills_its_workers_is_the_only_dead_letter() -> Result<()> {
     }
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn the_handlers_of_tasks_that_are_claimed_together_are_called_in_order() -> Result<()> {
+    let pool = Ponos::open("memory://").await?.pool("p").await?;
+    let batch =
+        pool.enqueue_many("k", (0..20_u8).map(|number| vec![number]), BatchOptions::default()).await?;
+    let (called, mut calls) = tokio::sync::mpsc::unbounded_channel();
+    let _worker = pool
+        .work(Handlers::new().on("k", move |job: Job| std::future::ready(called.send(job.payload()[0]))))
+        .await?;
+    for number in 0..batch.tasks.len() {
+        assert_eq!(calls.recv().await.map(usize::from), Some(number));
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn results_that_are_too_old_are_deleted_faster_than_a_page_each_second() {
+    everywhere(async |url| {
+        let pool = Ponos::open(&url).await?.pool("p").await?;
+        let handlers = Handlers::new().on("k", async |_: Job| Ok::<_, Error>(()));
+        let _worker = pool.work_with(handlers, WorkOptions::default().keep_done(100, SECOND)).await?;
+        for _ in 0..5 {
+            pool.enqueue_many("k", vec![""; 1_000], BatchOptions::default()).await?;
+        }
+        let are_gone = async || {
+            let has_run = pool.counts().await?.iter().all(|count| count.waiting + count.running == 0);
+            Ok::<_, Error>(has_run && pool.tasks(TaskState::Done, 1).await?.is_empty())
+        };
+        until("no result is left", are_gone).await
+    })
+    .await;
+}

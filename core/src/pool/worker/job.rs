@@ -82,8 +82,11 @@ impl std::fmt::Debug for Job {
 impl Job {
     pub(super) fn new(runner: Arc<Runner>, run: Arc<Run>) -> Self {
         let (tasks, failed) = (u64::from(run.options.batch), u64::from(run.task.head.failed));
-        let batch =
-            run.task.spec.ends_batch.then(|| BatchCounts { succeeded: tasks.saturating_sub(failed), failed });
+        let batch = run
+            .task
+            .spec
+            .ends_batch()
+            .then(|| BatchCounts { succeeded: tasks.saturating_sub(failed), failed });
         Self { batch, cancellation: run.cancellation(), runner, run }
     }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::runner::{Runner, State};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::backoff::doubled;
-use crate::model::pool::command::{Command, Reply, Sync};
+use crate::model::pool::command::{Command, Reply, Sync, Synced};
 use crate::model::pool::records::SUSPECTS;
 use crate::model::pool::{NEVER, keys};
 use crate::pool::shared::accepted;
@@ -218,13 +218,20 @@ impl Runner {
         let (state, now) = (&mut *self.state.lock(), shared.engine.now());
         state.ends.drain(..ends);
         (state.must_sync, state.due) = (state.must_sync || synced.more, state.due.min(synced.due));
+        let is_batch = synced.claimed.len() > 1;
         std::mem::take(&mut synced.claimed).into_iter().for_each(|claimed| self.start(state, claimed));
+        if is_batch {
+            // Tokio runs the task that was spawned last before the others. This one takes that place, so handlers start in order.
+            self.tasks.spawn(async {});
+        }
         for id in std::mem::take(&mut synced.signals) {
             state.runs.range((id.clone(), 0)..=(id, u64::MAX)).for_each(|(_, run)| run.signal());
         }
         let session = &mut state.session;
         (session.confirmed, session.signalled) = (session.number, session.signalled.max(synced.signalled));
-        if synced.sweep > 0 {
+        if synced.sweep == Synced::SWEEP_AGAIN {
+            session.sweep = now;
+        } else if synced.sweep > 0 {
             session.sweep = synced.sweep.max(now + SWEEP);
         } else if ends > 0 {
             session.sweep = session.sweep.min(now + age);

@@ -431,3 +431,8 @@ tagged! {
         Changed(TaskId) = 5,
     }
 }
+
+impl Synced {
+    /// The value of `sweep` if more tasks are too old than one sync deletes.
+    pub const SWEEP_AGAIN: u64 = 1;
+}

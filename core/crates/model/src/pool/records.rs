@@ -122,6 +122,28 @@ pub enum Hold {
 
 codes!(Hold { None, Start, End, Time });
 
+/// What a task has to do with a batch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum InBatch {
+    /// Nothing.
+    #[default]
+    No,
+    /// It follows one, and also starts if tasks of that have failed.
+    Last,
+    /// It is one of its tasks.
+    Member,
+}
+
+codes!(InBatch { No, Last, Member });
+
+impl Spec {
+    /// Whether it follows a batch.
+    #[must_use]
+    pub fn ends_batch(&self) -> bool {
+        self.batch == InBatch::Last
+    }
+}
+
 structs! {
     /// The state of the whole pool. Every step reads it first.
     pub struct Header {
@@ -177,8 +199,8 @@ structs! {
         pub crashes: u32,
         /// Whether it is parked when it is given up.
         pub parks: bool,
-        /// Whether it follows a batch: then it also starts if predecessors have failed.
-        pub ends_batch: bool,
+        /// What it has to do with a batch.
+        pub batch: InBatch,
         /// Where it runs.
         pub routing: Routing,
         /// Its key, unless its routing is shared.

@@ -11,7 +11,7 @@ use super::command::{
 };
 use super::keys::{self, Fields, part};
 use super::records::{
-    Bounds, Head, Header, Hold, Inbox, Member, Routing, SUSPECTS, Schedule, Served, Session,
+    Bounds, Head, Header, Hold, InBatch, Inbox, Member, Routing, SUSPECTS, Schedule, Served, Session,
 };
 use super::records::{Settings, Spec, State, Task};
 use super::store::{MemoryStore, Store, Table};
@@ -173,6 +173,7 @@ impl Traffic {
             priority: self.pick(&[0, 0, 1, 255]),
             crashes: self.pick(&[0, 2, 4, 9]),
             parks: self.one_in(8),
+            batch: self.pick(&[InBatch::No, InBatch::Member]),
             slot: (hash::stable(key.as_bytes()) % u64::from(SLOTS)) as u32,
             at_once: if key == "k0" { 3 } else { 1 },
             hold: if is_unique { self.pick(&[Hold::Start, Hold::End, Hold::Time]) } else { Hold::None },
@@ -209,8 +210,12 @@ impl Traffic {
             (add.span, add.token) = (self.below(5_000), self.token());
         }
         if !is_alone && self.one_in(4) {
-            let last =
-                Spec { ends_batch: true, kind: self.name("kind", 3), tenant: spec.tenant, ..Spec::default() };
+            let last = Spec {
+                batch: InBatch::Last,
+                kind: self.name("kind", 3),
+                tenant: spec.tenant,
+                ..Spec::default()
+            };
             (add.last, add.last_spec, add.last_body) =
                 (self.name("t.last", 1 << 40), last.encode(), self.value());
         }

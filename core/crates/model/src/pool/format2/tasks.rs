@@ -7,7 +7,7 @@ use super::super::assign::slot_of;
 use super::super::command::Import;
 use super::super::keys::{self, Fields, part};
 use super::super::pack::unpack;
-use super::super::records::{Cause, Head, Hold, Holder, Inbox, Routing, Spec, State, Task};
+use super::super::records::{Cause, Head, Hold, Holder, InBatch, Inbox, Routing, Spec, State, Task};
 use super::super::retry::{Retry, UsedUp};
 use super::super::task::{self, DEFAULT_GROUP, Message, Options, Template};
 use super::super::wire::Wire;
@@ -72,7 +72,7 @@ impl Migration {
             priority: old.priority,
             crashes: old.retry.crashes,
             parks: old.retry.used_up == UsedUp::Park,
-            ends_batch: matches!(old.batch, Some(Batch::End(..))),
+            batch: if matches!(old.batch, Some(Batch::End(..))) { InBatch::Last } else { InBatch::No },
             routing: match key {
                 _ if old.is_resident => Routing::Resident,
                 Some(_) => Routing::Keyed,

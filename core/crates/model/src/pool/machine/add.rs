@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::super::TaskId;
 use super::super::command::{Add, OnTaken};
 use super::super::keys::{self, Fields, Timer, part};
-use super::super::records::{Cause, Head, Hold, Holder, Routing, Spec, State, Task};
+use super::super::records::{Cause, Head, Hold, Holder, InBatch, Routing, Spec, State, Task};
 use super::super::task::DEFAULT_GROUP;
 use super::super::wire::Wire;
 use super::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, PAGE, Reply, limits};
@@ -52,7 +52,10 @@ impl Machine<'_> {
         }
         for id in add.tasks.iter().map(|(id, _)| id).chain(Some(&add.last).filter(|id| !id.is_empty())) {
             if self.get(&keys::head(&**id)).is_some() {
-                return Some(DONE);
+                // The ids of a batch are made from its own, so a single task may have one of them by chance.
+                let is_single = |task: &Task| task.spec.batch == InBatch::No;
+                let is_other = self.task(&**id).is_some_and(|task| is_single(&task) != is_single(template));
+                return Some(if is_other { CONFLICT } else { DONE });
             }
             if self.header.has_aliases
                 && let Some(old) = self.get(&keys::alias(&**id))
@@ -154,10 +157,10 @@ impl Machine<'_> {
             let Some(mut before) = self.task(&**id) else { continue };
             match before.head.state {
                 State::Done => self.copy_result(&before, &mut task, position),
-                State::Dead | State::Cancelled if task.spec.ends_batch => task.head.failed += 1,
+                State::Dead | State::Cancelled if task.spec.ends_batch() => task.head.failed += 1,
                 State::Cancelled => return self.end(task, State::Cancelled, Cause::Predecessor),
                 _ => {
-                    let prefix = keys::followers(id).then([u8::from(!task.spec.ends_batch)]);
+                    let prefix = keys::followers(id).then([u8::from(!task.spec.ends_batch())]);
                     self.store.insert(prefix.number(position).number(task.head.order).then(&*task.id));
                     task.head.pending += 1;
                     before.head.has_followers = true;
@@ -197,7 +200,7 @@ impl Machine<'_> {
             let Some(mut task) = task else { continue };
             if state == State::Done {
                 self.copy_result(before, &mut task, position);
-            } else if task.spec.ends_batch {
+            } else if task.spec.ends_batch() {
                 task.head.failed += 1;
             } else {
                 self.end(task, State::Cancelled, Cause::Predecessor);

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::super::NEVER;
-use super::super::command::{Keep, Sync};
+use super::super::command::{Keep, Sync, Synced};
 use super::super::keys::{self, Fields, Timer};
 use super::super::records::{Cause, Hold, Holder, State, Task};
 use super::super::wire::Wire;
@@ -115,11 +115,11 @@ impl Machine<'_> {
         if sync.sweeps {
             self.forget_tokens(PAGE);
             let token = self.first(&keys::token("")).map_or(NEVER, |(at, _)| at);
-            self.synced.sweep = next.min(token).max(1);
+            self.synced.sweep = next.min(token).max(Synced::SWEEP_AGAIN);
         }
     }
 
-    /// Returns when the next task in these states has to go, as far as that was checked.
+    /// Returns when the next task in these states has to go, as far as that was checked; 0 if some are left for the next sync.
     fn trim_oldest(&mut self, states: &[State], keep: &Keep, sweeps: bool) -> u64 {
         for _ in 0..TRIMMED {
             let is_dead = states == [State::Dead];
@@ -142,7 +142,7 @@ impl Machine<'_> {
                 None => self.header.done = self.header.done.saturating_sub(1),
             }
         }
-        self.now
+        0
     }
 
     fn remove(&mut self, mut task: Task) {

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use super::super::command::OnTaken;
 use super::super::keys::{self, Timer, part};
 use super::super::records::{
-    self, Account, Bounds, Cause, Head, Header, Hold, Holder, Inbox, Line, Member, Queue,
+    self, Account, Bounds, Cause, Head, Header, Hold, Holder, InBatch, Inbox, Line, Member, Queue,
 };
 use super::super::records::{Routing, Served, Session, Settings, Spec, State, Task};
 use super::super::routes;
@@ -18,7 +18,7 @@ use super::super::wire::Wire;
 /// No two numbers or names of a record are the same, so that a swap shows.
 fn spec() -> Spec {
     let [kind, tenant, key, unique, alias] = ["kind", "tenant", "key", "unique", "alias"].map(Into::into);
-    let (routing, hold, parks, ends_batch) = (Routing::Keyed, Hold::Time, true, false);
+    let (routing, hold, parks, batch) = (Routing::Keyed, Hold::Time, true, InBatch::No);
     Spec {
         kind,
         version: 6,
@@ -26,7 +26,7 @@ fn spec() -> Spec {
         priority: 7,
         crashes: 8,
         parks,
-        ends_batch,
+        batch,
         routing,
         key,
         slot: 9,

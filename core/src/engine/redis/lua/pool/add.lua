@@ -1,6 +1,7 @@
 -- The twin of model/pool/machine/add.rs.
 
 local NO_NAME, UNTIL_START, UNTIL_END, FOR_TIME, REFUSE, REPLACE = 0, 1, 2, 3, 0, 1
+local NO_BATCH, ENDS_BATCH = 0, 1
 
 -- A list of names, and the position behind it.
 local function read_names(bytes, at)
@@ -88,7 +89,10 @@ local function check(add, template, is_limited)
   end
   for at = 1, add.last == '' and #ids or #ids + 1 do
     local id = ids[at] or add.last
-    if exists(id) then return OK end
+    if exists(id) then
+      local task = task_by(id)
+      return task and (task.spec.batch == NO_BATCH) ~= (template.spec.batch == NO_BATCH) and CONFLICT or OK
+    end
     local old = header.has_aliases == 1 and get('A' .. id)
     if old then return '\1' .. name(old) end
   end
@@ -129,12 +133,12 @@ local function follow(task, after, due)
     local state = before and before.state
     if state == DONE then
       copy_result(before, task, at - 1)
-    elseif ENDED[state] and task.spec.ends_batch == 1 then
+    elseif ENDED[state] and task.spec.batch == ENDS_BATCH then
       task.failed = task.failed + 1
     elseif state == CANCELLED then
       return finish(task, CANCELLED, PREDECESSOR)
     elseif state then
-      insert('f' .. name(before.id) .. pack('>BI8I8', 1 - task.spec.ends_batch, at - 1, task.order) .. task.id)
+      insert('f' .. name(before.id) .. pack('>BI8I8', task.spec.batch == ENDS_BATCH and 0 or 1, at - 1, task.order) .. task.id)
       task.pending, before.has_followers = task.pending + 1, 1
       save(before)
     end
@@ -167,7 +171,7 @@ function machine.settle(before, is_dropped)
     local position, order, rest = read('>I8I8', entry, #all + 2)
     local task = task_by(sub(entry, rest))
     if task and task.state == BLOCKED and task.order == order then
-      if state == DONE or task.spec.ends_batch == 1 then
+      if state == DONE or task.spec.batch == ENDS_BATCH then
         if state == DONE then copy_result(before, task, position) else task.failed = task.failed + 1 end
         task.pending = max(0, task.pending - 1)
         unblock(task, task.at)

@@ -90,12 +90,12 @@ local specs = {}
 local function spec_of(bytes)
   local spec = specs[bytes]
   if spec then return spec end
-  local kind, version, tenant, priority, crashes, parks, ends_batch, routing, key, slot, at_once, hold, unique, alias =
+  local kind, version, tenant, priority, crashes, parks, batch, routing, key, slot, at_once, hold, unique, alias =
     record('>I2c0c4I2c0BI4BBBI2c0I4I4BI2c0I2c0', bytes)
-  if not kind or routing > RESIDENT or hold > 3 then return end
+  if not kind or routing > RESIDENT or hold > 3 or batch > 2 then return end
   spec = {
     bytes = bytes, kind = kind, version = version, tenant = tenant, priority = priority, crashes = crashes, parks = parks,
-    ends_batch = ends_batch, routing = routing, key = key, slot = slot, at_once = at_once, hold = hold, unique = unique,
+    batch = batch, routing = routing, key = key, slot = slot, at_once = at_once, hold = hold, unique = unique,
     alias = alias, queues = {},
   }
   specs[bytes] = spec

@@ -95,7 +95,7 @@ local function trim_oldest(prefixes, counter, count, age, sweeps)
       remove_task(task)
     end
   end
-  return now
+  return 0
 end
 
 function machine.trim(sweeps, done_count, done_age, dead_count, dead_age)
