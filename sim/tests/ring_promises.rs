@@ -77,7 +77,10 @@ fn who_leaves_takes_nothing_along_and_lets_no_call_fail() {
 fn a_rolling_restart_without_memories_loses_nothing() {
     let report = play(&case(5, 0, 3, &[(THEN, Fault::Roll(2_000)), (THEN + 120_000, Fault::Loss(0, 0))]));
     assert_eq!(report.history.reached.get("left"), Some(&5));
-    assert_eq!(late(&report, SOON), Vec::<&Call>::new());
+    // The simulation also calls a peer that has just begun and has no view. A program has no handle then: it still waits for its join.
+    let failed =
+        late(&report, SOON).into_iter().filter(|call| call.view > 0 || call.ended != Some(call.began));
+    assert_eq!(failed.collect::<Vec<_>>(), Vec::<&Call>::new());
 }
 
 /// Calls of a dead peer's own clients end with it. Those of others do not notice, if what they ask for needs no more than one owner

@@ -143,12 +143,13 @@ fn commands_of_stream<'a>(keys: &'a StreamKeys, clock: &'a [u8]) -> Vec<Command<
 }
 
 fn commands_of_pool(keys: &PoolKeys) -> Vec<Command<'_>> {
-    let PoolKeys { names: [records, _, _, routes, index, heartbeats], channel, .. } = keys;
+    let PoolKeys { names: [records, _, limits, routes, index, heartbeats], channel, .. } = keys;
     vec![
         vec![b"EVALSHA", b"0", b"0"],
         vec![b"HGET", records, b"f"],
         vec![b"HMGET", records, b"f"],
         vec![b"HGETALL", routes],
+        vec![b"EXISTS", limits],
         vec![b"HSET", records, b"f", b"v"],
         vec![b"HDEL", records, b"f"],
         vec![b"UNLINK", routes],
