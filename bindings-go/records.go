@@ -7,7 +7,7 @@ package ponos
 import "time"
 
 // schema names the description that this package is made of.
-var schema = "3acd47d9a8e34ed8"
+var schema = "9f26905692f53919"
 
 // StopReason says: why a handler should stop, mildest first.
 type StopReason string

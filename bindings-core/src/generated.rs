@@ -245,9 +245,7 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "ring.declare_lost", writes: false, local: false, begin: ring_declare_lost }
         }
         "ring.leave" => &Operation { name: "ring.leave", writes: false, local: false, begin: ring_leave },
-        "ring.shutdown" => {
-            &Operation { name: "ring.shutdown", writes: false, local: false, begin: ring_shutdown }
-        }
+        "ring.quit" => &Operation { name: "ring.quit", writes: false, local: false, begin: ring_quit },
         "ring.close" => &Operation { name: "ring.close", writes: false, local: false, begin: ring_close },
         "store.get" => &Operation { name: "store.get", writes: false, local: false, begin: store_get },
         "store.entry" => &Operation { name: "store.entry", writes: false, local: false, begin: store_entry },
@@ -1127,9 +1125,9 @@ fn ring_leave(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.leave()))
 }
 
-fn ring_shutdown(on: &Object, _: &mut Args) -> Result<Begun> {
+fn ring_quit(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Ring = target(on)?;
-    Ok(waits(on.shutdown()))
+    Ok(waits(on.quit()))
 }
 
 fn ring_close(on: &Object, _: &mut Args) -> Result<Begun> {

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "3acd47d9a8e34ed8";
+pub(crate) const SCHEMA: &str = "9f26905692f53919";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[

@@ -969,7 +969,7 @@ export class Pool<T> extends Named<T> {
 
   /** Closes it: what `await using` calls. */
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.shutdown();
+    await this.close();
   }
 }
 

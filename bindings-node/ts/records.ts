@@ -7,7 +7,7 @@ import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "3acd47d9a8e34ed8";
+export const SCHEMA = "9f26905692f53919";
 
 /**
  * Why a handler should stop, mildest first.

@@ -126,8 +126,8 @@ export class Ring extends Opener {
   }
 
   /** Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged. */
-  async shutdown(options?: CallOptions): Promise<void> {
-    await call(this[NATIVE], "ring.shutdown", [], options);
+  async quit(options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "ring.quit", [], options);
   }
 
   /**
@@ -140,7 +140,7 @@ export class Ring extends Opener {
 
   /** Closes it: what `await using` calls. */
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.shutdown();
+    await this.quit();
   }
 }
 

@@ -344,8 +344,8 @@ impl Ring {
     }
 
     /// Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged.
-    pub async fn shutdown(self) -> Result<()> {
-        self.0.shutdown().await;
+    pub async fn quit(self) -> Result<()> {
+        self.0.quit().await;
         Ok(())
     }
 

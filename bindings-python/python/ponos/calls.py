@@ -2190,7 +2190,7 @@ class Pool(Held[V]):
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        await self.shutdown()
+        await self.close()
 
 
 class Task(Held[V]):
@@ -3501,9 +3501,9 @@ class Ring(Held[Any]):
         """
         await do(self._ask, "ring.leave")
 
-    async def shutdown(self) -> None:
+    async def quit(self) -> None:
         """Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged."""
-        await do(self._ask, "ring.shutdown")
+        await do(self._ask, "ring.quit")
 
     async def close(self) -> None:
         """Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A
@@ -3518,7 +3518,7 @@ class Ring(Held[Any]):
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        await self.shutdown()
+        await self.quit()
 
 
 class DeliveryCalls:

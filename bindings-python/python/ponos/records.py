@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "3acd47d9a8e34ed8"
+SCHEMA = "9f26905692f53919"
 
 
 @dataclass(frozen=True)

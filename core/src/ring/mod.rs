@@ -326,7 +326,7 @@ impl Ring {
     }
 
     /// Leaves the ring as [`Ring::leave`] does, unless this peer has ended. It never fails: a leave that runs out of time is logged.
-    pub async fn shutdown(&self) {
+    pub async fn quit(&self) {
         if let Err(error) = self.leave().await
             && error.kind() != ErrorKind::Closed
         {

@@ -81,15 +81,15 @@ async fn a_leave_that_nobody_can_take_keys_from_ends_at_its_time_limit() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn short_programs_that_shut_down_leave_the_ring_as_it_was() -> Result<()> {
+async fn short_programs_that_quit_leave_the_ring_as_it_was() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;
     fill(&peers[0].store("s")?, Level::All).await?;
     for _ in 0..2 {
         let script = Ring::join(&format!("ring://{}/test?peers={}", free_address(), all[0])).await?;
         script.store("s")?.get("1").await?;
-        script.shutdown().await;
-        script.shutdown().await;
+        script.quit().await;
+        script.quit().await;
     }
     until(&peers[0], PATIENCE, is_whole(3)).await;
     assert_filled(&peers[0].store("s")?).await

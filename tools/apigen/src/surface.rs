@@ -152,7 +152,7 @@ impl Object {
 
     /// The operation that ends it at the end of a block: the graceful one, if it has two.
     pub(crate) fn ending(&self) -> &'static str {
-        if self.has("shutdown") { "shutdown" } else { "close" }
+        if self.has("quit") { "quit" } else { "close" }
     }
 }
 

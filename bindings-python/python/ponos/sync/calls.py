@@ -2119,7 +2119,7 @@ class Pool(Held[V]):
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.shutdown()
+        self.close()
 
 
 class Task(Held[V]):
@@ -3415,9 +3415,9 @@ class Ring(Held[Any]):
         """
         do(self._ask, "ring.leave")
 
-    def shutdown(self) -> None:
+    def quit(self) -> None:
         """Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged."""
-        do(self._ask, "ring.shutdown")
+        do(self._ask, "ring.quit")
 
     def close(self) -> None:
         """Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A
@@ -3432,7 +3432,7 @@ class Ring(Held[Any]):
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.shutdown()
+        self.quit()
 
 
 class DeliveryCalls:

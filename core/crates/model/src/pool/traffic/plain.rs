@@ -53,7 +53,7 @@ impl Traffic {
             // The alias of an imported task, if the pool has any.
             7..10 => add.tasks[0].0 = self.name("t:t0.own", 20),
             10 if self.seed == 0 => {
-                add.tasks.iter_mut().take(3).for_each(|task| task.1 = vec![b'v'; 600_000].into())
+                add.tasks.iter_mut().take(3).for_each(|task| task.1 = vec![b'v'; 600_000].into());
             }
             _ => {}
         }
