@@ -3,13 +3,16 @@
 use std::collections::BTreeSet;
 
 use super::super::command::{Claim, Command, End, Ending, Keep, Leave, Notice, Reply, Sync};
-use super::super::keys;
+use super::super::keys::{self, Fields};
 use super::super::machine::{Applied, apply};
 use super::super::records::{Header, Member, SUSPECTS, Served, Session, State, Task};
 use super::super::store::Table;
 use super::super::traffic::Traffic;
 use super::super::{NEVER, WorkerId};
 use super::audit;
+
+/// How long a reservation of a limit lasts, in milliseconds.
+const RESERVED: u64 = 25;
 
 /// A pool with what the test has seen of it.
 struct Watched {
@@ -63,6 +66,18 @@ impl Watched {
         self.apply(&[Command::Sync(sync)]);
     }
 
+    /// Whether a task waits beside an idle worker because one of its limits is reserved for a better task, for a moment.
+    fn has_reservation(&self) -> bool {
+        let Some((task, _)) = audit::unused_room(&self.pool) else { return false };
+        let ends_at = |time| {
+            let timer = keys::TIMERS.to_vec().number(time).then(b"L");
+            audit::limits_of(&task)
+                .iter()
+                .any(|limit| self.pool.store.index.contains(&timer.clone().then(limit)))
+        };
+        (self.pool.now + 1..=self.pool.now + RESERVED).any(ends_at)
+    }
+
     /// Lets each worker with room sync once, and then only those that are called. No task may be left beside an idle worker.
     fn check_wake_ups(&mut self, add: &Command) {
         let keep = || Keep { count: NEVER, age: NEVER };
@@ -82,8 +97,11 @@ impl Watched {
                     .copied()
                     .find(is_active)
                     .filter(|_| header.due <= self.pool.now);
-                let Some(worker) = self.called.first().copied().or(timekeeper) else { break };
-                self.sync(worker, sync(2));
+                match self.called.first().copied().or(timekeeper) {
+                    Some(worker) => self.sync(worker, sync(2)),
+                    None if self.has_reservation() => self.pool.now += RESERVED,
+                    None => break,
+                }
             }
             assert_eq!(audit::unused_room(&self.pool), None);
             if is_first {
