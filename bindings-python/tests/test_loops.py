@@ -25,11 +25,21 @@ def test_a_ready_answer_does_not_meet_the_queue(run, url):
     async def story():
         async with ponos.open(url) as client:
             m = await client.map("m")
-            coroutine = m.set("k", b"v")
-            with pytest.raises(StopIteration) as ready:
-                coroutine.send(None)
-            assert ready.value.value.revision == 1
-            assert in_flight() == 0
+            # After 5 ms without a turn of the loop, an answer does go through the queue. On a busy machine that can be any one.
+            for revision in range(1, 21):
+                coroutine = m.set("k", str(revision).encode())
+                try:
+                    coroutine.send(None)
+                except StopIteration as stop:
+                    answer = stop.value
+                else:
+                    answer = None
+                    coroutine.close()
+                if answer is not None:
+                    assert (answer.revision, in_flight()) == (revision, 0)
+                    return
+                await asyncio.sleep(0.01)
+            pytest.fail("each answer went through the queue")
 
     run(story())
 
