@@ -54,7 +54,6 @@ soak: ## run the long randomised tests: [ARGS=…]
 	@PONOS_SCRIPT_SEEDS=600 cargo test --release -p ponos --test engine pool_script::
 	@PONOS_KILLS=10 cargo test --release -p ponos --test soon failover:: -- --nocapture
 	@PONOS_QUIET=1 cargo test --release -p ponos --test soon --test pool -- --nocapture handover:: work_goes_on_soon
-	@PONOS_TASKS=1000000 cargo test --release -p ponos --test soon many:: -- --nocapture
 	@for seconds in 10 100; do PONOS_PAUSE=$$seconds cargo test --release -p ponos --test pool stopped:: -- --nocapture || exit; done
 	@PONOS_SPLIT=120 cargo test --release -p ponos --test ring faults:: -- --nocapture
 	@cargo test --release -p ponos --test ring tombstones_are_collected -- --ignored
@@ -64,6 +63,7 @@ soak: ## run the long randomised tests: [ARGS=…]
 	@$(MAKE) --no-print-directory package # the peers of the next one are the installed packages and the Rust driver
 	@cargo build --release -p ponos-tests --bin driver
 	@cargo run --release -p ponos-tests --bin soak_ring -- $(ARGS)
+	@PONOS_TASKS=1000000 cargo test --release -p ponos --test soon many:: -- --nocapture
 
 mutants: ## try small wrong changes that a test has to notice; leaves the tree as it was: [ARGS=part of a name]
 	@python3 tools/mutants.py $(if $(ARGS),'$(ARGS)')

@@ -44,11 +44,14 @@ impl Watched {
         Self(server, has_priority)
     }
 
-    fn assert_no_slow_calls(&self) {
-        let (tasks, is_alone) = tasks();
-        let slow = self.0.command(&["SLOWLOG", "LEN"]);
-        let slow: usize = slow.trim_matches([':', '\r', '\n']).parse().expect("a number");
-        println!("{slow} calls took more than {SLOW} us");
+    fn slow_calls(&self) -> usize {
+        self.0.command(&["SLOWLOG", "LEN"]).trim_matches([':', '\r', '\n']).parse().expect("a number")
+    }
+
+    /// Checks all calls but the first `earlier` slow ones.
+    fn assert_no_slow_calls(&self, when: &str, earlier: usize) {
+        let ((tasks, is_alone), slow) = (tasks(), self.slow_calls() - earlier);
+        println!("{slow} calls took more than {SLOW} us {when}");
         // Beside other tests the server itself has to wait.
         let interrupted = if self.1 { 0 } else { tasks / 10_000 };
         assert!(!is_alone || slow <= interrupted, "{}", self.0.command(&["SLOWLOG", "GET", "3"]));
@@ -113,7 +116,7 @@ async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
     let again = runs.iter().filter(|runs| runs.load(Ordering::Relaxed) != 1).count();
     assert_eq!(again, 0, "each runs once: the worker that died had not ended any");
     println!("{tasks} tasks ran {took:.1?} after their worker had died");
-    server.assert_no_slow_calls();
+    server.assert_no_slow_calls("in all", 0);
     client.close().await;
     Ok(())
 }
@@ -156,6 +159,7 @@ async fn a_new_worker_starts_at_once_and_holds_nothing_of_what_waits_or_has_ende
         }
     }
     worker.close().await;
+    let while_filled = server.slow_calls();
     assert_eq!(pool.tasks(TaskState::Done, tasks).await?.len(), tasks / 10);
     let (took, memory) = start_worker(&server.0.url(), &first).await?;
     println!(
@@ -163,6 +167,27 @@ async fn a_new_worker_starts_at_once_and_holds_nothing_of_what_waits_or_has_ende
     );
     assert!(memory <= least + 20_000_000, "{memory} bytes, and {least} on an empty pool");
     assert!(!is_alone || took < Duration::from_secs(1), "{took:?}");
-    server.assert_no_slow_calls();
+    use_pool(&pool, tasks / 50).await?;
+    server.assert_no_slow_calls("in the full pool", while_filled);
+    server.assert_no_slow_calls("in all", 0);
+    Ok(())
+}
+
+/// Runs so many of the tasks that wait, while as many others are added and the pool is looked at.
+async fn use_pool(pool: &Pool, tasks: usize) -> Result<()> {
+    let ran = Arc::new(AtomicUsize::new(0));
+    let counter = ran.clone();
+    let count = move |_: Job| {
+        counter.fetch_add(1, Ordering::Relaxed);
+        async { Ok::<_, Infallible>(()) }
+    };
+    let worker = pool.work(Handlers::new().on("count", count)).await?;
+    for _ in 0..tasks / 20 {
+        futures_util::future::try_join_all((0..20).map(|_| pool.enqueue("count", vec![7; 100]))).await?;
+        pool.counts().await?;
+        pool.tasks(TaskState::Done, 20).await?;
+    }
+    until("they have run", async || Ok::<_, Error>(ran.load(Ordering::Relaxed) >= tasks)).await?;
+    worker.close().await;
     Ok(())
 }
