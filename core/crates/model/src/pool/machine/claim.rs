@@ -10,7 +10,7 @@ use super::super::records::{Cause, Queue, SUSPECTS, Session, State, Task};
 use super::super::wire::Wire;
 use super::{Machine, include};
 
-/// The most tasks in one reply, and about the most bytes. With a page of timers, a full sync then takes Redis less than 5 ms.
+/// The most tasks in one reply, and about the most bytes. With a page of timers, a full sync then takes Redis about 5 ms at most.
 pub(super) const CLAIMS: usize = 24;
 const BYTES: usize = 1 << 20;
 
