@@ -44,7 +44,7 @@ pub(super) struct Link {
 #[derive(Default)]
 struct Health {
     is_open: AtomicBool,
-    /// Why the last attempt has failed, if somebody has answered at the address.
+    /// The error of the last handshake, if that was refused.
     refusal: Mutex<Option<String>>,
 }
 

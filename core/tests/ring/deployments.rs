@@ -1,4 +1,4 @@
-//! What a deployment relies on when it stops and starts peers, at the default settings.
+//! Rolling updates: readiness, graceful leaves, replacement of dead peers, and secret rotation.
 #![allow(clippy::disallowed_methods, reason = "real time passes here")]
 
 use std::time::{Duration, Instant};
@@ -12,7 +12,7 @@ use crate::faults::{addresses, is_whole, join_all, until, url};
 
 const PATIENCE: Duration = Duration::from_secs(20);
 
-/// Writes 200 keys, each to so many owners.
+/// Writes 200 keys at this consistency level.
 async fn fill(store: &Store, level: Level) -> Result<()> {
     let mut options = WriteOptions::default();
     options.answers = Some(level);
@@ -20,6 +20,11 @@ async fn fill(store: &Store, level: Level) -> Result<()> {
         store.set_with(&key.to_string(), "v", options.clone()).await?;
     }
     Ok(())
+}
+
+/// Joins a new peer that knows the address of one member.
+async fn join_through(member: &str) -> Result<Ring> {
+    Ring::join(&format!("ring://{}/test?peers={member}", free_address())).await
 }
 
 async fn assert_filled(store: &Store) -> Result<()> {
@@ -34,7 +39,7 @@ async fn no_peer_is_ready_while_a_dead_member_owns_keys_but_all_serve() -> Resul
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;
     peers[2].close().await;
-    let new = Ring::join(&format!("ring://{}/test?peers={}", free_address(), all[0])).await?;
+    let new = join_through(&all[0]).await?;
     until(&new, PATIENCE, |status| status.serving).await;
     // The hand-over to the new peer ends, and the dead one is a member for 30 seconds.
     let mut last = 0;
@@ -86,7 +91,7 @@ async fn short_programs_that_quit_leave_the_ring_as_it_was() -> Result<()> {
     let peers = join_all(&all, &all, "").await;
     fill(&peers[0].store("s")?, Level::All).await?;
     for _ in 0..2 {
-        let script = Ring::join(&format!("ring://{}/test?peers={}", free_address(), all[0])).await?;
+        let script = join_through(&all[0]).await?;
         script.store("s")?.get("1").await?;
         script.quit().await;
         script.quit().await;
@@ -102,7 +107,7 @@ async fn a_replacement_that_waits_for_lost_peers_can_declare_them_lost() -> Resu
     fill(&peers[0].store("s")?, Level::All).await?;
     peers[3].close().await;
     peers[4].close().await;
-    let new = Ring::join(&format!("ring://{}/test?peers={}", free_address(), all[0])).await?;
+    let new = join_through(&all[0]).await?;
     until(&new, PATIENCE, |status| status.members.iter().filter(|member| member.live).count() == 4).await;
     new.declare_lost(&all[3..]).await?;
     until(&new, PATIENCE, is_whole(4)).await;

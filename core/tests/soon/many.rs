@@ -173,7 +173,7 @@ async fn a_new_worker_starts_at_once_and_holds_nothing_of_what_waits_or_has_ende
     Ok(())
 }
 
-/// Runs so many of the tasks that wait, while as many others are added and the pool is looked at.
+/// A mixed workload: runs `tasks` tasks of the backlog, enqueues as many, and reads counts and pages meanwhile.
 async fn use_pool(pool: &Pool, tasks: usize) -> Result<()> {
     let ran = Arc::new(AtomicUsize::new(0));
     let counter = ran.clone();

@@ -33,7 +33,7 @@ enum Next {
     Leave,
 }
 
-/// How long to wait after so many calls in a row have failed.
+/// Exponential backoff with jitter, after `failures` failed calls in a row.
 pub(super) fn backoff(failures: u32) -> Duration {
     time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures)))
 }

@@ -1,4 +1,4 @@
-//! What a peer forgets: expired values; what it does not own, once all owners have it; and deleted keys, once all owners know that they are deleted.
+//! Garbage collection: expired values, and the hints and tombstones that all owners have.
 
 use super::super::stamp::Stamp;
 use super::super::store::Partition;

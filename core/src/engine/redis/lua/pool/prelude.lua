@@ -14,3 +14,18 @@ local FORMAT, NOBODY, READY, RUNNING, DONE = 3, '\0\0\0\0\0\0\0\0', byte('ruo', 
 local CLAIMS, TRIMMED = 24, 30
 -- Sorts behind every entry of a prefix.
 local LAST = '\255\255\255\255\255\255\255\255\255'
+
+-- The header of the pool. The fast path and the whole machine each load it before they use it.
+local header
+
+local function stamp()
+  local next = header.stamp + 1
+  if next < now * 1000 then next = now * 1000 end
+  header.stamp = next
+  return next
+end
+
+-- Entries as they are stored, without the edits of this call.
+local function stored_range(prefix, limit, from)
+  return call('ZRANGEBYLEX', INDEX, '[' .. (from or prefix), '(' .. prefix .. LAST, 'LIMIT', '0', limit)
+end

@@ -11,7 +11,6 @@ local SHARED, ORDERED, KEYED, RESIDENT = 0, 1, 2, 3
 local SUSPECTS, RESIDENTS = 16, 200
 local OK, FENCED, CONFLICT, NOT_FOUND, DAMAGED = '\0', '\5', '\6', '\7', '\10\0'
 
-local header = { format = 0 }
 -- The functions that more than one file calls.
 local machine = {}
 
@@ -26,13 +25,6 @@ end
 
 local function record(format, value)
   if value then return fields(pcall(read, format, value)) end
-end
-
-local function stamp()
-  local next = header.stamp + 1
-  if next < now * 1000 then next = now * 1000 end
-  header.stamp = next
-  return next
 end
 
 local function set_timer(at, subject)

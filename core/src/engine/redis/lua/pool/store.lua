@@ -94,7 +94,7 @@ end
 
 local function range(prefix, limit, from)
   if edits[byte(prefix)] then flush_index(byte(prefix)) end
-  return call('ZRANGEBYLEX', INDEX, '[' .. (from or prefix), '(' .. prefix .. LAST, 'LIMIT', '0', limit)
+  return stored_range(prefix, limit, from)
 end
 
 -- The number and the rest of the first entry with a prefix, and the entry. With `tasks`, that many entries are read at once,

@@ -43,7 +43,7 @@ local function wake(class, notified)
   local lane, _, kind, version = read('>I2c0BI2c0I4', class)
   local prefix, found, from = pack('>c1I2c0', 'i', #lane - 1, sub(lane, 2)), 0, nil
   repeat
-    local entries = range(prefix, '2', from)
+    local entries = stored_range(prefix, '2', from)
     for at = 1, #entries do
       local worker = sub(entries[at], -8)
       local is_read, busy, idle = pcall(idle_session, worker, kind, version)

@@ -14,11 +14,7 @@ local HEAD = HEAD_START .. 'c0'
 -- The plan: records to set and to delete, entries to add and to remove, changes for callers, and the classes that have ready tasks.
 local sets, deletes, adds, removes, changes, ready = {}, {}, {}, {}, {}, {}
 -- By the second part of their heads, what tasks share, and how many of them are added, claimed and ended.
-local shapes, header = {}, nil
-
-local function range(prefix, limit, from)
-  return call('ZRANGEBYLEX', INDEX, '[' .. (from or prefix), '(' .. prefix .. LAST, 'LIMIT', '0', limit)
-end
+local shapes = {}
 
 local function set(key, value)
   local count = #sets
@@ -28,13 +24,6 @@ end
 local function insert(entry)
   local count = #adds
   adds[count + 1], adds[count + 2] = '0', entry
-end
-
-local function stamp()
-  local next = header.stamp + 1
-  if next < now * 1000 then next = now * 1000 end
-  header.stamp = next
-  return next
 end
 
 -- Returns whether the pool is open and has no limits.

@@ -30,8 +30,8 @@ end
 
 -- The ready queues that the worker serves, in the order of their classes. With many, a sync could run out of effort.
 local function served_queues(worker, group)
-  local entries, queues, keys = range(pack('>c1I2c1c0', 't', #group + 1, 'g', group), '17'), {}, {}
-  if entries[17] or range('t\0\9w' .. worker, '1')[1] then return end
+  local entries, queues, keys = stored_range(pack('>c1I2c1c0', 't', #group + 1, 'g', group), '17'), {}, {}
+  if entries[17] or stored_range('t\0\9w' .. worker, '1')[1] then return end
   if not entries[1] then return queues end
   local all = {}
   for at = 1, #entries do
@@ -67,7 +67,7 @@ local function next_queue(queues, room)
   for at = 1, first and #queues or 0 do
     local queue = queues[at]
     if queue.size > 0 and queue.tenant == first.tenant then
-      queue.page = queue.page or range(queue.key, min(room, CLAIMS + 1))
+      queue.page = queue.page or stored_range(queue.key, min(room, CLAIMS + 1))
       local rank = read('>I8', queue.page[queue.taken + 1], #queue.key + 1)
       if not best or rank < lowest then best, lowest = queue, rank end
     end
@@ -94,8 +94,12 @@ local function choose_tasks(queues, room)
     local entry = each.size > 0 and pack('>c1c0I8c0', 't', each.class, each.turn, each.tenant)
     if entry ~= each.entry then
       removes[#removes + 1] = each.entry
-      if entry then set(each.key, pack(QUEUE, each.size, each.turn, 0, 0)) else deletes[#deletes + 1] = each.key end
-      if entry then insert(entry) end
+      if entry then
+        set(each.key, pack(QUEUE, each.size, each.turn, 0, 0))
+        insert(entry)
+      else
+        deletes[#deletes + 1] = each.key
+      end
     end
     if entry and ready[#ready] ~= each.class then ready[#ready + 1] = each.class end
   end
@@ -128,7 +132,7 @@ local function plan_starts(ids, fences, worker)
 end
 
 local function plan_trim(count)
-  local entries, cancelled, keys = range('o', count), range('c', '1')[1], {}
+  local entries, cancelled, keys = stored_range('o', count), stored_range('c', '1')[1], {}
   if #entries < count or (cancelled and read('>I8', cancelled, 2) < read('>I8', entries[count], 2)) then return end
   for at = 1, count do keys[at] = 'j' .. sub(entries[at], 10) end
   local heads, deleted, removed = call('HMGET', RECORDS, unpack(keys)), #deletes, #removes
@@ -149,7 +153,7 @@ local function plan_sync()
   if not stored or not load_header(stored[1]) or header.due <= now or header.dead > dead_count then return end
   local last, draining, last_suspects, group, idle = read(SESSION, stored[2])
   local surplus = header.done + ends - done_count
-  if last < confirmed or serial <= last or draining == 1 or surplus >= TRIMMED or range('s' .. worker, '1')[1] then return end
+  if last < confirmed or serial <= last or draining == 1 or surplus >= TRIMMED or stored_range('s' .. worker, '1')[1] then return end
   local queues = served_queues(worker, group)
   if not queues or (ends > 0 and not plan_ends(command, at, ends, worker)) then return end
   local ids, fences, more = choose_tasks(queues, free)
