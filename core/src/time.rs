@@ -42,11 +42,16 @@ pub(crate) fn steady_ms() -> u64 {
 
 /// The local wall clock, milliseconds since 1970: only to notice that this machine has slept.
 pub(crate) fn wall_ms() -> u64 {
+    whole_ms(wall())
+}
+
+/// The same, as exactly as the machine has it.
+pub(crate) fn wall() -> Duration {
     #[cfg(feature = "simulation")]
     if let Some(now) = simulated::steady_ms() {
-        return now;
+        return Duration::from_millis(now);
     }
-    whole_ms(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default())
+    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
 }
 
 /// Whole milliseconds; a shorter time is none.

@@ -17,6 +17,7 @@ use crate::model::name;
 use crate::model::ring::PeerId;
 use crate::model::ring::command::{Missed, Order, Outcome, Reach};
 use crate::model::ring::quorum::Level;
+use crate::model::ring::record::Key;
 use crate::rt::Tasks;
 use crate::time;
 
@@ -70,9 +71,9 @@ impl Handler {
 /// How a command of a peer has ended; nothing if it took too long.
 pub(super) type Ran = (PeerId, u64, Option<Outcome>);
 
-/// The handlers of a program, by their stores and names.
+/// The handlers of a program, by their names as keys of their stores.
 pub(super) struct Handlers {
-    by_name: HashMap<(String, String), Handler>,
+    by_name: HashMap<Key, Handler>,
     tasks: Arc<Tasks>,
     ended: mpsc::Sender<Ran>,
     /// The largest result.
@@ -86,25 +87,24 @@ impl Handlers {
     }
 
     /// Adds a handler, or replaces the one that there is.
-    pub(super) fn add(&mut self, store: &str, name: &str, handler: Handler) {
-        self.by_name.insert((store.to_owned(), name.to_owned()), handler);
+    pub(super) fn add(&mut self, command: Key, handler: Handler) {
+        self.by_name.insert(command, handler);
     }
 
-    /// Forgets these handlers, unless others have taken their places.
-    pub(super) fn remove(&mut self, store: &str, names: &[String], places: &Arc<Semaphore>) {
-        self.by_name.retain(|(of, name), handler| {
-            of != store || !names.contains(name) || !Arc::ptr_eq(&handler.places, places)
-        });
+    /// Forgets the handlers that run in these places.
+    pub(super) fn remove(&mut self, places: &Arc<Semaphore>) {
+        self.by_name.retain(|_, handler| !Arc::ptr_eq(&handler.places, places));
     }
 
     /// Runs a command for a peer, in a task of its own, if there is a handler for it.
     pub(super) fn run(&self, from: PeerId, call: u64, order: &Order, patience: u64) -> bool {
         // The key is behind the name of its store, which has no such byte.
-        let mut parts = order.key.splitn(2, |byte| *byte == 0).map(String::from_utf8_lossy);
-        let (store, key) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
-        let name = (store.into_owned(), order.name.clone());
-        let Some(Handler { call: handler, places }) = self.by_name.get(&name).cloned() else { return false };
-        let command = Command { name: name.1, key: key.into_owned(), payload: order.payload.clone() };
+        let (store, key) =
+            order.key.split_at(order.key.iter().position(|byte| *byte == 0).map_or(0, |at| at + 1));
+        let found = self.by_name.get(&[store, order.name.as_bytes()].concat()[..]);
+        let Some(Handler { call: handler, places }) = found.cloned() else { return false };
+        let key = String::from_utf8_lossy(key).into_owned();
+        let command = Command { name: order.name.clone(), key, payload: order.payload.clone() };
         let (ended, most) = (self.ended.clone(), self.most);
         let late = time::now() + Duration::from_millis(patience);
         self.tasks.spawn(async move {
@@ -161,7 +161,7 @@ impl Store {
 
     pub(super) fn add_handler(&self, name: &str, handler: Handler) -> Result<()> {
         name::check(name)?;
-        self.ring().peer(|peer| peer.handlers.add(self.name(), name, handler))
+        self.ring().peer(|peer| peer.handlers.add(self.key(name), handler))
     }
 
     /// Runs a command on the first live peer that keeps the key, and returns its result. The key need not exist.

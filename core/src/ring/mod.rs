@@ -16,30 +16,41 @@
 //! # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod channel;
 mod checks;
 mod command;
 mod counting;
 mod entries;
 mod events;
 mod hosted;
+mod inbox;
+mod key_state;
 mod lag;
 mod metrics;
 mod multistore;
 mod options;
 mod process;
 mod session;
+mod stateful;
 mod store;
 
+use std::any::{Any, TypeId};
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
 
+pub use self::channel::{Announcement, Channel};
 pub use self::command::{Command, ExecuteOptions};
 pub use self::entries::Entries;
 pub use self::events::{RingEvent, RingEventKind};
+pub use self::inbox::{ChannelEvent, PeerId};
+pub use self::key_state::KeyState;
 pub use self::multistore::{EditOptions, Multistore};
 pub use self::options::JoinOptions;
+pub use self::process::ChannelPeer;
+pub use self::stateful::ApplyOptions;
 pub use self::store::{
     Condition, Counted, Found, IncrOptions, Kept, ReadOptions, Store, StoreOptions, WriteOptions,
 };
@@ -47,6 +58,7 @@ pub use crate::discovery::{Discovery, Fate};
 pub use crate::model::ring::quorum::Level;
 pub use crate::model::ring::siblings::Sibling;
 pub use crate::model::ring::stamp::Version;
+pub use crate::model::ring::stateful::Mode;
 pub use crate::url::RingUrl;
 
 use self::counting::Counting;
@@ -76,6 +88,7 @@ struct Shared {
     tasks: Arc<Tasks>,
     counting: Mutex<Counting>,
     calls: Calls,
+    extensions: Mutex<HashMap<TypeId, Arc<dyn Any + Send + Sync>>>,
 }
 
 impl Drop for Shared {
@@ -239,6 +252,7 @@ impl Ring {
                 tasks,
                 counting,
                 calls: Calls::default(),
+                extensions: Mutex::default(),
             }),
         };
         let late = time::now() + all.ring.join_timeout;
@@ -292,6 +306,15 @@ impl Ring {
     pub fn multistore_with(&self, name: &str, options: StoreOptions) -> Result<Multistore> {
         let store = Store::new(self.clone(), name, Kind::Many, options);
         store.map(Multistore::new).map_err(|error| error.at("ring.multistore", name))
+    }
+
+    /// Returns the one value of this type that belongs to this peer, and creates it the first time. An application keeps there what its
+    /// handles share. If that holds a [`Ring`] or a [`Store`], dropping the other handles does not end the peer. *Cost*: none.
+    #[must_use]
+    pub fn extension<T: Any + Default + Send + Sync>(&self) -> Arc<T> {
+        let mut extensions = self.shared.extensions.lock();
+        let found = extensions.entry(TypeId::of::<T>()).or_insert_with(|| Arc::new(T::default()));
+        found.clone().downcast().expect("it is stored under its own type")
     }
 
     /// Returns who is in the ring, and how much this peer has. *Cost*: none.

@@ -3,21 +3,28 @@
 //! The machine is behind a lock. A call runs it on the task of its caller, and a message of another peer on the task of the
 //! connection. No step waits for anything.
 
+mod channels;
 mod report;
 mod start;
 mod status;
+mod steps;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use foldhash::HashMap;
 use parking_lot::Mutex;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{Notify, mpsc, oneshot};
 
+pub use self::channels::ChannelPeer;
+pub(super) use self::channels::current;
 use self::status::Warnings;
+pub(super) use self::steps::{Definition, Function};
 use super::command::{Handlers, Ran};
 use super::events::Events;
+use super::inbox::{self, Inbox};
 use super::lag::Lag;
 use crate::discovery::Finder;
 use crate::error::{Error, Result};
@@ -26,10 +33,11 @@ use crate::model::ring::command::{Order, Outcome, Reach, Results};
 use crate::model::ring::layout::Member;
 use crate::model::ring::message::{Body, Message};
 use crate::model::ring::page::Place;
-use crate::model::ring::peer::{Input, Moment, Output, Peer, Rules, TICK};
+use crate::model::ring::peer::{FLUSH, Input, Moment, Output, Peer, Rules, TICK};
 use crate::model::ring::placement::Seat;
 use crate::model::ring::record::Key;
 use crate::model::ring::request::{Done, Op, Options, Unmet, Why};
+use crate::model::ring::stateful::Applied;
 use crate::rt::{Tasks, free};
 use crate::time::{self, Instant};
 use crate::url::PeerUrl;
@@ -52,6 +60,15 @@ impl Handle {
     /// Has the peer do something, unless it has ended.
     pub(super) fn with<T>(&self, act: impl FnOnce(&mut Process) -> T) -> Option<T> {
         self.0.lock().as_mut().map(act)
+    }
+
+    /// Has the records of fast commands copied, a moment after each time that is `wanted`.
+    async fn flush(self, wanted: Arc<Notify>) {
+        loop {
+            wanted.notified().await;
+            time::sleep(Duration::from_millis(FLUSH)).await;
+            self.with(|process| process.step(Input::Flush));
+        }
     }
 }
 
@@ -87,7 +104,9 @@ impl Runner {
 impl Drop for Runner {
     fn drop(&mut self) {
         let ended = self.peer.0.lock().take();
-        if let Some(process) = ended {
+        if let Some(mut process) = ended {
+            process.progress.notify_waiters();
+            process.inboxes.clear();
             free(process.keys(), process);
         }
     }
@@ -105,6 +124,15 @@ pub(super) struct Process {
     tasks: Arc<Tasks>,
     calls: HashMap<u64, oneshot::Sender<Answer>>,
     commands: HashMap<u64, oneshot::Sender<Results>>,
+    applies: HashMap<u64, oneshot::Sender<Applied>>,
+    steps: HashMap<Bytes, Definition>,
+    inboxes: HashMap<Bytes, Inbox>,
+    /// Wakes the callers of channels that wait for other peers. Each tick does so too.
+    pub(super) progress: Arc<Notify>,
+    flush: Arc<Notify>,
+    handle: Handle,
+    /// Inputs that outputs have led to. A long queue of steps would overflow the stack.
+    follow_ups: VecDeque<Input>,
     /// The number of the last call.
     last: u64,
     leaving: Vec<oneshot::Sender<()>>,
@@ -126,6 +154,11 @@ impl Process {
         self.calls.insert(self.last, sender);
         self.step(Input::Call(self.last, key, op, options));
         answer
+    }
+
+    /// Refuses new work once a leave waits for the last calls.
+    pub(super) fn check_open(&self) -> Result<()> {
+        if self.peer.is_closing() { Err(super::closed()) } else { Ok(()) }
     }
 
     /// Where a key is when all are listed.
@@ -188,6 +221,7 @@ impl Process {
         self.step(Input::Report(report.clone()));
         self.step(Input::Tick);
         self.events.observe(&self.peer, &report, |id| self.wire.address_of(id));
+        self.progress.notify_waiters();
         self.warn();
         self.forget();
     }
@@ -208,14 +242,12 @@ impl Process {
             // Only the connection that a request has come on takes answers.
             let is_request = !message.body.is_answer();
             let is_view = matches!(message.body, Body::View(_));
-            for output in self.peer.step(now, Input::Message(from, message)) {
-                match output {
-                    Output::Send(to, answer) if is_request && to == from && answer.body.is_answer() => {
-                        answers.push(answer);
-                    }
-                    output => self.act(now, output),
+            self.run(now, Input::Message(from, message), |process, output| match output {
+                Output::Send(to, answer) if is_request && to == from && answer.body.is_answer() => {
+                    answers.push(answer);
                 }
-            }
+                output => process.act(output),
+            });
             if is_view {
                 self.wire.set_view(self.peer.view().map(|view| view.id()));
             }
@@ -228,17 +260,23 @@ impl Process {
     }
 
     fn step(&mut self, input: Input) {
-        self.wire.set_calls(self.calls.len() + self.commands.len());
+        self.wire.set_calls(self.calls.len() + self.commands.len() + self.applies.len());
         self.step_at(self.now(), input);
     }
 
     fn step_at(&mut self, now: Moment, input: Input) {
-        for output in self.peer.step(now, input) {
-            self.act(now, output);
+        self.run(now, input, Self::act);
+    }
+
+    fn run(&mut self, now: Moment, mut input: Input, mut act: impl FnMut(&mut Self, Output)) {
+        loop {
+            self.peer.step(now, input).into_iter().for_each(|output| act(self, output));
+            let Some(next) = self.follow_ups.pop_front() else { return };
+            input = next;
         }
     }
 
-    fn act(&mut self, now: Moment, output: Output) {
+    fn act(&mut self, output: Output) {
         match output {
             Output::Send(to, message) => self.wire.send(to, message, Urgency::Now),
             Output::SendSoon(to, message) => self.wire.send(to, message, Urgency::Soon),
@@ -256,9 +294,18 @@ impl Process {
             }
             Output::Run { from, call, order, patience } => {
                 if !self.handlers.run(from, call, &order, patience) {
-                    self.step_at(now, Input::Ran(from, call, Some(Outcome::Unknown)));
+                    self.follow_ups.push_back(Input::Ran(from, call, Some(Outcome::Unknown)));
                 }
             }
+            Output::Step(step) => self.follow_ups.extend(self.run_step(step)),
+            Output::Applied(applied) => {
+                if let Some(answer) = self.applies.remove(&applied.call) {
+                    let _ = answer.send(applied);
+                }
+            }
+            Output::FlushSoon => self.flush.notify_one(),
+            Output::Notice(from, notice) => self.notice(inbox::PeerId(from), notice),
+            Output::Progress => self.progress.notify_waiters(),
             Output::ChangedRings(keys) => {
                 let ring = self.wire.ring();
                 tracing::warn!(
@@ -304,7 +351,13 @@ impl Process {
 
     /// The ring has taken this peer for dead, or there is a later life of it: it begins again with nothing.
     fn begin_anew(&mut self) {
-        self.peer = begin(&self.wire, self.seat, self.rules);
+        let old = std::mem::replace(&mut self.peer, begin(&self.wire, self.seat, self.rules));
+        let steps = self.steps.iter().map(|(command, step)| Input::Define(command.clone(), Some(step.mode)));
+        let announced = old.bulletin().entries().clone().into_iter().filter(|(name, _)| !name.is_empty());
+        self.follow_ups =
+            steps.chain(announced.map(|(name, value)| Input::Announce((name, Some(value))))).collect();
+        self.inboxes.values_mut().for_each(Inbox::reset);
+        self.applies.clear();
         self.calls.clear();
         self.commands.clear();
         self.leaving.clear();

@@ -20,20 +20,31 @@ use crate::model::ring::stamp::{Stamp, Version};
 use crate::model::ring::view::{View, ViewId};
 use crate::model::ring::vote::{Agreed, Ballot};
 
+fn asked(Round { request, round }: Round, key: Option<Key>, record: Option<Record>) -> Asked {
+    Asked { request, round, key: key.unwrap_or_default(), record: record.map(Into::into), ..Asked::default() }
+}
+
+fn write_records(records: Vec<(Key, Record)>) -> Vec<Asked> {
+    records
+        .into_iter()
+        .map(|(key, record)| Asked { key, record: Some(record.into()), ..Asked::default() })
+        .collect()
+}
+
 impl From<Message> for frame::Message {
     fn from(Message { view, stamp, body }: Message) -> Self {
-        let asked = |Round { request, round }, key: Option<Key>, record: Option<Record>| Asked {
-            request,
-            round,
-            key: key.unwrap_or_default(),
-            record: record.map(Into::into),
-            partition: 0,
-            ballot: None,
-            since: 0,
-        };
         let body = match body {
             Body::Beat(beat, echo) => frame::Body::Beat(frame::Beat::new(beat, echo)),
             Body::View(view) => frame::Body::View(Box::new((&*view).into())),
+            Body::Apply(apply) => frame::Body::Apply(apply.into()),
+            Body::Applied(applied) => frame::Body::Applied(applied.into()),
+            Body::Copies(records) => {
+                frame::Body::Copies(frame::Listed { records: write_records(records), ..Default::default() })
+            }
+            Body::Mail(packet) => frame::Body::Mail(packet.into()),
+            Body::Delivered(ack) => frame::Body::Delivered(ack.into()),
+            Body::Announcements(update) => frame::Body::Announcements(update.into()),
+            Body::Noted(version) => frame::Body::Noted(version),
             Body::Hear(round, partition) => {
                 frame::Body::Hear(Asked { partition: partition.into(), ..asked(round, None, None) })
             }
@@ -66,9 +77,7 @@ impl From<Message> for frame::Message {
                 frame::Body::List(frame::List { request, round, after, prefix, most, values })
             }
             Body::Listed(Round { request, round }, page::Page { records, next }) => {
-                let none = Round { request: 0, round: 0 };
-                let records = records.into_iter().map(|(key, record)| asked(none, Some(key), Some(record)));
-                let (records, next) = (records.collect(), next.map(Into::into));
+                let (records, next) = (write_records(records), next.map(Into::into));
                 frame::Body::Listed(frame::Listed { request, round, records, next })
             }
             Body::Prepare(ballot) => frame::Body::Prepare(vote(ballot, None)),
@@ -83,13 +92,11 @@ impl From<Message> for frame::Message {
                 since,
             }),
             Body::Records(Page { partition, from, next, records, since, busy }) => {
-                let none = Round { request: 0, round: 0 };
-                let records = records.into_iter().map(|(key, record)| asked(none, Some(key), Some(record)));
                 frame::Body::Records(frame::Page {
                     partition: partition.into(),
                     from,
                     next,
-                    records: records.collect(),
+                    records: write_records(records),
                     since,
                     busy,
                 })
@@ -134,6 +141,7 @@ impl frame::Beat {
             incoming: beat.load.incoming,
             outgoing: beat.load.outgoing,
             is_waiting: beat.load.is_waiting,
+            announced: beat.announced,
         }
     }
 
@@ -151,6 +159,7 @@ impl frame::Beat {
             tiers: Tiers(self.tiers.try_into().ok()?),
             horizon: self.horizon.map(Stamp::from_number),
             loss: POLICIES.get(self.loss as usize).copied().unwrap_or_default(),
+            announced: self.announced,
             load: Load {
                 keys: self.keys,
                 bytes: self.bytes,
@@ -225,14 +234,15 @@ impl From<&View> for frame::View {
 
 impl From<Record> for frame::Record {
     fn from(Record { version: Version { stamp, by, change }, value, expires, more }: Record) -> Self {
-        let (past, next, siblings) = match more.map(|more| *more) {
-            None => (Vec::new(), None, None),
-            Some(More::Changes(Changes { past, next })) => {
-                (past.into_iter().map(Into::into).collect(), next.map(|next| Box::new(next.into())), None)
+        let plain = Self { stamp: stamp.number(), by, value, expires, change, ..Self::default() };
+        match more.map(|more| *more) {
+            None => plain,
+            Some(More::Changes(Changes { past, next, ledger })) => {
+                let past = past.into_iter().map(Into::into).collect();
+                Self { past, next: next.map(|next| Box::new(next.into())), ledger: ledger.into(), ..plain }
             }
-            Some(More::Siblings(siblings)) => (Vec::new(), None, Some(Box::new(siblings.into()))),
-        };
-        Self { stamp: stamp.number(), by, value, expires, change, past, next, siblings }
+            Some(More::Siblings(siblings)) => Self { siblings: Some(Box::new(siblings.into())), ..plain },
+        }
     }
 }
 
@@ -272,8 +282,11 @@ impl From<agreement::Ballot> for frame::Ballot {
 }
 
 impl From<Proposal> for frame::Proposal {
-    fn from(Proposal { ballot, id, version, value, expires }: Proposal) -> Self {
-        let record = Some(Box::new(Record::plain(version, value, expires).into()));
+    fn from(Proposal { ballot, id, version, value, expires, ledger }: Proposal) -> Self {
+        let record = Some(Box::new(frame::Record {
+            ledger: ledger.into(),
+            ..Record::plain(version, value, expires).into()
+        }));
         Self { ballot: Some(ballot.into()), peer: id.by, request: id.request, record }
     }
 }
@@ -296,6 +309,13 @@ impl frame::Message {
         let body = match self.body? {
             frame::Body::Beat(beat) => beat.read()?,
             frame::Body::View(view) => Body::View(Arc::new(view.read()?)),
+            frame::Body::Apply(apply) => Body::Apply(apply.into()),
+            frame::Body::Applied(applied) => Body::Applied(applied.into()),
+            frame::Body::Copies(copies) => Body::Copies(read_records(copies.records)?),
+            frame::Body::Mail(mail) => Body::Mail(mail.packet()?),
+            frame::Body::Delivered(mail) => Body::Delivered(mail.ack()),
+            frame::Body::Announcements(update) => Body::Announcements(update.into()),
+            frame::Body::Noted(version) => Body::Noted(version),
             frame::Body::Hear(asked) => Body::Hear(asked.round(), partition(asked.partition)?),
             frame::Body::Read(asked) => Body::Read(asked.round(), asked.key),
             frame::Body::Check(asked) => Body::Check(asked.round(), asked.key),
@@ -447,7 +467,8 @@ impl frame::Record {
             let is_alone = !has_changes && self.value.is_none();
             return is_alone.then(|| Record::beside(siblings.read()));
         }
-        let more = has_changes.then(|| Box::new(More::Changes(Changes { past, next })));
+        let more =
+            has_changes.then(|| Box::new(More::Changes(Changes { past, next, ledger: self.ledger.into() })));
         Some(Record { version, value: self.value.map(own), expires: self.expires, more })
     }
 }
@@ -478,10 +499,10 @@ impl frame::Ballot {
 
 impl frame::Proposal {
     fn read(self) -> Option<Proposal> {
-        let frame::Record { stamp, by, change, value, expires, .. } = *self.record?;
+        let frame::Record { stamp, by, change, value, expires, ledger, .. } = *self.record?;
         let id = ChangeId { by: self.peer, request: self.request };
         let version = version(stamp, by, change);
-        Some(Proposal { ballot: self.ballot?.read(), id, version, value, expires })
+        Some(Proposal { ballot: self.ballot?.read(), id, version, value, expires, ledger: ledger.into() })
     }
 }
 
@@ -500,9 +521,13 @@ pub(crate) fn size(message: &Message) -> usize {
             key.len() + record.size()
         }
         Body::Found(_, Some(record)) => record.size(),
-        Body::Records(Page { records, .. }) | Body::Listed(_, page::Page { records, .. }) => {
-            records.iter().map(|(key, record)| 64 + key.len() + record.size()).sum()
-        }
+        Body::Records(Page { records, .. })
+        | Body::Listed(_, page::Page { records, .. })
+        | Body::Copies(records) => records.iter().map(|(key, record)| 64 + key.len() + record.size()).sum(),
+        Body::Apply(apply) => apply.key.len() + apply.payload.len(),
+        Body::Applied(applied) => applied.size(),
+        Body::Mail(packet) => packet.bytes,
+        Body::Announcements(update) => update.size(),
         Body::Execute(_, order, _) => order.key.len() + order.payload.len(),
         Body::Executed(_, Outcome::Done(result)) => result.len(),
         Body::View(_) | Body::Promise(..) | Body::Propose(..) => 16 << 10,

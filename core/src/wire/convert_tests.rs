@@ -8,8 +8,11 @@ use proptest::prelude::*;
 use prost::Message as _;
 
 use super::*;
+use crate::model::ring::bulletin::Update;
+use crate::model::ring::mail::{Ack, Outbox};
 use crate::model::ring::peer::{Input, Moment, Peer, Rules};
 use crate::model::ring::siblings::Edit;
+use crate::model::ring::stateful::{Applied, Apply, Failure};
 use crate::model::ring::store::LEAVES;
 
 fn member(id: u64) -> Member {
@@ -33,6 +36,7 @@ fn beat() -> Beat {
     Beat {
         has_hints: true,
         reaches: 2,
+        announced: 3,
         tiers: Tiers(2),
         horizon: Some(Stamp::at(4)),
         loss: Loss::Silent,
@@ -51,7 +55,7 @@ pub(crate) fn messages() -> Vec<Message> {
     let id = ChangeId { by: 2, request: 9 };
     let next = |record: &Record| {
         let version = record.version.after();
-        Proposal { ballot: bid, id, version, value: None, expires: Some(7) }
+        Proposal { ballot: bid, id, version, value: None, expires: Some(7), ledger: "ledger".into() }
     };
     let changed = record.clone().with_next(next(&record)).changed();
     let changed = changed.clone().with_next(next(&changed));
@@ -104,7 +108,34 @@ pub(crate) fn messages() -> Vec<Message> {
         Body::Taken(vec![0, 3], 4),
     ];
     let message = |body| Message { view: Some(view().id()), stamp: Stamp::at(6), body };
-    bodies.into_iter().map(message).collect()
+    bodies.into_iter().chain(of_applications()).map(message).collect()
+}
+
+fn of_applications() -> Vec<Body> {
+    let [key, command, payload, channel] = ["key", "command", "payload", "channel"].map(Bytes::from);
+    let entries = vec![(key.clone(), Some(payload.clone())), (command.clone(), None)];
+    let applied = |ending| Body::Applied(Applied { call: 5, ending, is_final: true });
+    vec![
+        Body::Copies(vec![(key.clone(), Record::plain(Version::default(), Some(payload.clone()), None))]),
+        Body::Mail(Outbox::new(channel.clone(), 4).push(payload.clone(), 0)),
+        Body::Delivered(Ack { channel, epoch: 4, next: 2, seen: 3 }),
+        Body::Announcements(Update { version: 2, is_whole: false, entries }),
+        Body::Noted(0),
+        applied(Ok(payload.clone())),
+        applied(Err(Failure::Step(String::new()))),
+        applied(Err(Failure::NoMemory)),
+        Body::Apply(Apply {
+            call: 5,
+            command,
+            key,
+            payload,
+            patience: 9,
+            until: 9_000,
+            oldest: 2,
+            oldest_of_key: 3,
+            is_repeat: true,
+        }),
+    ]
 }
 
 /// A peer that is a member, and has something.

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
+use super::applications::{Announcements, Applied, Apply, Mail};
+
 /// What one peer sends another, again and again.
 #[derive(Clone, PartialEq, prost::Message)]
 pub(crate) struct Frame {
@@ -56,7 +58,7 @@ pub(crate) struct Message {
     pub ring: u64,
     #[prost(
         oneof = "Body",
-        tags = "3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 30, 31"
+        tags = "3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 30, 31, 33, 34, 35, 36, 37, 38, 39"
     )]
     pub body: Option<Body>,
 }
@@ -119,6 +121,20 @@ pub(crate) enum Body {
     Execute(Execute),
     #[prost(message, tag = "31")]
     Executed(Executed),
+    #[prost(message, tag = "33")]
+    Apply(Apply),
+    #[prost(message, tag = "34")]
+    Applied(Applied),
+    #[prost(message, tag = "35")]
+    Copies(Listed),
+    #[prost(message, tag = "36")]
+    Mail(Mail),
+    #[prost(message, tag = "37")]
+    Delivered(Mail),
+    #[prost(message, tag = "38")]
+    Announcements(Announcements),
+    #[prost(uint64, tag = "39")]
+    Noted(u64),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -176,6 +192,8 @@ pub(crate) struct Beat {
     pub outgoing: u32,
     #[prost(bool, tag = "20")]
     pub is_waiting: bool,
+    #[prost(uint64, tag = "21")]
+    pub announced: u64,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -235,6 +253,9 @@ pub(crate) struct Record {
     /// Several values in place of one.
     #[prost(message, optional, boxed, tag = "8")]
     pub siblings: Option<Box<Siblings>>,
+    /// The results of the commands that it includes.
+    #[prost(bytes = "vec", tag = "9")]
+    pub ledger: Vec<u8>,
 }
 
 /// Values of one key that were written side by side.

@@ -7,6 +7,7 @@
 //! Guarantees: none but that what comes is whole, and from a peer that knows the secret. Messages are lost when a connection is, and
 //! when too many wait ([`queue`]): peers send them again.
 
+mod applications;
 mod convert;
 mod directory;
 mod executor;

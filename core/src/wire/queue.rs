@@ -1,7 +1,7 @@
-//! Messages that wait for a connection, in three classes: heartbeats and votes go first, then requests, then repair.
+//! Messages that wait for a connection, in four classes: heartbeats and votes go first, then requests, then mail, then repair.
 //!
 //! Guarantees: no class takes room from another, and each frame has some of every class that waits. So a heartbeat goes out with the next
-//! frame, a request waits behind [`REPAIR`] bytes of repair and one more message in each frame at most, and repair does not starve.
+//! frame, a request waits behind [`MAIL`] and [`REPAIR`] bytes and one more message of each in a frame at most, and repair does not starve.
 
 use std::collections::VecDeque;
 use std::future::poll_fn;
@@ -18,9 +18,10 @@ use super::repeats::Repeats;
 use crate::model::ring::message::{Body, Message};
 use crate::time;
 
-/// About how many bytes a frame has of heartbeats and votes, of requests, and of repair.
+/// About how many bytes a frame has of heartbeats and votes, of requests, of mail, and of repair.
 const CONTROL: usize = 1 << 20;
 pub(super) const REQUESTS: usize = 1 << 20;
+const MAIL: usize = 256 << 10;
 const REPAIR: usize = 64 << 10;
 
 /// How many bytes of a class may wait, and one more message: so a value of any size gets through.
@@ -44,7 +45,7 @@ pub(super) struct Queue(Mutex<State>);
 
 #[derive(Default)]
 struct State {
-    classes: [Class; 3],
+    classes: [Class; 4],
     /// Whether the next frame has to go now.
     is_due: bool,
     /// Whether the connection has a timer for messages that are not urgent. Then they need not wake it.
@@ -61,6 +62,19 @@ struct Class {
 }
 
 impl Class {
+    /// Consecutive mail becomes one packet, which costs its receiver far less.
+    fn push(&mut self, mut message: Message) {
+        if let Body::Mail(next) = &mut message.body
+            && let Some(Message { body: Body::Mail(last), .. }) = self.messages.back_mut()
+            && last.absorb(next)
+        {
+            self.bytes += next.bytes;
+        } else {
+            self.bytes += size(&message);
+            self.messages.push_back(message);
+        }
+    }
+
     fn take(&mut self) -> Option<Message> {
         let message = self.messages.pop_front()?;
         self.bytes -= size(&message);
@@ -79,14 +93,17 @@ impl Queue {
     /// Queues a message, or drops it if too much of its class waits, or if it is large and waits already.
     pub(super) fn send(&self, message: Message, urgency: Urgency) {
         let mut state = self.0.lock();
-        let [control, requests, repair] = &mut state.classes;
+        let [control, requests, mail, repair] = &mut state.classes;
         let class = match message.body {
             Body::Beat(..)
             | Body::Prepare(_)
             | Body::Promise(..)
             | Body::Propose(..)
             | Body::Agree(_)
-            | Body::Reject(_) => control,
+            | Body::Reject(_)
+            | Body::Delivered(_) => control,
+            // When a withdrawal is noted, the messages that were sent because of the announcement have arrived.
+            Body::Mail(_) | Body::Announcements(_) | Body::Noted(_) => mail,
             Body::Pull(_) | Body::Records(_) | Body::Offer(..) | Body::Taken(..) => repair,
             // Also views: each request of an older view is answered with one.
             _ => requests,
@@ -96,8 +113,7 @@ impl Queue {
         if class.bytes >= BYTES || class.messages.len() >= QUEUE || is_repeat(&mut class.repeats) {
             return;
         }
-        class.bytes += size(&message);
-        class.messages.push_back(message);
+        class.push(message);
         state.is_due |= urgency == Urgency::Now;
         let wakes = state.is_due || !state.has_timer;
         let connection = state.connection.take_if(|_| wakes);
@@ -114,7 +130,7 @@ impl Queue {
     fn take<T: From<Message>>(&self) -> Vec<T> {
         let mut state = self.0.lock();
         let mut batch = Vec::with_capacity(state.len());
-        for (class, room) in state.classes.iter_mut().zip([CONTROL, REQUESTS, REPAIR]) {
+        for (class, room) in state.classes.iter_mut().zip([CONTROL, REQUESTS, MAIL, REPAIR]) {
             fill(&mut batch, room, || class.take());
         }
         state.is_due = state.len() > 0;

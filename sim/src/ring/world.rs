@@ -276,6 +276,11 @@ impl World {
             Output::Reply(call, result) => self.replied(call, result),
             // No client of the simulation has commands.
             Output::Results(..) | Output::Run { .. } => {}
+            Output::Step(_)
+            | Output::Applied(_)
+            | Output::FlushSoon
+            | Output::Notice(..)
+            | Output::Progress => {}
             Output::ChangedRings(_) => self.reach("changed rings"),
             Output::Left | Output::Over | Output::ClockWasAhead => {
                 if matches!(output, Output::Left) {

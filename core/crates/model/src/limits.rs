@@ -20,6 +20,22 @@ pub const RING_CALL: u64 = 150_000;
 /// How many partitions a ring has, unless its URL says otherwise.
 pub const RING_PARTITIONS: u16 = 256;
 
+/// By how many bytes a payload, result or message on a ring may exceed `max_value`: an application wraps its user's value in a header.
+const RING_HEADER: usize = 8 << 10;
+
+/// Checks the size of such a payload, result or message.
+///
+/// # Errors
+/// `Invalid`, with its size and the limit.
+pub fn check_wrapped(what: &str, bytes: usize, max_value: usize) -> Result<()> {
+    if bytes > max_value.saturating_add(RING_HEADER) {
+        return Err(Error::invalid(format!(
+            "{what} has {bytes} bytes; the limit is {max_value}: raise it with max_value="
+        )));
+    }
+    Ok(())
+}
+
 /// Refuses a time that no call of a ring may take.
 ///
 /// # Errors

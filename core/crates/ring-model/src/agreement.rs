@@ -61,6 +61,8 @@ pub struct Proposal {
     pub value: Option<Bytes>,
     /// When that stops to exist.
     pub expires: Option<u64>,
+    /// The new [ledger](super::ledger); empty to keep the old one.
+    pub ledger: Bytes,
 }
 
 /// What a record has to do with changes.
@@ -70,4 +72,6 @@ pub struct Changes {
     pub past: Vec<(Version, ChangeId)>,
     /// The one that may follow.
     pub next: Option<Proposal>,
+    /// Its [ledger](super::ledger).
+    pub ledger: Bytes,
 }

@@ -56,7 +56,9 @@ impl Company {
             view,
         };
         self.heard.insert(id, heard);
-        let differs = |before: Heard| (Beat { load: beat.load, ..before.beat }, before.view) != (beat, view);
+        let differs = |before: Heard| {
+            (Beat { load: beat.load, announced: beat.announced, ..before.beat }, before.view) != (beat, view)
+        };
         (at.is_some() && !was_there) || before.is_none_or(differs)
     }
 

@@ -39,13 +39,16 @@
 //!   those that own a key in both layouts are asked first: so a call costs hardly more than before.
 
 pub mod agreement;
+pub mod bulletin;
 pub mod change;
 pub mod command;
 pub mod company;
 pub mod counter;
 pub mod held;
 pub mod layout;
+pub mod ledger;
 pub mod listing;
+pub mod mail;
 pub mod message;
 pub mod pace;
 pub mod page;
@@ -54,13 +57,16 @@ pub mod placement;
 pub mod quorum;
 pub mod receipts;
 pub mod record;
+pub mod replies;
 pub mod request;
 pub mod seen;
 pub mod siblings;
 pub mod stamp;
+pub mod stateful;
 pub mod store;
 pub mod sync;
 pub mod table;
+pub mod tenure;
 pub mod turns;
 pub mod view;
 pub mod vote;

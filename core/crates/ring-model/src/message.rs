@@ -4,11 +4,14 @@ use std::sync::Arc;
 
 use super::PartitionId;
 use super::agreement;
+use super::bulletin::Update;
 use super::command::{Order, Outcome};
 use super::layout::{Member, Tiers};
+use super::mail::{Ack, Packet};
 use super::page;
 use super::record::{Key, Record};
 use super::stamp::Stamp;
+use super::stateful::{Applied, Apply};
 use super::store::LEAVES;
 use super::view::{View, ViewId};
 use super::vote::{Agreed, Ballot};
@@ -40,13 +43,27 @@ pub struct Round {
     pub round: u32,
 }
 
-/// What a message says. All but the first two count between peers of one view only.
+/// What a message says. From `Hear` on, they count between peers of one view only.
 #[derive(Clone, Debug)]
 pub enum Body {
     /// A peer is there.
     Beat(Beat, Echo),
     /// This view was chosen.
     View(Arc<View>),
+    /// Asks to run a command with state. This and the next six are of version 4.
+    Apply(Apply),
+    /// It has ended.
+    Applied(Applied),
+    /// Records that fast commands have written.
+    Copies(Vec<(Key, Record)>),
+    /// Messages of the program.
+    Mail(Packet),
+    /// They have arrived.
+    Delivered(Ack),
+    /// Announcements of the sender.
+    Announcements(Update),
+    /// The sender has this version of the receiver's announcements.
+    Noted(u64),
     /// Asks an owner of a partition for nothing but its clock, which every message has: a write needs it for its version.
     Hear(Round, PartitionId),
     /// Asks for the record of a key.
@@ -105,7 +122,10 @@ impl Body {
     /// Whether it answers a read or a write of a key.
     #[must_use]
     pub const fn is_answer(&self) -> bool {
-        matches!(self, Self::Found(..) | Self::Written(_) | Self::Full(_) | Self::Outbid(_))
+        matches!(
+            self,
+            Self::Found(..) | Self::Written(_) | Self::Full(_) | Self::Outbid(_) | Self::Applied(_)
+        )
     }
 }
 
@@ -138,6 +158,8 @@ pub struct Beat {
     pub loss: Loss,
     /// Its figures, in heartbeats to clients only.
     pub load: Load,
+    /// The version of its announcements.
+    pub announced: u64,
 }
 
 /// What a member tells clients of its data. No decision of the protocol depends on it.
@@ -181,6 +203,7 @@ impl Beat {
             horizon: None,
             loss: Loss::Proven,
             load: Load::UNKNOWN,
+            announced: 0,
         }
     }
 }

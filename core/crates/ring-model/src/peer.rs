@@ -3,8 +3,10 @@
 //! Its driver gives it what arrives, and a tick every [`TICK`] milliseconds, and does what it says. It has no clock and no chance of
 //! its own, so the same inputs always give the same outputs.
 
+mod apply;
 mod beat;
 mod command;
+mod copy;
 mod council;
 mod evict;
 mod forget;
@@ -12,8 +14,11 @@ mod list;
 mod loss;
 mod meet;
 mod members;
+mod post;
 mod progress;
 mod repair;
+mod roster;
+mod runner;
 mod serve;
 mod skew;
 mod tiers;
@@ -21,14 +26,23 @@ mod tiers;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use bytes::Bytes;
+
+use self::apply::Applying;
+pub use self::copy::FLUSH;
 pub use self::council::UNREACHABLE;
 use self::evict::Eviction;
 use self::list::OpenListing;
 use self::loss::Evidence;
 pub use self::loss::{Doubt, LEASE, Lease, Report};
+use self::post::Post;
 pub use self::progress::Pulled;
+use self::roster::Roster;
+pub use self::roster::{Notice, Presence};
+use self::runner::Runner;
 pub use self::skew::Skew;
 use self::skew::Verdict;
+use super::bulletin::Entry;
 use super::command::{Command, Order, Outcome, Reach, Results};
 use super::company::{BEAT, Company};
 use super::layout::{Member, Sizes, Tiers};
@@ -38,8 +52,10 @@ use super::record::{Key, Record};
 use super::request::{Done, Op, Options, Request, Unmet};
 use super::seen::Written;
 use super::stamp::Clock;
+use super::stateful::{Applied, Apply, Mode, Step, Stepped};
 use super::store::Partition;
 use super::sync::Sync;
+use super::tenure::Tenures;
 use super::turns::Turns;
 use super::view::{View, ViewId};
 use super::vote::{Proposal, Voter};
@@ -120,6 +136,18 @@ pub enum Input {
     Execute(u64, Order, Reach, u64),
     /// The program has [run](Output::Run) a command of this peer, with this number. There is no outcome if it took too long.
     Ran(PeerId, u64, Option<Outcome>),
+    /// The program can run the step of this command from now on; without a mode, no more.
+    Define(Bytes, Option<Mode>),
+    /// The program calls a command with state. It gives the number, the command, the key, the payload and the patience.
+    Apply(Apply),
+    /// The program has run the [step](Output::Step) for this key.
+    Stepped(Key, Stepped),
+    /// The time of [`Output::FlushSoon`] has come.
+    Flush,
+    /// The program sends a message to a peer: the channel and the payload.
+    Mail(PeerId, Bytes, Bytes),
+    /// The program makes or withdraws an announcement. Its name is not empty.
+    Announce(Entry),
     /// The program says that these members are gone for good, with all that they had.
     Lost(BTreeSet<PeerId>),
     /// Discovery has news.
@@ -152,6 +180,16 @@ pub enum Output {
         /// How many milliseconds it may take: nobody waits for it after that.
         patience: u64,
     },
+    /// Have the program run a step. Its key waits for [`Input::Stepped`].
+    Step(Step),
+    /// Tell the program how its command with state has ended.
+    Applied(Applied),
+    /// Give the peer [`Input::Flush`] in [`FLUSH`] milliseconds.
+    FlushSoon,
+    /// Tell the program this of a peer.
+    Notice(PeerId, Notice),
+    /// Wake the callers that wait for [room](Peer::has_room), or for [announcements](Peer::is_announced).
+    Progress,
     /// The peer has given up its ring, in which it had so many keys, for another one of the same name.
     ChangedRings(usize),
     /// The peer has left: nothing depends on it any more.
@@ -225,6 +263,12 @@ pub struct Peer {
     commands: BTreeMap<u64, Command>,
     /// Commands that the program runs for others.
     running: BTreeSet<(PeerId, u64)>,
+    applying: Applying,
+    runner: Runner,
+    /// Records of fast commands that the other owners do not have yet.
+    uncopied: BTreeMap<(PartitionId, Key), Record>,
+    roster: Roster,
+    post: Post,
     listings: BTreeMap<u64, OpenListing>,
     /// Requests that change a key: one after the other.
     lines: BTreeMap<Key, VecDeque<u64>>,
@@ -277,6 +321,11 @@ impl Peer {
             open: BTreeMap::new(),
             commands: BTreeMap::new(),
             running: BTreeSet::new(),
+            applying: Applying::default(),
+            runner: Runner::default(),
+            uncopied: BTreeMap::new(),
+            roster: Roster::default(),
+            post: Post::default(),
             listings: BTreeMap::new(),
             lines: BTreeMap::new(),
             last: 0,
@@ -293,6 +342,9 @@ impl Peer {
         self.open.clear();
         self.commands.clear();
         self.running.clear();
+        self.applying = Applying::default();
+        self.runner.restart();
+        self.uncopied.clear();
         self.lines.clear();
         self.listings.clear();
         self.proposal = None;
@@ -314,6 +366,9 @@ impl Peer {
             self.company.wake(slept);
             self.woke = now.here;
             self.forget_old_hints();
+            // Others may have run its keys meanwhile.
+            self.runner.tenures = Tenures::default();
+            self.review_contacts();
         }
         self.awake.get_or_insert(now.here);
         match input {
@@ -323,6 +378,12 @@ impl Peer {
             Input::Call(call, key, op, options) => self.call(call, key, op, options),
             Input::Execute(call, order, reach, patience) => self.execute(call, order, reach, patience),
             Input::Ran(from, call, outcome) => self.ran(from, call, outcome),
+            Input::Define(command, mode) => self.define(command, mode),
+            Input::Apply(apply) => self.apply(apply),
+            Input::Stepped(key, stepped) => self.stepped(&key, stepped),
+            Input::Flush => self.flush(),
+            Input::Mail(to, channel, payload) => self.mail(to, channel, payload),
+            Input::Announce(entry) => self.announce(entry),
             Input::Lost(peers) => self.evidence.declared.extend(peers),
             Input::Report(report) => self.evidence.report = report,
             Input::Leave => {
@@ -330,8 +391,14 @@ impl Peer {
                 self.go();
             }
         }
-        while let Some(message) = self.own.pop_front() {
-            self.hear(self.me.id, message);
+        loop {
+            if let Some(message) = self.own.pop_front() {
+                self.hear(self.me.id, message);
+            } else if let Some((request, result)) = self.runner.ended.pop_front() {
+                self.continue_key(request, result);
+            } else {
+                break;
+            }
         }
         self.pull();
         std::mem::take(&mut self.out)
@@ -351,7 +418,11 @@ impl Peer {
             self.has_news = false;
             self.govern();
         }
+        self.review_tenures();
+        self.review_contacts();
+        self.review_mail();
         self.ask_again();
+        self.apply_again();
         self.commands.keys().copied().collect::<Vec<_>>().into_iter().for_each(|call| self.go_on_with(call));
         self.list_again();
         let due = self.turns.tick(self.now.here);
@@ -370,6 +441,13 @@ impl Peer {
             _ if verdict != Verdict::Accepted => return,
             Body::Beat(beat, echo) => self.take_beat(from, beat, echo, theirs),
             Body::View(view) => return self.take_view(view),
+            Body::Apply(apply) => return self.take_apply(from, apply),
+            Body::Applied(applied) => return self.take_applied(from, applied),
+            Body::Copies(records) if mine.is_some() => return self.take_copies(records, theirs < mine),
+            Body::Mail(packet) => return self.take_mail(from, packet),
+            Body::Delivered(ack) => return self.take_ack(from, &ack),
+            Body::Announcements(update) => return self.take_update(from, update),
+            Body::Noted(version) => return self.take_noted(from, version),
             body if theirs == mine => return self.answer(from, body),
             _ => {}
         }

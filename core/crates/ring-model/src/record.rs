@@ -100,7 +100,10 @@ impl Record {
         let of = |value: &Option<Bytes>| value.as_ref().map_or(0, Bytes::len);
         let more = match self.more.as_deref() {
             None => 0,
-            Some(More::Changes(changes)) => changes.next.as_ref().map_or(0, |next| of(&next.value)),
+            Some(More::Changes(changes)) => {
+                changes.ledger.len()
+                    + changes.next.as_ref().map_or(0, |next| of(&next.value) + next.ledger.len())
+            }
             Some(More::Siblings(siblings)) => siblings.size(),
         };
         of(&self.value) + more
@@ -162,7 +165,9 @@ impl Record {
     pub fn with_next(mut self, next: Proposal) -> Self {
         match self.more.as_deref_mut() {
             Some(More::Changes(changes)) => changes.next = Some(next),
-            _ => self.more = Some(Box::new(More::Changes(Changes { past: Vec::new(), next: Some(next) }))),
+            _ => {
+                self.more = Some(Box::new(More::Changes(Changes { next: Some(next), ..Changes::default() })))
+            }
         }
         self
     }
@@ -180,7 +185,12 @@ impl Record {
     #[must_use]
     pub fn changed(mut self) -> Self {
         let Some(More::Changes(changes)) = self.more.as_deref_mut() else { return self };
-        let Some(Proposal { id, version, value, expires, .. }) = changes.next.take() else { return self };
+        let Some(Proposal { id, version, value, expires, ledger, .. }) = changes.next.take() else {
+            return self;
+        };
+        if !ledger.is_empty() {
+            changes.ledger = ledger;
+        }
         changes.past.push((self.version, id));
         let old = changes.past.len().saturating_sub(PAST);
         changes.past.drain(..old);

@@ -11,7 +11,14 @@ const fn ballot(ms: u64) -> Ballot {
 fn proposal(record: &Record, request: u64) -> Proposal {
     let id = ChangeId { by: 1, request };
     let version = record.version.after();
-    Proposal { ballot: ballot(request), id, version, value: Some("new".into()), expires: None }
+    Proposal {
+        ballot: ballot(request),
+        id,
+        version,
+        value: Some("new".into()),
+        expires: None,
+        ledger: Bytes::new(),
+    }
 }
 
 #[test]

@@ -27,6 +27,7 @@ use super::quorum::{Level, Owners, Peers};
 use super::record::{Key, Record};
 use super::siblings::Edit;
 use super::stamp::Version;
+use super::stateful::Commit;
 use super::view::View;
 use super::{PartitionId, PeerId};
 use ponos_model::map::op::{self, Refusal};
@@ -42,6 +43,8 @@ pub enum Op {
     Edit(Edit),
     /// To change it in a way that depends on what is there.
     Change(Change),
+    /// To store what commands have made of it, unless it has changed meanwhile.
+    Commit(Commit),
     /// Not the key but a page of keys: a [`Listing`](super::listing::Listing) sees to it.
     List(Wanted),
 }
@@ -55,6 +58,7 @@ impl Op {
             Self::Put(value, _) => value.is_some(),
             Self::Edit(edit) => edit.value.is_some(),
             Self::Change(change) => !matches!(change.op, op::Op::Delete { .. }),
+            Self::Commit(commit) => matches!(&commit.next, Some((state, _)) if state.value.is_some()),
         }
     }
 }
@@ -207,7 +211,7 @@ impl Request {
             _ => Phase::Read(None),
         };
         let (answered, holders, hinted) = (Peers::default(), Peers::default(), Peers::default());
-        let claims = matches!(op, Op::Change(_));
+        let claims = matches!(op, Op::Change(_) | Op::Commit(_));
         let others = view.newest().others(partition).collect();
         Self {
             id,
@@ -408,17 +412,19 @@ impl Request {
             }
             Op::Put(..) => Next::Wait,
             Op::Get => self.read_on(newest),
-            Op::Change(change) if !self.told && self.owners.reach(Level::Quorum, &self.answered, 0) => {
-                self.change(&change, newest, version())
+            Op::Change(_) | Op::Commit(_)
+                if !self.told && self.owners.reach(Level::Quorum, &self.answered, 0) =>
+            {
+                self.change(newest, version())
             }
-            Op::Edit(_) | Op::Change(_) | Op::List(_) => Next::Wait,
+            Op::Edit(_) | Op::Change(_) | Op::Commit(_) | Op::List(_) => Next::Wait,
         }
     }
 
     /// A majority has said what it has for a key that is to be changed.
-    fn change(&mut self, change: &Change, newest: Option<Record>, now: Version) -> Next {
+    fn change(&mut self, newest: Option<Record>, now: Version) -> Next {
         let Some(changing) = &mut self.changing else { return Next::Wait };
-        match changing.step(change, self.id, newest, now.stamp) {
+        match changing.step(&self.op, self.id, newest, now.stamp) {
             Step::Propose(record) => {
                 self.phase = Phase::Agree(record);
                 self.begin_round();

@@ -64,6 +64,12 @@ impl Partition {
         self.records.get(stable(key), key).map(Held::record)
     }
 
+    /// The rank of that record.
+    #[must_use]
+    pub fn rank_of(&self, key: &Key) -> Option<Rank> {
+        self.records.get(stable(key), key).map(Held::rank)
+    }
+
     /// Takes in a record, unless it has one that is as new. Whether it did.
     pub fn put(&mut self, key: &Key, record: Record, now: u64) -> bool {
         let hash = stable(key);

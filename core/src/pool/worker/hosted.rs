@@ -3,6 +3,7 @@
 //!
 //! So nothing of the program is ever run by a thread of the core.
 
+use std::any::Any;
 use std::collections::{HashMap, VecDeque};
 use std::fmt::Debug;
 use std::ops::RangeInclusive;
@@ -84,6 +85,8 @@ pub(crate) enum Given {
         key: String,
         /// What its caller has sent.
         payload: Bytes,
+        /// The state of its key, if it has one. Its type belongs to the ring.
+        state: Option<Arc<dyn Any + Send + Sync>>,
     },
 }
 
@@ -329,6 +332,15 @@ impl HostedJob {
         match &self.given {
             Given::Task(job) => job.payload(),
             Given::Command { payload, .. } => payload,
+        }
+    }
+
+    /// The state of a command.
+    #[cfg(feature = "ring")]
+    pub(crate) fn state(&self) -> Option<&(dyn Any + Send + Sync)> {
+        match &self.given {
+            Given::Task(_) => None,
+            Given::Command { state, .. } => state.as_deref(),
         }
     }
 

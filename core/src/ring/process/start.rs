@@ -1,5 +1,6 @@
 //! How the process of a peer or a client begins: its settings are checked, and become those of the model and of the connections.
 
+use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
@@ -61,12 +62,20 @@ impl Process {
             tasks: tasks.clone(),
             calls: HashMap::default(),
             commands: HashMap::default(),
+            applies: HashMap::default(),
+            steps: HashMap::default(),
+            inboxes: HashMap::default(),
+            progress: Arc::default(),
+            flush: Arc::default(),
+            handle: peer.clone(),
+            follow_ups: VecDeque::new(),
             last: 0,
             leaving: Vec::new(),
             began: time::now(),
             lag: Lag::default(),
             warnings: Warnings::new(),
         };
+        tasks.spawn(peer.clone().flush(process.flush.clone()));
         *peer.0.lock() = Some(process);
         tasks.spawn(Runner { peer: peer.clone(), ran }.run());
         Ok((address, peer))

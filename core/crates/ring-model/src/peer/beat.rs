@@ -42,6 +42,7 @@ impl Peer {
         let mut peers: BTreeSet<PeerId> = self.view.as_ref().map(|view| view.members()).unwrap_or_default();
         let is_time = now % CALL < BEAT;
         if is_time || !peers.contains(&self.me.id) {
+            let hello = Beat { announced: self.bulletin().version(), ..hello };
             let message = self.message(Body::Beat(hello, Echo { sent: now, heard: None }));
             self.out.push(Output::Announce(message));
         }
@@ -56,6 +57,7 @@ impl Peer {
         if !hello.is_client && self.last_beat(peer).is_some_and(|beat| beat.is_client) {
             hello.load = self.load();
         }
+        hello.announced = self.bulletin().version();
         let now = self.now.here;
         let own = Echo { sent: now, heard: Some(now) };
         self.send(
@@ -71,6 +73,7 @@ impl Peer {
         if is_new && from != self.me.id {
             self.beat_to(from, self.hello());
         }
+        self.compare_bulletins(from, &beat);
     }
 
     /// Answers a message of another view. Who is behind gets the view of the other, and then sends again what it wants.

@@ -63,6 +63,9 @@ impl Peer {
         (self.view, self.turned, self.offer) = (Some(view), now, now);
         (self.voter, self.proposal, self.wanted) = (Voter::default(), None, None);
         self.turns = Turns::default();
+        self.flush();
+        self.review_tenures();
+        self.enrol_members();
         self.restart_requests();
         self.restart_listings();
         self.repair();

@@ -54,7 +54,8 @@ impl Peer {
     pub(super) fn go(&mut self) {
         let may_go = self.leaves && self.may_go();
         self.is_closing |= may_go;
-        if may_go && self.open.values().all(|open| open.request.is_told()) {
+        let is_idle = || self.applying.is_empty() && self.open.values().all(|open| open.request.is_told());
+        if may_go && is_idle() && self.is_mail_delivered() && self.say_farewell() {
             self.is_over = true;
             self.out.push(Output::Left);
         }

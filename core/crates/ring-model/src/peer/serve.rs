@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use super::super::agreement::{Attempt, Ballot};
-use super::super::company::BEAT;
 use super::super::layout::Layout;
 use super::super::message::{Beat, Body, PROTOCOL, Round};
 use super::super::quorum::{Level, Peers};
@@ -15,27 +14,26 @@ use super::super::stamp::Version;
 use super::super::turns::{Answer, Claim};
 use super::super::view::View;
 use super::super::{AGAIN, PartitionId, PeerId};
+use super::runner::OWN;
 use super::{Open, Output, Peer};
 use ponos_model::hash::{mix, stable};
 
 impl Peer {
     pub(super) fn call(&mut self, call: u64, key: Key, mut op: Op, options: Options) {
         let Some(view) = self.view.clone() else {
-            return self.out.push(Output::Reply(call, Err(Unmet::OUTSIDE)));
+            return self.tell(call, Err(Unmet::OUTSIDE));
         };
         self.sync.call(self.now.here);
         let partition = self.partition_of(&key);
         if !view.newest().uses(partition) {
             if self.has_old_member(&view) {
-                return self
-                    .out
-                    .push(Output::Reply(call, Err(Unmet { why: Why::OldMember, ..Unmet::OUTSIDE })));
+                return self.tell(call, Err(Unmet { why: Why::OldMember, ..Unmet::OUTSIDE }));
             }
             self.tiers = self.tiers.with(view.newest().sizes().tier(partition));
         }
         if op == Op::Get && self.is_enough(&view, partition, options.level) {
             let record = self.held(&key);
-            return self.out.push(Output::Reply(call, Ok(Done { record, acks: 1, ..Done::default() })));
+            return self.tell(call, Ok(Done { record, acks: 1, ..Done::default() }));
         }
         self.last += 1;
         let place = (key.clone(), partition);
@@ -54,7 +52,7 @@ impl Peer {
         let mut request = Request::new(self.last, place, (op, options), &view, version);
         let lacks_memory = |peer| self.company.last(peer).is_some_and(|beat| beat.lacks_memory);
         if let Some(unmet) = request.impossible(lacks_memory) {
-            return self.out.push(Output::Reply(call, Err(unmet)));
+            return self.tell(call, Err(unmet));
         }
         let end = self.now.here + request.patience().min(self.rules.remember / 4);
         if request.changes().is_some() {
@@ -92,8 +90,7 @@ impl Peer {
 
     /// Owners with a lower distance are asked first: this peer itself, then live ones, a different one for each request.
     fn distance(&self, peer: PeerId, request: u64) -> (bool, u64) {
-        let is_silent = self.company.heard(peer).is_none_or(|at| self.now.here > at + 2 * BEAT);
-        if peer == self.me.id { (false, 0) } else { (is_silent, mix(peer ^ mix(request))) }
+        if peer == self.me.id { (false, 0) } else { (!self.is_responsive(peer), mix(peer ^ mix(request))) }
     }
 
     /// Asks those whose answers a request lacks.
@@ -270,10 +267,19 @@ impl Peer {
         })
     }
 
+    /// Gives the result of a request to the program, or to the runner of commands if it has made the request.
+    fn tell(&mut self, call: u64, result: Result<Done, Unmet>) {
+        if call >= OWN {
+            self.runner.ended.push_back((call, result));
+        } else {
+            self.out.push(Output::Reply(call, result));
+        }
+    }
+
     fn reply(&mut self, id: u64, result: Result<Done, Unmet>) {
         let Some(open) = self.open.get(&id) else { return };
-        self.out.push(Output::Reply(open.call, result));
         let (changed, yields) = (open.request.changes().cloned(), open.request.yields());
+        self.tell(open.call, result);
         for (owner, body) in yields {
             self.send(owner, body);
         }

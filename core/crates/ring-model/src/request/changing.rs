@@ -1,9 +1,13 @@
 //! A change under way: what its request does next when it has heard a majority of the owners.
 
+use bytes::Bytes;
+
 use super::super::agreement::{Attempt, ChangeId, Proposal};
-use super::super::change::Change;
+use super::super::change::Left;
 use super::super::record::Record;
 use super::super::stamp::{Stamp, Version};
+use super::super::stateful::{State, version_of};
+use super::Op;
 use ponos_model::map::op::Refusal;
 
 /// What is known of a change so far.
@@ -45,7 +49,7 @@ impl Changing {
     }
 
     /// A majority has answered, and this is the newest record that it has.
-    pub(super) fn step(&mut self, change: &Change, request: u64, newest: Option<Record>, now: Stamp) -> Step {
+    pub(super) fn step(&mut self, op: &Op, request: u64, newest: Option<Record>, now: Stamp) -> Step {
         let Attempt { ballot, first, .. } = self.attempt;
         let id = ChangeId { by: ballot.by, request };
         if let Some(record) = newest.as_ref().filter(|record| record.ballot().is_some()) {
@@ -62,11 +66,11 @@ impl Changing {
                 None => return Step::Forgotten,
             }
         }
-        match change.eval(newest.as_ref(), now) {
-            Ok(Some((value, expires))) => {
+        match eval(op, newest.as_ref(), now) {
+            Ok(Some(((value, expires), ledger))) => {
                 let version = newest.as_ref().map_or(first, |record| record.version.after());
                 let nothing = || Record::plain(Version::default(), None, Some(now.ms()));
-                let next = Proposal { ballot, id, version, value, expires };
+                let next = Proposal { ballot, id, version, value, expires, ledger };
                 let record = newest.unwrap_or_else(nothing).with_next(next);
                 self.proposed = Some(record.clone());
                 Step::Propose(record)
@@ -89,5 +93,19 @@ impl Changing {
             self.end = Some((Some(changed.clone()), None));
         }
         changed
+    }
+}
+
+/// The value and the ledger that an operation leaves; nothing if it changes nothing.
+fn eval(op: &Op, current: Option<&Record>, now: Stamp) -> Result<Option<(Left, Bytes)>, Refusal> {
+    match op {
+        Op::Change(change) => Ok(change.eval(current, now)?.map(|left| (left, Bytes::new()))),
+        Op::Commit(commit) if commit.base == version_of(current) => {
+            Ok(commit.next.clone().map(|(State { value, expires }, ledger)| {
+                let expires = if value.is_some() { expires } else { Some(now.ms()) };
+                ((value, expires), ledger)
+            }))
+        }
+        _ => Err(Refusal::RevisionDiffers),
     }
 }

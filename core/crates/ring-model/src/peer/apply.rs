@@ -1,0 +1,123 @@
+//! The caller's side of [commands with state](super::super::stateful): which peer is asked, and when it is asked again.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::super::company::BEAT;
+use super::super::message::Body;
+use super::super::quorum::Peers;
+use super::super::stamp::AHEAD;
+use super::super::stateful::{Applied, Apply, Ending, Failure};
+use super::super::{AGAIN, PeerId};
+use super::{Output, Peer};
+use ponos_model::hash::stable;
+
+/// The calls that wait for their answers.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Applying {
+    calls: BTreeMap<u64, Box<Call>>,
+    /// Their numbers, by the hashes of their keys.
+    by_key: BTreeSet<(u64, u64)>,
+    /// As of the last tick: a call has no time to look at all members.
+    has_old_member: bool,
+}
+
+#[derive(Clone, Debug)]
+struct Call {
+    apply: Apply,
+    hash: u64,
+    end: u64,
+    /// The peer whose answer is due, and when it was asked.
+    asked: Option<(PeerId, u64)>,
+    /// The peers that do not have the step.
+    passed: Peers,
+}
+
+impl Applying {
+    pub(super) fn is_empty(&self) -> bool {
+        self.calls.is_empty()
+    }
+}
+
+impl Peer {
+    pub(super) fn apply(&mut self, mut apply: Apply) {
+        let (number, hash, end) = (apply.call, stable(&apply.key), self.now.here + apply.patience);
+        apply.until = self.clock.now(self.now.wall).ms() + apply.patience + AHEAD;
+        self.applying.by_key.insert((hash, number));
+        let call = Call { apply, hash, end, asked: None, passed: Peers::default() };
+        self.applying.calls.insert(number, Box::new(call));
+        self.send_apply(number);
+    }
+
+    /// Whether a peer has missed no heartbeat. Callers pass over a runner sooner than the ring suspects it, because they wait for it.
+    pub(super) fn is_responsive(&self, peer: PeerId) -> bool {
+        peer == self.me.id || self.company.heard(peer).is_some_and(|at| self.now.here <= at + 2 * BEAT)
+    }
+
+    fn runner_for(&self, call: &Call) -> Result<PeerId, Failure> {
+        let view = self.view.as_ref().ok_or(Failure::NoRing)?;
+        if self.applying.has_old_member {
+            return Err(Failure::OldMember);
+        }
+        let partition = self.partition_of(&call.apply.key);
+        let ranked =
+            view.layouts().flat_map(|layout| layout.owners(partition).chain(layout.others(partition)));
+        let mut left = ranked.filter(|peer| !view.lost().contains(peer)).chain([self.me.id]);
+        left.find(|peer| self.is_responsive(*peer) && !call.passed.contains(peer)).ok_or_else(|| {
+            let is_any_member_asked = call.passed.iter().any(|peer| view.has(*peer));
+            if is_any_member_asked { Failure::Undefined } else { Failure::NoMajority }
+        })
+    }
+
+    /// Sends a call to its runner, unless that one was asked a moment ago.
+    fn send_apply(&mut self, number: u64) {
+        let now = self.now.here;
+        let Some(call) = self.applying.calls.get(&number) else { return };
+        let runner = match self.runner_for(call) {
+            _ if now >= call.end => return self.end_apply(number, Err(Failure::Late), false),
+            Ok(runner) => runner,
+            Err(failure) => return self.end_apply(number, Err(failure), false),
+        };
+        let Applying { calls, by_key, .. } = &mut self.applying;
+        let oldest = calls.keys().next().copied().unwrap_or(number);
+        let Some(call) = calls.get_mut(&number) else { return };
+        if call.asked.is_some_and(|(peer, at)| peer == runner && now < at + AGAIN) {
+            return;
+        }
+        call.apply.is_repeat |= call.asked.replace((runner, now)).is_some();
+        let oldest_of_key = by_key.range((call.hash, 0)..).next().map_or(number, |(_, oldest)| *oldest);
+        let apply = Apply { patience: call.end - now, oldest, oldest_of_key, ..call.apply.clone() };
+        if runner == self.me.id {
+            self.take_apply(runner, apply);
+        } else {
+            self.send(runner, Body::Apply(apply));
+        }
+    }
+
+    pub(super) fn apply_again(&mut self) {
+        self.applying.has_old_member = self.view.as_ref().is_some_and(|view| self.has_old_member(view));
+        for number in self.applying.calls.keys().copied().collect::<Vec<_>>() {
+            self.send_apply(number);
+        }
+    }
+
+    pub(super) fn take_applied(&mut self, from: PeerId, Applied { call: number, ending, is_final }: Applied) {
+        let Some(call) = self.applying.calls.get_mut(&number) else { return };
+        // Such a result has changed nothing, but another attempt still may. The next repeat gets it into the ledger.
+        let is_outdated = call.apply.is_repeat && matches!(ending, Ok(_) | Err(Failure::Step(_)));
+        if !is_final && (is_outdated || call.asked.take_if(|(peer, _)| *peer == from).is_none()) {
+            return;
+        }
+        if ending == Err(Failure::Undefined) {
+            call.passed.insert(from);
+            return self.send_apply(number);
+        }
+        self.end_apply(number, ending, is_final);
+    }
+
+    fn end_apply(&mut self, number: u64, ending: Ending, is_final: bool) {
+        let Some(call) = self.applying.calls.remove(&number) else { return };
+        self.applying.by_key.remove(&(call.hash, number));
+        let is_final = is_final || (!call.apply.is_repeat && call.asked.is_none());
+        self.out.push(Output::Applied(Applied { call: number, ending, is_final }));
+    }
+}

@@ -1,0 +1,83 @@
+//! The [mail](super::super::mail) of a peer: an outbox and a position for each other peer and channel.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+
+use super::super::PeerId;
+use super::super::mail::{Ack, Outbox, Packet, Position};
+use super::super::message::Body;
+use super::roster::Notice;
+use super::{Output, Peer};
+
+/// For how many milliseconds the position of a peer that is gone is kept. It may only be paused, and send its last messages again.
+const POSITION: u64 = 3_600_000;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Post {
+    outboxes: BTreeMap<PeerId, BTreeMap<Bytes, Outbox>>,
+    positions: BTreeMap<(PeerId, Bytes), Position>,
+}
+
+impl Peer {
+    /// Whether a message can be sent to a peer without waiting.
+    #[must_use]
+    pub fn has_room(&self, to: PeerId, channel: &[u8]) -> bool {
+        let outbox = self.post.outboxes.get(&to).and_then(|outboxes| outboxes.get(channel));
+        outbox.is_none_or(|outbox| outbox.has_room(self.now.here))
+    }
+
+    /// Whether all peers that it reaches have its messages.
+    pub(super) fn is_mail_delivered(&self) -> bool {
+        let mut peers = self.post.outboxes.iter();
+        peers.all(|(to, outboxes)| !self.is_in_touch(*to) || outboxes.values().all(Outbox::is_empty))
+    }
+
+    pub(super) fn mail(&mut self, to: PeerId, channel: Bytes, payload: Bytes) {
+        if !self.knows(to) {
+            return;
+        }
+        let open = |channel: &Bytes| Outbox::new(channel.clone(), self.clock.next(self.now.wall).number());
+        let outbox = self.post.outboxes.entry(to).or_default().entry(channel).or_insert_with_key(open);
+        let packet = outbox.push(payload, self.now.here);
+        if self.hears(to) {
+            self.send(to, Body::Mail(packet));
+        }
+    }
+
+    pub(super) fn take_mail(&mut self, from: PeerId, packet: Packet) {
+        // Nothing would tell the program if a stranger died. Its heartbeat is on the way, and then it sends the packet again.
+        if !self.roster.has(from) {
+            return;
+        }
+        let position = self.post.positions.entry((from, packet.channel.clone())).or_default();
+        let Some((ack, delivery)) = position.take(packet, self.now.here) else { return };
+        if delivery.lost != Some(0) || !delivery.payloads.is_empty() {
+            self.out.push(Output::Notice(from, Notice::Mail(ack.channel.clone(), delivery)));
+        }
+        if from == self.me.id {
+            return self.take_ack(from, &ack);
+        }
+        self.out.push(Output::SendSoon(from, self.message(Body::Delivered(ack))));
+    }
+
+    pub(super) fn take_ack(&mut self, from: PeerId, ack: &Ack) {
+        let outbox = self.post.outboxes.get_mut(&from).and_then(|outboxes| outboxes.get_mut(&ack.channel));
+        let again = outbox.map(|outbox| outbox.ack(ack, self.now.here)).unwrap_or_default();
+        again.into_iter().for_each(|packet| self.send(from, Body::Mail(packet)));
+        self.out.push(Output::Progress);
+    }
+
+    /// Asks for late acknowledgements, and forgets peers that are gone.
+    pub(super) fn review_mail(&mut self) {
+        let (mut post, now) = (std::mem::take(&mut self.post), self.now.here);
+        post.outboxes.retain(|to, _| self.knows(*to));
+        post.positions.retain(|(from, _), position| now < position.heard + POSITION || self.knows(*from));
+        for (to, outboxes) in &mut post.outboxes {
+            for probe in outboxes.values_mut().filter_map(|outbox| outbox.probe(now)) {
+                self.send(*to, Body::Mail(probe));
+            }
+        }
+        self.post = post;
+    }
+}
