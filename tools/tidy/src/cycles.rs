@@ -8,6 +8,7 @@ use crate::tree::{self, Source};
 
 /// The crates whose modules are looked at.
 const CRATES: [&str; 8] = [
+    "apps/src/",
     "cli/src/",
     "core/src/",
     "core/crates/model/src/",

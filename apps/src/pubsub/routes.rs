@@ -1,0 +1,102 @@
+//! The routing table: the subscriptions of all peers, and who gets a message.
+
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+
+use bytes::Bytes;
+use foldhash::HashMap;
+use ponos::ring::PeerId;
+use smallvec::SmallVec;
+
+use super::filter::Filter;
+use super::index::{Index, Matches};
+use super::wire::Interest;
+
+/// A subscription: its peer, and its number there.
+pub(super) type Subscriber = (PeerId, u64);
+
+#[derive(Default)]
+pub(super) struct Routes {
+    interests: BTreeMap<Subscriber, Interest>,
+    index: Index<Route>,
+}
+
+/// The subscriptions of one filter.
+#[derive(Default)]
+struct Route {
+    plain: BTreeMap<PeerId, BTreeSet<u64>>,
+    groups: BTreeMap<Bytes, Group>,
+}
+
+#[derive(Default)]
+struct Group {
+    members: BTreeSet<Subscriber>,
+    turn: Cell<usize>,
+}
+
+impl Routes {
+    pub(super) fn add(&mut self, subscriber: Subscriber, interest: Interest) {
+        self.index.update(&interest.filter, |route| {
+            if interest.group.is_empty() {
+                route.plain.entry(subscriber.0).or_default().insert(subscriber.1);
+            } else {
+                route.groups.entry(interest.group.clone()).or_default().members.insert(subscriber);
+            }
+            true
+        });
+        self.interests.insert(subscriber, interest);
+    }
+
+    pub(super) fn remove(&mut self, subscriber: Subscriber) {
+        let Some(interest) = self.interests.remove(&subscriber) else { return };
+        self.index.update(&interest.filter, |Route { plain, groups }| {
+            plain.retain(|peer, numbers| {
+                *peer != subscriber.0 || !numbers.remove(&subscriber.1) || !numbers.is_empty()
+            });
+            groups.retain(|_, group| !group.members.remove(&subscriber) || !group.members.is_empty());
+            !plain.is_empty() || !groups.is_empty()
+        });
+    }
+
+    pub(super) fn has_subscribers(&self, peer: PeerId) -> bool {
+        self.interests.range((peer, 0)..=(peer, u64::MAX)).next().is_some()
+    }
+
+    /// All filters of live peers, with the numbers of their subscriptions.
+    pub(super) fn filters(&self, is_live: impl Fn(PeerId) -> bool) -> Vec<(Filter, usize)> {
+        let mut counts = HashMap::<&Filter, usize>::default();
+        for (_, interest) in self.interests.iter().filter(|((peer, _), _)| is_live(*peer)) {
+            *counts.entry(&interest.filter).or_default() += 1;
+        }
+        counts.into_iter().map(|(filter, count)| (filter.clone(), count)).collect()
+    }
+
+    pub(super) fn find(&self, topic: &[u8]) -> Audience<'_> {
+        Audience(self.index.find(topic))
+    }
+}
+
+/// The subscriptions that match a topic.
+pub(super) struct Audience<'a>(Matches<'a, Route>);
+
+impl Audience<'_> {
+    /// The subscriptions outside groups. A peer comes once for each of its filters.
+    pub(super) fn plain(&self) -> impl Iterator<Item = (PeerId, &BTreeSet<u64>)> {
+        self.0.iter().flat_map(|route| &route.plain).map(|(peer, numbers)| (*peer, numbers))
+    }
+
+    pub(super) fn groups(&self) -> SmallVec<[&Bytes; 2]> {
+        let mut names: SmallVec<_> = self.0.iter().flat_map(|route| route.groups.keys()).collect();
+        names.sort_unstable();
+        names.dedup();
+        names
+    }
+
+    /// The member of a group whose turn it is, among the peers that `may` have it.
+    pub(super) fn pick(&self, name: &[u8], may: impl Fn(PeerId) -> bool) -> Option<Subscriber> {
+        let parts = || self.0.iter().filter_map(|route| route.groups.get(name));
+        let members = || parts().flat_map(|group| &group.members).filter(|(peer, _)| may(*peer));
+        let turn = &parts().next()?.turn;
+        members().nth(turn.replace(turn.get().wrapping_add(1)).checked_rem(members().count())?).copied()
+    }
+}
