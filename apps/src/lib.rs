@@ -24,8 +24,6 @@ mod limiter;
 mod pubsub;
 mod rt;
 
-#[doc(hidden)]
-pub use limiter::gcra;
 pub use limiter::gcra::{Decision, Limit};
 pub use limiter::{Limiter, LimiterOptions, WhenDown, install, take_all};
 pub use pubsub::{Filter, Message, PubSub, Received, Sent, SubscribeOptions, Subscription};

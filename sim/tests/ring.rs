@@ -43,6 +43,9 @@ fn whatever_happens_to_a_ring_no_promise_breaks() {
         ("lost memory", 5),
         ("left", 12),
         ("acks", 1_000),
+        ("applied", 25_000),
+        ("not applied", 250),
+        ("gaps", 10),
         ("differences", 100),
         ("age of hints", 10_000),
     ] {

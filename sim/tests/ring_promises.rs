@@ -5,9 +5,11 @@ use std::ops::Range;
 use ponos::model::ring::layout::Sizes;
 use ponos::model::ring::message::Loss;
 use ponos::model::ring::peer::Rules;
-use ponos_sim::ring::case::{Beginning, Case};
+use ponos::model::ring::stateful::Mode;
+use ponos_sim::ring::case::{Applications, Beginning, Case};
 use ponos_sim::ring::fault::Fault;
 use ponos_sim::ring::history::{Act, Call, Way};
+use ponos_sim::ring::mail::Heard;
 use ponos_sim::ring::run::{Report, Story, run};
 
 /// When the thing happens.
@@ -28,6 +30,7 @@ fn case(founders: usize, joining: usize, copies: usize, faults: &[(u64, Fault)])
         lists: false,
         has_siblings: false,
         has_sloppy_majorities: false,
+        applications: Applications::None,
         clients: 8,
         active: last + 60_000,
         faults: faults.to_vec(),
@@ -360,4 +363,47 @@ fn with_lost_silent_both_parts_of_a_split_go_on_and_become_one_ring_again() {
     let report =
         play(&Case { rules: Rules { loss: Loss::Silent, ..split.rules }, has_siblings: true, ..split });
     assert_eq!(failed(&report, &[0, 1, 2, 3, 4], THEN + 40_000..THEN + 85_000), 0);
+}
+
+#[test]
+fn a_rolling_restart_fails_no_command_and_loses_no_state_or_message() {
+    for (founders, copies) in [(3, 3), (3, 1), (5, 2)] {
+        let roll = case(founders, 1, copies, &[(THEN, Fault::Roll(500))]);
+        let history = play(&Case { applications: Applications::Planned, clients: 4, ..roll }).history;
+        let failed = history.invocations.iter().find(|call| call.began > THEN && call.result().is_none());
+        assert!(failed.is_none(), "{failed:?}");
+        let allowed = history.invocations.iter().filter(|call| call.is_allowed()).count();
+        assert!(allowed > 250 && history.reached["left"] > 3, "{allowed} tokens, {:?}", history.reached);
+        assert!(
+            history
+                .mail
+                .values()
+                .flat_map(|mail| &mail.heard)
+                .all(|heard| !matches!(heard, Heard::Down | Heard::Gap(None)))
+        );
+    }
+}
+
+#[test]
+fn the_death_of_a_runner_fails_no_command_of_the_others() {
+    let kill = case(3, 0, 3, &[(THEN, Fault::Lose(0, 40_000))]);
+    let history =
+        play(&Case { applications: Applications::Faulty, keeps: false, clients: 4, ..kill }).history;
+    let mut calls = history.invocations.iter().filter(|call| call.began > THEN - 1_000 && call.seat != 0);
+    let late = calls.find(|call| call.result().is_none_or(|(at, _)| at > call.began + 3 * SOON));
+    assert!(late.is_none(), "{late:?}");
+}
+
+#[test]
+fn a_minority_runs_fast_commands_and_refuses_exact_ones_at_once() {
+    let split = case(3, 0, 3, &[(THEN, Fault::Split(vec![0], 20_000))]);
+    let history = play(&Case { applications: Applications::Faulty, clients: 4, ..split }).history;
+    let apart = THEN + 8_000..THEN + 19_000;
+    let calls: Vec<_> =
+        history.invocations.iter().filter(|call| call.seat == 0 && apart.contains(&call.began)).collect();
+    assert!(calls.len() > 100);
+    for call in calls {
+        let is_soon = call.answer.as_ref().is_some_and(|(at, _)| *at < call.began + SOON);
+        assert!(is_soon && call.result().is_some() == (call.mode == Mode::Fast), "{call:?}");
+    }
 }

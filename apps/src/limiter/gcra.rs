@@ -99,7 +99,7 @@ impl Decision {
 
 /// What a request does with its tokens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
+pub(super) enum Action {
     /// Takes them, if all limits have them.
     Take = 0,
     /// Only says whether they have.
@@ -112,33 +112,32 @@ pub enum Action {
 
 /// The payload of the step. It carries the limits, so every peer can decide without any setting.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Request {
+pub(super) struct Request {
     /// What to do.
-    pub action: Action,
+    pub(super) action: Action,
     /// With how many tokens.
-    pub cost: u64,
+    pub(super) cost: u64,
     /// How many more the caller wants in advance.
-    pub lease: u64,
+    pub(super) lease: u64,
     /// At least one limit.
-    pub limits: SmallVec<[Limit; 2]>,
+    pub(super) limits: SmallVec<[Limit; 2]>,
 }
 
 /// The result of the step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Grant {
+pub(super) struct Grant {
     /// The answer.
-    pub decision: Decision,
+    pub(super) decision: Decision,
     /// How many tokens the caller gets in advance.
-    pub leased: u64,
+    pub(super) leased: u64,
 }
 
 /// A new state with its time to live. If that is 0, all buckets are full and the key can go.
-pub type Next = Option<(Bytes, Duration)>;
+pub(super) type Next = Option<(Bytes, Duration)>;
 
 impl Request {
     /// Decides at this time, and returns the next state if it differs.
-    #[must_use]
-    pub fn decide(&self, state: &[u8], now: Duration) -> (Grant, Next) {
+    pub(super) fn decide(&self, state: &[u8], now: Duration) -> (Grant, Next) {
         let (mut buckets, cost) = (Buckets::read(state, picos(now)), u128::from(self.cost));
         let tokens = self.limits.iter().map(|limit| buckets.tokens(limit)).min().unwrap_or(0);
         let takes = self.action == Action::Take && tokens >= self.cost;
@@ -169,8 +168,7 @@ impl Request {
     }
 
     /// Encodes it.
-    #[must_use]
-    pub fn write(&self) -> Bytes {
+    pub(super) fn write(&self) -> Bytes {
         let mut out = Vec::with_capacity(17 + 24 * self.limits.len());
         out.put_u8(self.action as u8);
         let limits = self.limits.iter().flat_map(|limit| [limit.count, limit.period(), limit.burst]);
@@ -179,8 +177,7 @@ impl Request {
     }
 
     /// Decodes one, if it is valid.
-    #[must_use]
-    pub fn read(mut rest: &[u8]) -> Option<Self> {
+    pub(super) fn read(mut rest: &[u8]) -> Option<Self> {
         let actions = [Action::Take, Action::Peek, Action::Refund, Action::Reset];
         let action = *actions.get(usize::from(rest.try_get_u8().ok()?))?;
         let mut number = || rest.try_get_u64().ok();
@@ -195,8 +192,7 @@ impl Request {
 
 impl Grant {
     /// Encodes it.
-    #[must_use]
-    pub fn write(&self) -> Bytes {
+    pub(super) fn write(&self) -> Bytes {
         let Decision { limit, remaining, retry_after, reset_after, .. } = self.decision;
         let numbers =
             [limit, remaining, retry_after.as_millis() as u64, reset_after.as_millis() as u64, self.leased];
@@ -204,8 +200,7 @@ impl Grant {
     }
 
     /// Decodes one, if it is valid.
-    #[must_use]
-    pub fn read(mut rest: &[u8]) -> Option<Self> {
+    pub(super) fn read(mut rest: &[u8]) -> Option<Self> {
         let mut number = || rest.try_get_u64().ok();
         let (limit, remaining) = (number()?, number()?);
         let [wait, reset_after] = [number()?, number()?].map(Duration::from_millis);
@@ -255,7 +250,3 @@ const fn picos(time: Duration) -> u128 {
 fn rounded_up(picos: u128) -> Duration {
     Duration::from_millis(picos.div_ceil(MILLISECOND).try_into().unwrap_or(u64::MAX))
 }
-
-#[cfg(test)]
-#[path = "gcra_tests.rs"]
-mod tests;

@@ -1,6 +1,5 @@
 use proptest::prelude::*;
 
-use super::super::local::Leases;
 use super::*;
 
 const SECOND: Duration = Duration::from_secs(1);

@@ -1,6 +1,8 @@
 //! The rate limiter: one command with state, whose step is [`gcra`].
 
-pub mod gcra;
+pub(crate) mod gcra;
+#[cfg(test)]
+mod gcra_tests;
 mod local;
 
 use std::sync::{Arc, Once};
@@ -23,6 +25,9 @@ const STORE: &str = "ponos.limits";
 
 /// How many limits a limiter may have.
 const LIMITS: usize = 16;
+
+/// From so many limiters with a local part on, those without a handle are forgotten.
+const LOCALS: usize = 1_024;
 
 /// Lets this peer decide for all limiters of the ring. [`Limiter::new`] does that too. Call it in a Rust program that has no limiter itself:
 /// otherwise the next peer decides for its keys, several times slower.
@@ -140,7 +145,11 @@ impl Limiter {
         let local = (options.lease || options.when_down == WhenDown::Local).then(|| {
             let new =
                 || Arc::new(Local { leases: Mutex::new(Leases::new(&limits)), share: Mutex::default() });
-            registry.locals.lock().entry((name.clone(), limits.clone())).or_insert_with(new).clone()
+            let mut locals = registry.locals.lock();
+            if locals.len() >= LOCALS {
+                locals.retain(|_, local| Arc::strong_count(local) > 1);
+            }
+            locals.entry((name.clone(), limits.clone())).or_insert_with(new).clone()
         });
         Ok(Self(Arc::new(Inner {
             ring: ring.clone(),

@@ -186,7 +186,9 @@ impl Api {
             pods.remove(&entry_of(pod));
             return Ok(());
         }
-        let ports = items(&pod["spec"]["containers"]).flat_map(|container| items(&container["ports"]));
+        // A sidecar is among the init containers.
+        let containers = items(&pod["spec"]["containers"]).chain(items(&pod["spec"]["initContainers"]));
+        let ports = containers.flat_map(|container| items(&container["ports"]));
         let named = ports
             .filter(|port| port["name"] == "ring")
             .find_map(|port| port["containerPort"].as_u64()?.try_into().ok());

@@ -21,6 +21,17 @@ pub enum Beginning {
     Apart(u64),
 }
 
+/// Whether programs also use commands with state, messages and announcements.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Applications {
+    /// They do not.
+    None,
+    /// They do, whatever goes wrong.
+    Faulty,
+    /// They do, and no message is far behind the others. The only faults are joins and leaves.
+    Planned,
+}
+
 /// What a run consists of.
 #[derive(Clone, Debug)]
 pub struct Case {
@@ -46,6 +57,8 @@ pub struct Case {
     pub has_siblings: bool,
     /// Whether some sloppy writes need a majority.
     pub has_sloppy_majorities: bool,
+    /// Whether applications run on the ring.
+    pub applications: Applications,
     /// How many clients there are.
     pub clients: usize,
     /// When the quiet part begins, in milliseconds.
@@ -70,6 +83,10 @@ impl Case {
             0 | 1 => case.deploy(Loss::Proven),
             4 | 6 => case.deploy(Loss::Registry),
             9 => case.rules.loss = Loss::Silent,
+            10 if seed % 32 == 10 => {
+                case.applications = Applications::Planned;
+                case.faults.retain(|(_, fault)| matches!(fault, Fault::Leave(..) | Fault::Roll(_)));
+            }
             12 => case.has_tiers = true,
             // As users have it. Such a run takes several times as long.
             15 => {
@@ -153,6 +170,7 @@ impl Case {
             lists,
             has_siblings,
             has_sloppy_majorities,
+            applications: if seed % 3 == 1 { Applications::Faulty } else { Applications::None },
             clients,
             active,
             faults,

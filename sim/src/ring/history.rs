@@ -8,7 +8,9 @@ use ponos::model::ring::layout::Layout;
 use ponos::model::ring::stamp::Version;
 use ponos::model::ring::view::{View, ViewId};
 
+use super::mail::Correspondence;
 use super::probes::Probes;
+use super::stateful::{Invocation, Link};
 
 /// What a client does with a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -169,6 +171,12 @@ pub struct History {
     pub calls: Vec<Call>,
     /// What some of them have to do with several values.
     pub values: BTreeMap<u64, Values>,
+    /// The calls of commands with state, by their numbers.
+    pub invocations: Vec<Invocation>,
+    /// The steps that have extended chains.
+    pub links: Vec<Link>,
+    /// The messages, by sender and receiver.
+    pub mail: BTreeMap<(PeerId, PeerId), Correspondence>,
     /// The views that peers were in.
     pub views: BTreeMap<ViewId, Arc<View>>,
     /// Which peer has gone to which view, in order.

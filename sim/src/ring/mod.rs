@@ -6,12 +6,18 @@
 pub mod case;
 pub mod command;
 pub mod fault;
+// By its path: the crate of the limiter would bring the whole network stack into the optimised build.
+#[path = "../../../apps/src/limiter/gcra.rs"]
+#[allow(dead_code, unreachable_pub, reason = "only its step is simulated")]
+mod gcra;
 pub mod history;
 mod invariants;
+pub mod mail;
 mod net;
 mod player;
 pub mod probes;
 mod registry;
 pub mod run;
 pub mod shrink;
+pub mod stateful;
 mod world;

@@ -10,11 +10,19 @@ pub(super) struct Net {
     blocked: Vec<Vec<u64>>,
     loss: (u64, u64),
     slow: (u64, u64),
+    /// Whether single messages take seconds.
+    pub(super) has_stragglers: bool,
 }
 
 impl Net {
     pub(super) fn new(seats: usize, chance: Chance) -> Self {
-        Self { chance, blocked: vec![vec![0; seats]; seats], loss: (0, 0), slow: (0, 0) }
+        Self {
+            chance,
+            blocked: vec![vec![0; seats]; seats],
+            loss: (0, 0),
+            slow: (0, 0),
+            has_stragglers: true,
+        }
     }
 
     /// When the copies of a message arrive that is sent now: mostly there is one.
@@ -31,7 +39,11 @@ impl Net {
         if now < self.slow.1 {
             return self.chance.between(1, self.slow.0);
         }
-        if self.chance.percent(1) { self.chance.between(10, 3_000) } else { self.chance.between(1, 4) }
+        if self.has_stragglers && self.chance.percent(1) {
+            self.chance.between(10, 3_000)
+        } else {
+            self.chance.between(1, 4)
+        }
     }
 
     pub(super) fn block(&mut self, from: usize, to: usize, until: u64) {

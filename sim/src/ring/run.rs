@@ -39,6 +39,9 @@ pub fn run(case: &Case, story: Story) -> Report {
     world.history.wrong.extend(left);
     world.history.probes.hints_left = world.seats.iter().flat_map(|seat| &seat.peer).map(Peer::hints).sum();
     look_around(&mut world);
+    world.net.has_stragglers = false;
+    world.run(world.now + 10 * LOOK);
+    world.close_mail();
     let mut history = std::mem::take(&mut world.history);
     let calls = history.calls.clone();
     excuse_reported_losses(case, &mut history);

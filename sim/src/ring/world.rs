@@ -7,14 +7,14 @@ use ponos::model::hash::stable;
 use ponos::model::ring::PeerId;
 use ponos::model::ring::layout::Member;
 use ponos::model::ring::message::{Body, Message};
-use ponos::model::ring::peer::{Input, Moment, Output, Peer, Rules, TICK};
+use ponos::model::ring::peer::{FLUSH, Input, Moment, Output, Peer, Rules, TICK};
 use ponos::model::ring::placement::Seat as Name;
 use ponos::model::ring::record::{Key, Record};
 use ponos::model::ring::stamp::{Stamp, Version};
 use ponos::model::ring::store::Partition;
 use ponos_test_support::Chance;
 
-use super::case::{Beginning, Case};
+use super::case::{Applications, Beginning, Case};
 use super::fault::Fault;
 use super::history::{EPOCH, History, SKEW, describe};
 use super::net::Net;
@@ -40,6 +40,10 @@ pub(super) enum Event {
     Tick(usize, PeerId),
     /// A message to a process, or to whatever runs in the seat.
     Message(usize, Option<PeerId>, PeerId, Message),
+    /// An input for the process of a seat, by the number of its start.
+    Input(usize, u64, Input),
+    /// Applications do something.
+    Act,
     Fault(Fault),
     /// A process begins in a seat, unless one runs there.
     Begin(usize),
@@ -87,6 +91,7 @@ pub(super) fn held(peer: &Peer, key: u64) -> Option<Record> {
 pub(super) struct Seat {
     pub(super) peer: Option<Peer>,
     pub(super) life: PeerId,
+    pub(super) starts: u64,
     /// What a killed process had, for the next one.
     saved: Option<Peer>,
     pub(super) paused: u64,
@@ -111,7 +116,10 @@ pub(super) struct World {
     pub(super) registry: Registry,
     pub(super) lives: BTreeMap<PeerId, usize>,
     last_life: PeerId,
-    net: Net,
+    pub(super) net: Net,
+    /// For applications.
+    pub(super) chance: Chance,
+    has_applications: bool,
     pub(super) active: u64,
     /// Faults that wait until all is well.
     waiting: VecDeque<Fault>,
@@ -142,6 +150,8 @@ impl World {
             lives: BTreeMap::new(),
             last_life: 0,
             net,
+            chance,
+            has_applications: case.applications != Applications::None,
             active: case.active,
             waiting: VecDeque::new(),
             players,
@@ -158,6 +168,10 @@ impl World {
         case.faults.iter().for_each(|(at, fault)| world.at(*at, Event::Fault(fault.clone())));
         (0..case.clients).for_each(|client| world.at(START + 13 * client as u64, Event::Next(client)));
         world.at(1_000, Event::Look);
+        world.net.has_stragglers = case.applications != Applications::Planned;
+        if world.has_applications {
+            world.at(START, Event::Act);
+        }
         if case.has_registry {
             world.at(0, Event::Report);
         }
@@ -215,7 +229,15 @@ impl World {
                 }
                 self.step(seat, Input::Message(from, message));
             }
-            Event::Tick(..) | Event::Message(..) => {}
+            Event::Input(seat, ..) if self.now < self.seats[seat].paused => self.at(self.now + TICK, event),
+            Event::Input(seat, start, input) if self.seats[seat].starts == start => self.step(seat, input),
+            Event::Act if self.now < self.active => {
+                self.call_commands();
+                self.send_or_announce();
+                let pause = self.chance.below(60);
+                self.at(self.now + pause, Event::Act);
+            }
+            Event::Tick(..) | Event::Message(..) | Event::Input(..) | Event::Act => {}
             Event::Fault(fault) => self.suffer(fault),
             Event::Begin(seat) => self.begin(seat),
             Event::Next(client) => self.next_call(client),
@@ -274,13 +296,12 @@ impl World {
                 }
             }
             Output::Reply(call, result) => self.replied(call, result),
-            // No client of the simulation has commands.
-            Output::Results(..) | Output::Run { .. } => {}
-            Output::Step(_)
-            | Output::Applied(_)
-            | Output::FlushSoon
-            | Output::Notice(..)
-            | Output::Progress => {}
+            Output::Step(step) => self.run_step(seat, step),
+            Output::Applied(answer) => self.applied(answer),
+            Output::FlushSoon => self.later(self.now + FLUSH, seat, Input::Flush),
+            Output::Notice(from, notice) => self.notice(life, from, notice),
+            // No client of the simulation has commands without state, or waits for room.
+            Output::Results(..) | Output::Run { .. } | Output::Progress => {}
             Output::ChangedRings(_) => self.reach("changed rings"),
             Output::Left | Output::Over | Output::ClockWasAhead => {
                 if matches!(output, Output::Left) {
@@ -311,6 +332,10 @@ impl World {
         };
         self.seats[seat].peer = Some(peer);
         self.seats[seat].paused = self.now;
+        self.seats[seat].starts += 1;
+        if self.has_applications {
+            self.define_steps(seat);
+        }
         let life = self.seats[seat].life;
         self.tell(|| format!("seat {seat} ({life}) begins"));
         self.at(self.now, Event::Tick(seat, life));

@@ -6,9 +6,12 @@ mod calls_end;
 mod changes_are_done_once;
 mod changes_are_exact;
 mod clock_skew_is_bounded;
+mod commands_count_once;
 mod deleted_stays_deleted;
 mod hints_are_dropped;
 mod lent_values_expire;
+mod limits_hold;
+mod losses_are_gaps;
 mod peers_agree;
 mod siblings_are_kept;
 mod splits_heal;
@@ -18,8 +21,14 @@ mod views_are_unique;
 mod wide_writes_are_seen;
 mod writes_are_kept;
 
-use super::case::Case;
+use std::collections::BTreeMap;
+
+use ponos::model::ring::record::Key;
+use ponos::model::ring::stateful::Mode;
+
+use super::case::{Applications, Case};
 use super::history::History;
+use super::stateful::Invocation;
 
 /// What was seen against an invariant.
 type Breaks = Vec<String>;
@@ -30,6 +39,22 @@ type Invariant = (&'static str, fn(&Seen<'_>) -> Breaks);
 struct Seen<'a> {
     case: &'a Case,
     history: &'a History,
+}
+
+impl Seen<'_> {
+    /// The calls of limiters or of chains that have to be exact, by key.
+    fn invocations(&self, is_limit: bool) -> BTreeMap<&Key, Vec<&Invocation>> {
+        let (mut keys, is_planned) =
+            (BTreeMap::<_, Vec<_>>::new(), self.case.applications == Applications::Planned);
+        let calls = self.history.invocations.iter().filter(|call| call.is_limit == is_limit);
+        for call in calls.filter(|call| is_planned || call.mode == Mode::Exact) {
+            keys.entry(&call.key).or_default().push(call);
+        }
+        let is_lost =
+            |partition| self.history.views.values().any(|view| view.losses().contains_key(&partition));
+        keys.retain(|key, _| !self.case.has_registry || !is_lost(self.case.rules.sizes.partition(key)));
+        keys
+    }
 }
 
 /// What is true in any case.
@@ -43,6 +68,7 @@ const ALWAYS: &[Invariant] = &[
     ("hints are dropped", hints_are_dropped::check),
     ("sums show differences", sums_show_differences::check),
     ("views are unique", views_are_unique::check),
+    ("losses are gaps", losses_are_gaps::check),
     ("splits heal", splits_heal::check),
     ("clock skew is bounded", clock_skew_is_bounded::check),
 ];
@@ -52,6 +78,8 @@ const IN_ONE_RING: &[Invariant] = &[
     ("calls are in order", calls_are_in_order::check),
     ("changes are exact", changes_are_exact::check),
     ("changes are done once", changes_are_done_once::check),
+    ("commands count once", commands_count_once::check),
+    ("limits hold", limits_hold::check),
     ("deleted stays deleted", deleted_stays_deleted::check),
     ("lent values expire", lent_values_expire::check),
     ("wide writes are seen", wide_writes_are_seen::check),

@@ -180,6 +180,7 @@ impl Peer {
         let is_current =
             contact.acked >= contact.needed && beat.is_none_or(|beat| contact.replica.version() >= beat.1);
         let presence = match contact.presence {
+            Presence::New | Presence::Up if is_forgotten => Presence::Down,
             _ if is_gone || contact.replica.entries().contains_key(&FAREWELL) => Presence::Left,
             _ if is_in_touch && is_current => Presence::Up,
             Presence::New if now < contact.added + THERE => Presence::New,
@@ -194,7 +195,7 @@ impl Peer {
             self.out.push(Output::Progress);
         }
         let is_due = contact.acked < version && (contact.acked >= contact.sent.0 || now >= contact.sent.1);
-        if is_forgotten {
+        if is_forgotten && presence == Presence::Left {
             self.roster.contacts.remove(&id);
         } else if is_due && is_in_touch && !is_gone {
             let update = self.roster.own.since(contact.acked);
