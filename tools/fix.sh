@@ -9,7 +9,7 @@ cargo fmt --all
 
 if [ -x .venv/bin/ruff ]; then
     sources=(tools)
-    for folder in bindings-python examples/python tests/parity tests/drivers tests/formats tests/rings; do
+    for folder in bindings-python examples/python tests/parity tests/drivers tests/formats tests/rings tests/sidecar; do
         if [ -d "$folder" ]; then sources+=("$folder"); fi
     done
     .venv/bin/ruff check --no-cache --fix "${sources[@]}"
@@ -21,7 +21,7 @@ fi
 if [ -d bindings-node/node_modules ]; then
     cd bindings-node
     if compgen -G 'biome.json*' >/dev/null; then
-        npx --no-install biome check --write . ../tests/parity ../tests/drivers
+        npx --no-install biome check --write . ../tests/parity ../tests/drivers ../tests/sidecar
     elif compgen -G 'eslint.config.*' >/dev/null; then
         npx --no-install eslint --fix .
     fi
@@ -30,6 +30,6 @@ else
     echo "fix: node skipped: there is no bindings-node, or tools/setup.sh did not run since"
 fi
 
-for folder in bindings-go examples/go tests/drivers/go; do
+for folder in bindings-go examples/go tests/drivers/go tests/sidecar/go; do
     if [ -d "$folder" ]; then gofmt -w "$folder"; fi
 done

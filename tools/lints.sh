@@ -6,7 +6,7 @@ export RUFF_NO_CACHE=true
 export MYPY_CACHE_DIR=$PWD/target/mypy
 export PYTHONDONTWRITEBYTECODE=1
 
-python_sources=(tools bindings-python examples/python tests/parity tests/drivers tests/formats tests/monitoring tests/rings)
+python_sources=(tools bindings-python examples/python tests/parity tests/drivers tests/formats tests/monitoring tests/rings tests/sidecar)
 # These scripts are older than the check of shell scripts.
 unchecked_scripts='^tools/(bench|compare|demo|fix|generate|install|languages|runtimes|setup|sim|sizes)\.sh$'
 
@@ -14,7 +14,7 @@ node_tool() (cd bindings-node && npx --no-install "$@")
 
 go_format() {
     local bad
-    bad=$(gofmt -l bindings-go tests/drivers/go tests/monitoring examples/go benches/queues tools)
+    bad=$(gofmt -l bindings-go tests/drivers/go tests/monitoring tests/sidecar/go examples/go benches/queues tools)
     if [ -n "$bad" ]; then
         printf 'not as gofmt writes it:\n%s\n' "$bad"
         return 1
@@ -59,7 +59,7 @@ quick_lints() {
     stage "python: lint" .venv/bin/ruff check "${python_sources[@]}"
     stage "python: format" .venv/bin/ruff format --check "${python_sources[@]}"
     stage "node: lint and format" node_tool biome check . ../tests/parity ../tests/drivers ../tests/monitoring ../examples/node ../benches/queues \
-        ../cli/web ../tests/browser
+        ../cli/web ../tests/browser ../tests/sidecar
     stage "go: format" go_format
     stage "shell: lint" shell_scripts
     stage "rules of the tree" cargo test --quiet -p ponos-tidy

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what building and testing need beyond the four toolchains: redis-server, etcd, Prometheus, Chromium and openssl (by apt), the tools of
-# tools/requirements.txt in .venv, the packages of bindings-node and tests/browser. Nothing else leaves this tree.
+# tools/requirements.txt in .venv, the packages of bindings-node, tests/browser and tests/sidecar. Nothing else leaves this tree.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -55,6 +55,18 @@ python_tools() {
     printf '%s\n' "$want" >.venv/ponos-setup
 }
 
+# The Redis clients of tests/sidecar, in a folder of their own: the packages are tested without them.
+python_clients() {
+    if cmp --silent tests/sidecar/requirements.txt .venv/sidecar/ponos-setup; then
+        say "python clients: skipped, .venv/sidecar is as tests/sidecar/requirements.txt says"
+        return
+    fi
+    say "python clients: making .venv/sidecar"
+    rm -rf .venv/sidecar
+    .venv/bin/pip install --quiet --target .venv/sidecar --requirement tests/sidecar/requirements.txt
+    cp tests/sidecar/requirements.txt .venv/sidecar/ponos-setup
+}
+
 # What the installed packages depend on: a changed answer means that they are to be installed again.
 node_state() {
     node --version
@@ -77,11 +89,14 @@ node_packages() {
 
 toolchains
 server "${PONOS_REDIS_SERVER:-redis-server}" redis-server
+server redis-benchmark redis-tools
 server etcd etcd-server
 server etcdctl etcd-client
 server openssl openssl
 server prometheus prometheus
 server "${PONOS_CHROMIUM:-chromium}" chromium
 python_tools
+python_clients
 node_packages bindings-node
 node_packages tests/browser
+node_packages tests/sidecar

@@ -71,6 +71,7 @@ test_packages() {
     stage "python: tests" test_python bindings-python/tests
     stage "stored formats" test_python tests/formats
     stage "rings on etcd" test_python tests/rings
+    stage "sidecar" test_python tests/sidecar
     stage "node: tests" test_node
     stage "dashboard in a browser" test_browser
     stage "go: tests" test_go

@@ -49,6 +49,12 @@ on_registries() {
             -DoutputDirectory="$PONOS_SERVERS/zookeeper" -DmarkersDirectory="$PONOS_SERVERS/markers"
     fi
     test_python tests/rings/other_registries.py
+    test_python tests/sidecar/on_kubernetes.py
+}
+
+fuzz_sidecar() {
+    PROPTEST_CASES=20000 cargo test "${crates[@]}" --lib sidecar::
+    PONOS_SEED=$(date +%s) PONOS_PIPELINES=3000 test_python tests/sidecar/test_against_redis.py
 }
 
 real_time() {
@@ -64,6 +70,7 @@ for commit in e5ebcbd 2aa90445; do stage "release $commit" released "$commit"; d
 stage "releases side by side" test_python tests/formats/side_by_side.py
 stage "upgrade of a ring" test_python tests/rings/upgrades.py
 stage "rings on other registries" on_registries
+stage "sidecar: random input" fuzz_sidecar
 for server in redis-server valkey-server; do stage "on $server" on_server "$server"; done
 stage "failovers and slot moves" env PONOS_FAILOVERS=25 PONOS_MOVES=100 RUST_TEST_THREADS=5 \
     cargo test "${crates[@]}" --test topology -- --nocapture load::

@@ -9,7 +9,7 @@ use tokio::sync::Mutex;
 
 use crate::http::{self, Request, Server, response};
 
-const TEXT: &str = "text/plain; version=0.0.4; charset=utf-8";
+pub(crate) const TEXT: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// Serves [`Ponos::metrics`] until the client is closed, and returns the URL. `listen` is `host:port`, or a port of the loopback address.
 ///

@@ -1,6 +1,6 @@
-//! The tools of Ponos for operators: the command `ponos`, and the dashboard.
+//! The tools of Ponos for operators: the command `ponos`, the dashboard and the sidecar.
 //!
-//! They use only the public API of the crate [`ponos`], so a program can do whatever they do.
+//! They use only the public API of the crates [`ponos`] and [`ponos_apps`], so a program can do whatever they do.
 #![allow(
     clippy::disallowed_methods,
     reason = "the tools are applications of the core, and are not simulated"
@@ -12,8 +12,10 @@ mod dashboard;
 mod exporter;
 mod failure;
 mod http;
+mod password;
 mod pool;
 mod program;
+mod sidecar;
 mod spelling;
 mod terminal;
 mod times;

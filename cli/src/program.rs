@@ -5,6 +5,7 @@ use std::io::{Write, stderr};
 
 use clap::{CommandFactory, FromArgMatches, Parser};
 use serde_json::json;
+use tokio::runtime::Builder;
 
 use crate::command::Command;
 use crate::context::Context;
@@ -58,8 +59,10 @@ pub fn run(
 }
 
 fn execute(command: Command, context: &Context, grammar: clap::Command) -> Outcome {
-    // A question or a full pipe blocks this thread; the connections stay alive on the others.
-    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
+    let runtime = match command.threads() {
+        1 => Builder::new_current_thread().enable_all().build(),
+        threads => Builder::new_multi_thread().worker_threads(threads).enable_all().build(),
+    };
     runtime.map_err(Failure::from)?.block_on(async {
         let outcome = Box::pin(command.run(context, grammar)).await;
         context.close().await;

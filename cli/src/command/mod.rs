@@ -13,6 +13,7 @@ mod metrics;
 mod pause;
 mod ring;
 mod schedules;
+mod serve;
 mod stream;
 mod subject;
 mod task;
@@ -74,6 +75,8 @@ pub(crate) enum Command {
     /// Show a ring, or let it go on without dead members
     #[command(subcommand)]
     Ring(ring::Ring),
+    /// Run a peer of a ring as a sidecar, for Redis clients and HTTP
+    Serve(serve::Serve),
     /// Find settings of the server that put data at risk
     Check(check::Check),
     /// Write all maps, streams and pools of a scope to a file
@@ -87,6 +90,15 @@ pub(crate) enum Command {
 }
 
 impl Command {
+    /// How many threads its runtime has.
+    pub(crate) fn threads(&self) -> usize {
+        match self {
+            Self::Serve(command) => command.threads.into(),
+            // A question or a full pipe blocks the main thread; the connections stay alive on the others.
+            _ => 2,
+        }
+    }
+
     pub(crate) async fn run(self, context: &Context, grammar: clap::Command) -> Outcome {
         match self {
             Self::Ls(command) => command.run(context).await,
@@ -110,6 +122,7 @@ impl Command {
             Self::Stream(command) => command.run(context).await,
             Self::Group(command) => command.run(context).await,
             Self::Ring(command) => command.run(context).await,
+            Self::Serve(command) => command.run(context).await,
             Self::Check(command) => command.run(context).await,
             Self::Export(command) => command.run(context).await,
             Self::Import(command) => command.run(context).await,

@@ -1,21 +1,19 @@
 //! Access control: the login, and the defences against other sites in the operator's browser.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use hyper::HeaderMap;
-use hyper::http::uri::Authority;
 use ponos::{Error, Result};
-use ring::hmac;
 
 use super::options::DashboardOptions;
-
-const SHORTEST_PASSWORD: usize = 8;
+use crate::http::{header, host_name, is_loopback};
+use crate::password::Password;
 
 pub(super) enum Access {
-    /// HTTP's basic authentication. The password is compared by its HMAC, which takes the same time for every guess.
-    Login { user: Option<String>, key: Box<hmac::Key>, password: hmac::Tag },
+    /// HTTP's basic authentication.
+    Login { user: Option<String>, password: Password },
     /// Loopback access without a login. A site can point its own name at 127.0.0.1 (DNS rebinding), so the host name is checked.
     Local { proxy_host: Option<String> },
 }
@@ -23,18 +21,10 @@ pub(super) enum Access {
 impl Access {
     pub(super) fn new(options: &DashboardOptions, address: SocketAddr) -> Result<Self> {
         match &options.password {
-            Some(password) if password.chars().count() < SHORTEST_PASSWORD => Err(Error::invalid(format!(
-                "the password of a dashboard needs {SHORTEST_PASSWORD} characters or more"
-            ))),
-            Some(password) => {
-                let key = hmac::Key::generate(hmac::HMAC_SHA256, &ring::rand::SystemRandom::new())
-                    .map_err(|_| Error::internal("the system gives no random numbers"))?;
-                Ok(Self::Login {
-                    user: options.user.clone(),
-                    password: hmac::sign(&key, password.as_bytes()),
-                    key: Box::new(key),
-                })
-            }
+            Some(password) => Ok(Self::Login {
+                user: options.user.clone(),
+                password: Password::new(password, "a dashboard")?,
+            }),
             None if options.user.is_some() => Err(Error::invalid("the user of a dashboard needs a password")),
             None if address.ip().is_loopback() => Ok(Self::Local { proxy_host: options.proxy_host.clone() }),
             None => Err(Error::invalid(format!(
@@ -45,14 +35,11 @@ impl Access {
 
     pub(super) fn admits(&self, headers: &HeaderMap) -> bool {
         match self {
-            Self::Login { user, key, password } => credentials(headers).is_some_and(|(name, guess)| {
-                hmac::verify(key, guess.as_bytes(), password.as_ref()).is_ok()
-                    && user.as_ref().is_none_or(|user| *user == name)
+            Self::Login { user, password } => credentials(headers).is_some_and(|(name, guess)| {
+                password.matches(guess.as_bytes()) && user.as_ref().is_none_or(|user| *user == name)
             }),
             Self::Local { proxy_host } => header(headers, "host").and_then(host_name).is_some_and(|host| {
-                host == "localhost"
-                    || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
-                    || proxy_host.as_deref().and_then(host_name) == Some(host)
+                is_loopback(&host) || proxy_host.as_deref().and_then(host_name) == Some(host)
             }),
         }
     }
@@ -63,14 +50,6 @@ impl Access {
 pub(super) fn is_same_origin(headers: &HeaderMap) -> bool {
     headers.contains_key("x-ponos")
         && header(headers, "sec-fetch-site").is_none_or(|site| site == "same-origin")
-}
-
-fn header<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
-    headers.get(name)?.to_str().ok()
-}
-
-fn host_name(authority: &str) -> Option<String> {
-    Some(authority.parse::<Authority>().ok()?.host().to_ascii_lowercase())
 }
 
 fn credentials(headers: &HeaderMap) -> Option<(String, String)> {

@@ -1,0 +1,96 @@
+//! The sidecar: a peer of a ring that serves Redis clients and HTTP.
+
+mod meters;
+mod options;
+mod port;
+mod probes;
+mod resp;
+mod rest;
+mod services;
+mod signals;
+
+use std::collections::BTreeMap;
+use std::future::pending;
+use std::sync::Arc;
+use std::time::Duration;
+
+use ponos::Result;
+use ponos::ring::Ring;
+use tokio::task::JoinSet;
+
+use self::options::OFF;
+pub(crate) use self::options::Options;
+use self::port::Port;
+use self::probes::Probes;
+use self::services::Services;
+pub(crate) use self::signals::Signals;
+use crate::http::{self, Server};
+use crate::password::Password;
+
+/// How long clients get to read their last replies.
+const LAST_REPLIES: Duration = Duration::from_secs(2);
+
+pub(crate) struct Sidecar {
+    services: Arc<Services>,
+    probes: Arc<Probes>,
+    addresses: BTreeMap<&'static str, String>,
+    tasks: JoinSet<()>,
+}
+
+impl Sidecar {
+    /// Binds the ports before it joins, so that a wrong address moves no data. Early clients wait in the system's backlog.
+    pub(crate) async fn start(url: &str, options: Options) -> Result<Self> {
+        let password = options.password.as_ref().map(|text| Password::new(text, "a sidecar")).transpose()?;
+        let resp = Port::bind("--resp", &options.resp, password.is_some()).await?;
+        let rest = Port::bind("--http", &options.http, password.is_some()).await?;
+        let (probes, mut addresses) = (Arc::new(Probes::default()), BTreeMap::new());
+        if options.probes != OFF {
+            let (address, probes) = (http::resolve(&options.probes).await?, probes.clone());
+            let server =
+                Server::start(address, move |request| probes.clone().answer(request), pending()).await?;
+            addresses.insert("probes", server.address.to_string());
+        }
+        let ring = Ring::join_with(url, options.join()).await?;
+        addresses.insert("peer", ring.address().to_owned());
+        let started = async {
+            let services = Arc::new(Services::open(ring.clone(), options, password).await?);
+            // Also without the port: this peer runs the commands of other sidecars for its keys.
+            let (database, mut tasks) = (resp::Database::open(services.clone())?, JoinSet::new());
+            if let Some(port) = resp {
+                addresses.insert("resp", port.address.to_string());
+                tasks.spawn(resp::serve(port, Arc::new(database)));
+            }
+            if let Some(port) = rest {
+                addresses.insert("http", port.address.to_string());
+                tasks.spawn(rest::serve(port, services.clone()));
+            }
+            tasks.spawn(probes.clone().joined(&services));
+            Ok(Self { services, probes, addresses, tasks })
+        };
+        let started = started.await;
+        if started.is_err() {
+            ring.quit().await;
+        }
+        started
+    }
+
+    /// The addresses of the peer and of the open ports, by their names.
+    pub(crate) const fn addresses(&self) -> &BTreeMap<&'static str, String> {
+        &self.addresses
+    }
+
+    pub(crate) async fn ended(&self) {
+        http::ended(self.services.ring.clone()).await;
+    }
+
+    /// Leaves the ring after `delay`. The ports serve until the others have this peer's keys.
+    pub(crate) async fn leave(self, delay: Duration) -> Result<()> {
+        self.probes.leaving();
+        tokio::time::sleep(delay).await;
+        tracing::info!(target: "ponos::sidecar", "leaving the ring");
+        let left = self.services.ring.leave().await;
+        self.services.close();
+        drop(tokio::time::timeout(LAST_REPLIES, self.tasks.join_all()).await);
+        left
+    }
+}

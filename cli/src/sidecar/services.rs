@@ -1,0 +1,47 @@
+//! The peer, its applications and the settings, shared by all connections.
+
+use ponos::Result;
+use ponos::ring::{Ring, Store, StoreOptions};
+use ponos_apps::PubSub;
+use tokio::sync::watch;
+
+use super::meters::Meters;
+use super::options::Options;
+use crate::password::Password;
+
+/// The most bytes of a command, a transaction, a reply, or the body of a request.
+pub(super) const MAX_BYTES: usize = 64 << 20;
+
+pub(super) struct Services {
+    pub(super) ring: Ring,
+    pub(super) pubsub: PubSub,
+    pub(super) options: Options,
+    pub(super) password: Option<Password>,
+    pub(super) resp: Meters,
+    pub(super) http: Meters,
+    closing: watch::Sender<bool>,
+}
+
+impl Services {
+    pub(super) async fn open(ring: Ring, options: Options, password: Option<Password>) -> Result<Self> {
+        ponos_apps::install(&ring)?;
+        let pubsub = PubSub::open(&ring, &options.name).await?;
+        let (resp, http, closing) = Default::default();
+        Ok(Self { ring, pubsub, options, password, resp, http, closing })
+    }
+
+    pub(super) fn store(&self, name: &str, copies: Option<usize>) -> Result<Store> {
+        let mut options = StoreOptions::default();
+        options.copies = copies;
+        self.ring.store_with(name, options)
+    }
+
+    /// Tells all connections to send their last replies and close.
+    pub(super) fn close(&self) {
+        self.closing.send_replace(true);
+    }
+
+    pub(super) async fn closing(&self) {
+        drop(self.closing.subscribe().wait_for(|closing| *closing).await);
+    }
+}

@@ -1,0 +1,57 @@
+"""Unchanged clients and libraries.
+
+Each program checks its clients in rounds until it is killed, and prints a line after each round.
+"""
+
+import contextlib
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import clients
+from sidecars import LIBRARIES, running, start_ring, until
+
+HERE = Path(__file__).parent
+
+
+def test_clients_see_no_error_while_a_peer_is_killed(tmp_path):
+    subprocess.run(["go", "build", "-buildvcs=false", "-o", tmp_path / "client"], cwd=HERE / "go", check=True)
+    python = [sys.executable, HERE / "clients.py"]
+    programs = {
+        "python": [*python, "libraries"],
+        "tools": [*python, "tools"],
+        "node": ["node", HERE / "clients.mjs"],
+        "go": [tmp_path / "client"],
+    }
+    with (
+        start_ring(["--non-atomic-multi"], [], []) as (sidecar, other, victim),
+        contextlib.ExitStack() as stack,
+    ):
+        variables, processes = os.environ | {"PYTHONPATH": str(LIBRARIES)}, {}
+        for name, words in programs.items():
+            output = stack.enter_context((tmp_path / name).open("w"))
+            processes[name] = stack.enter_context(
+                running([*words, str(sidecar.ports["resp"])], stdout=output, env=variables)
+            )
+
+        def rounds(name):
+            assert processes[name].poll() is None, f"{name} has failed"
+            return (tmp_path / name).read_text().count("\n")
+
+        until("a round of each", lambda: all(rounds(name) for name in programs))
+        victim.process.kill()
+        until("the suspicion", lambda: "silent" in sidecar.states())
+        wanted = {name: rounds(name) + 2 for name in programs}
+        until("two more rounds", lambda: all(rounds(name) >= wanted[name] for name in programs))
+        assert int(other.connect().call("GET", "go:count")) >= wanted["go"]
+
+
+def test_subscribers_of_node_and_socket_io_hear_another_sidecar(ring):
+    ports = [str(sidecar.ports["resp"]) for sidecar in ring[:2]]
+    subprocess.run(["node", HERE / "subscribers.mjs", *ports], check=True, timeout=90)
+
+
+def test_django_clears_its_cache(sidecar):
+    cache = clients.django_cache(f"redis://{sidecar.addresses['resp']}")
+    assert cache.add("a", 1) and cache.clear() and cache.get("a") is None
