@@ -1,5 +1,5 @@
 //! `make bench`: runs every program of the comparison several times, each on a server of its own, and writes medians
-//! and ratios to benches/results. Arguments: `maps`, `streams`, `pools`, `queues`, `rings`, `calls`, `servers` or `operator` for one of them, the number of rounds (default 5);
+//! and ratios to benches/results. Arguments: `maps`, `streams`, `pools`, `queues`, `rings`, `apps`, `calls`, `servers` or `operator` for one of them, the number of rounds (default 5);
 //! `tables` runs nothing and makes the tables again of what was measured last; `rust`, `python`, `node` or `go` measures only that package.
 #![allow(clippy::print_stdout, clippy::disallowed_methods, reason = "a program with a clock prints")]
 
@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use ponos_benches::measure::{
-    failover, operator, pool, read, redis, remote, ring, stream, tenants, topology,
+    apps, failover, operator, pool, read, redis, remote, ring, sidecar, stream, tenants, topology,
 };
 use ponos_benches::peers;
 use ponos_benches::results::Results;
@@ -21,8 +21,21 @@ use ponos_test_support::RedisServer;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
+fn main() -> ExitCode {
+    if std::env::args().nth(1).as_deref() == Some(sidecar::SERVE) {
+        return ponos_cli::run(std::env::args_os().skip(1), &[]).into();
+    }
+    in_runtime()
+}
+
 #[tokio::main]
-async fn main() -> ExitCode {
+async fn in_runtime() -> ExitCode {
+    if let [_, peer, url, echoed] = &std::env::args().collect::<Vec<_>>()[..]
+        && peer == apps::PEER
+    {
+        apps::serve(url, echoed).await.expect("a ring on this machine works");
+        return ExitCode::SUCCESS;
+    }
     if std::env::args().nth(1).as_deref() == Some(ring::OVERHEAD) {
         println!("{}", ring::overhead().await.expect("a ring on this machine works"));
         return ExitCode::SUCCESS;
@@ -65,23 +78,29 @@ async fn measure(plan: &Plan) -> Result<(), String> {
         for round in 1..=plan.rounds {
             println!("{}, round {round} of {}", work.word(), plan.rounds);
             let before = Ticks::now();
-            run(&root, *work, plan.only.as_deref(), &mut results).await?;
+            run(&root, *work, plan, &mut results).await?;
             results.add(STEAL.0, before.and_then(Ticks::since).into_iter().collect());
         }
         if *work == Work::Pools && plan.only.is_none() {
             failovers(&root, &mut results);
         }
-        println!("{}", results.write(&root, plan.rounds)?);
+        // A subset would replace the whole table.
+        let is_subset = *work == Work::Apps && (plan.only.is_some() || !plan.apps.is_empty());
+        println!(
+            "{}",
+            if is_subset { results.table(plan.rounds) } else { results.write(&root, plan.rounds)? }
+        );
     }
     Ok(())
 }
 
-async fn run(root: &Path, work: Work, only: Option<&str>, results: &mut Results) -> Result<(), String> {
+async fn run(root: &Path, work: Work, plan: &Plan, results: &mut Results) -> Result<(), String> {
+    let only = plan.only.as_deref();
     if only.is_none_or(|only| only == "rust") {
-        ours(work, results).await?;
+        ours(work, plan, results).await?;
     }
     let is_meant = |name: &str| only.is_none_or(|only| name.strip_prefix("ponos ") == Some(only));
-    for peer in peers::all(root, work).into_iter().filter(|peer| is_meant(peer.name)) {
+    for peer in peers::all(root, work, plan).into_iter().filter(|peer| is_meant(peer.name)) {
         match peer.run(root) {
             Ok(samples) => results.add(peer.name, samples),
             Err(why) => println!("skipped {}: {why}", peer.name),
@@ -107,7 +126,7 @@ fn failovers(root: &Path, results: &mut Results) {
 }
 
 /// What Rust programs measure.
-async fn ours(work: Work, results: &mut Results) -> Result<(), String> {
+async fn ours(work: Work, plan: &Plan, results: &mut Results) -> Result<(), String> {
     let fault = |error: ponos::Error| error.to_string();
     if work == Work::Maps {
         results.add("ponos rust", read::gets().await.map_err(fault)?);
@@ -122,6 +141,7 @@ async fn ours(work: Work, results: &mut Results) -> Result<(), String> {
         Work::Operator => tokio::spawn(async {
             Ok(vec![("ponos rust", [operator::large_pool().await?, operator::metering().await?].concat())])
         }),
+        Work::Apps => tokio::spawn(applications(plan.clone())),
         Work::Calls => tokio::spawn(large()),
         Work::Servers => tokio::spawn(async { Ok(vec![("ponos rust", topology::all().await?)]) }),
     };
@@ -159,6 +179,22 @@ async fn pools() -> ponos::Result<Vec<Measured>> {
     let mut samples = pool::all(&RedisServer::start()).await?;
     samples.extend(tenants::all(&RedisServer::start().url()).await?);
     Ok(vec![("ponos rust", samples)])
+}
+
+async fn applications(plan: Plan) -> ponos::Result<Vec<Measured>> {
+    let mut measured = Vec::new();
+    if plan.has("limiter") {
+        measured.push(("ponos rust", apps::limiter().await?));
+    }
+    if plan.has("pubsub") {
+        measured.push(("ponos rust", apps::pubsub().await?));
+    }
+    if plan.has("sidecar") {
+        measured.push(("three sidecars", sidecar::sidecars(3).await?));
+        measured.push(("one sidecar", sidecar::sidecars(1).await?));
+        measured.push(("redis-server", sidecar::redis()?));
+    }
+    Ok(measured)
 }
 
 async fn large() -> ponos::Result<Vec<Measured>> {

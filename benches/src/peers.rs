@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::measure::failover::HOLD;
 use crate::sample::Sample;
 use crate::server::{Kind, Server};
-use crate::work::Work;
+use crate::work::{Plan, Work};
 
 /// A program to run.
 #[derive(Debug)]
@@ -25,7 +25,7 @@ pub struct Peer {
 
 /// The peers, the raw limits, and the bindings of Ponos as installed under target/installed.
 #[must_use]
-pub fn all(root: &Path, work: Work) -> Vec<Peer> {
+pub fn all(root: &Path, work: Work, plan: &Plan) -> Vec<Peer> {
     let root = root.canonicalize().unwrap_or_else(|_| root.to_owned());
     let beside = match work {
         Work::Maps | Work::Calls => vec![pulse(&root, work), raw_redis(&root, work)],
@@ -34,6 +34,8 @@ pub fn all(root: &Path, work: Work) -> Vec<Peer> {
         Work::Streams => vec![pulse(&root, work), raw_redis(&root, work), nats(&root)],
         Work::Pools => vec![pulse(&root, work), asynq(&root), bullmq(&root), arq(&root)],
         Work::Queues => ["ponos node", "bullmq", "ponos go", "asynq"].map(|name| queue(&root, name)).into(),
+        Work::Apps if !plan.apps.is_empty() => return apps(&root, plan),
+        Work::Apps => apps(&root, plan),
         Work::Rings => vec![raw_redis(&root, work), olric(&root)],
     };
     beside.into_iter().chain(bindings(&root, work)).collect()
@@ -78,6 +80,19 @@ fn pulse(root: &Path, work: Work) -> Peer {
         _ => arguments.push(work.word()),
     }
     Peer::new("pulse", Path::new("go"), &folder, &arguments)
+}
+
+fn apps(root: &Path, plan: &Plan) -> Vec<Peer> {
+    let go = |name, folder, arguments: &[&str]| {
+        Peer::new(name, Path::new("go"), &root.join("benches/peers").join(folder), arguments)
+    };
+    let broker = |name, system| go(name, "pubsub", &["run", ".", system, "127.0.0.1:{port}"]);
+    let peers = [
+        ("limiter", go("gubernator", "gubernator", &["run", "."])),
+        ("pubsub", Peer { server: Kind::Nats, ..broker("core NATS", "nats") }),
+        ("pubsub", broker("Redis", "redis")),
+    ];
+    peers.into_iter().filter(|(app, _)| plan.has(app)).map(|(_, peer)| peer).collect()
 }
 
 fn olric(root: &Path) -> Peer {

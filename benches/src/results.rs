@@ -177,7 +177,9 @@ impl Results {
         )
     }
 
-    fn table(&self, rounds: usize) -> String {
+    /// All rows that were measured.
+    #[must_use]
+    pub fn table(&self, rounds: usize) -> String {
         let rows = self.rows();
         format!("{}\n{}\n", lines(rows.iter()), self.how(rounds))
     }

@@ -13,6 +13,8 @@ pub enum Work {
     Queues,
     /// Rings of peers.
     Rings,
+    /// The limiter, pub/sub and the sidecar of a ring.
+    Apps,
     /// What one caller of a package waits for, what calls of the user's code cost, and large payloads.
     Calls,
     /// Sentinel, Cluster and confirmed writes beside a single server; one caller and many copies through Go.
@@ -23,12 +25,13 @@ pub enum Work {
 
 impl Work {
     /// All of them, in their order.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Maps,
         Self::Streams,
         Self::Pools,
         Self::Queues,
         Self::Rings,
+        Self::Apps,
         Self::Calls,
         Self::Servers,
         Self::Operator,
@@ -43,6 +46,7 @@ impl Work {
             Self::Pools => "pool",
             Self::Queues => "queue",
             Self::Rings => "ring",
+            Self::Apps => "apps",
             Self::Calls => "calls",
             Self::Servers => "servers",
             Self::Operator => "operator",
@@ -58,6 +62,7 @@ impl Work {
             Self::Pools => "pools",
             Self::Queues => "queues",
             Self::Rings => "rings",
+            Self::Apps => "apps",
             Self::Calls => "calls",
             Self::Servers => "servers",
             Self::Operator => "operator",
@@ -73,6 +78,7 @@ impl Work {
             Self::Pools => "bench pools",
             Self::Queues => "bench queues",
             Self::Rings => "bench rings",
+            Self::Apps => "bench apps",
             Self::Calls => "bench calls",
             Self::Servers => "bench servers",
             Self::Operator => "bench operator",
@@ -81,7 +87,7 @@ impl Work {
 }
 
 /// What a run does.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Plan {
     /// The parts, in their order.
     pub works: Vec<Work>,
@@ -91,35 +97,47 @@ pub struct Plan {
     pub tables: bool,
     /// The only language whose package is measured, without any peer; without this, all are.
     pub only: Option<String>,
+    /// The only applications that are measured; without any, all are.
+    pub apps: Vec<String>,
 }
 
 /// The languages whose packages have programs of their own.
 const LANGUAGES: [&str; 4] = ["rust", "python", "node", "go"];
 
+/// The parts of [`Work::Apps`].
+const APPS: [&str; 3] = ["limiter", "pubsub", "sidecar"];
+
 impl Plan {
-    /// Reads `maps`, `streams`, `pools`, `queues`, `rings`, `calls`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
+    /// Whether this application is measured.
+    #[must_use]
+    pub fn has(&self, app: &str) -> bool {
+        self.apps.is_empty() || self.apps.iter().any(|named| named == app)
+    }
+
+    /// Reads `maps`, `streams`, `pools`, `queues`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
     /// number of rounds (default 5), in any order.
     ///
     /// # Errors
     /// What it does not understand.
     pub fn read(arguments: impl Iterator<Item = String>) -> Result<Self, String> {
-        let mut plan = Self { works: Vec::new(), rounds: 5, tables: false, only: None };
+        let mut plan = Self { works: Vec::new(), rounds: 5, tables: false, only: None, apps: Vec::new() };
         for argument in arguments {
             let named = Work::ALL.into_iter().find(|work| work.word() == argument);
             match (named, argument.parse()) {
                 (Some(work), _) => plan.works.push(work),
                 _ if argument == "tables" => plan.tables = true,
                 _ if LANGUAGES.contains(&argument.as_str()) => plan.only = Some(argument),
+                _ if APPS.contains(&argument.as_str()) => plan.apps.push(argument),
                 (None, Ok(rounds @ 1..)) => plan.rounds = rounds,
                 _ => {
                     return Err(format!(
-                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `rings`, `calls`, `servers`, `operator`, `tables`, a language or a number of rounds"
+                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `servers`, `operator`, `tables`, a language or a number of rounds"
                     ));
                 }
             }
         }
         if plan.works.is_empty() {
-            plan.works = Work::ALL.to_vec();
+            plan.works = if plan.apps.is_empty() { Work::ALL.to_vec() } else { vec![Work::Apps] };
         }
         Ok(plan)
     }

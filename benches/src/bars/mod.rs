@@ -1,5 +1,6 @@
 //! What the figures are held against: those of peers in the same run, or a number.
 
+mod apps;
 mod calls;
 mod map;
 mod operator;
@@ -41,6 +42,7 @@ pub(crate) fn of(work: Work) -> &'static [Bar] {
         Work::Pools => pool::BARS,
         Work::Queues => queue::BARS,
         Work::Rings => ring::BARS,
+        Work::Apps => apps::BARS,
         Work::Calls => calls::BARS,
         Work::Servers => servers::BARS,
         Work::Operator => operator::BARS,

@@ -8,7 +8,7 @@ use serde_json::json;
 use crate::sample::Sample;
 
 /// How long they call.
-const TIME: Duration = Duration::from_secs(2);
+pub(super) const TIME: Duration = Duration::from_secs(2);
 
 /// The calls they have made.
 pub(super) struct Calls {

@@ -1,5 +1,6 @@
 //! What is measured of the crate itself.
 
+pub mod apps;
 mod callers;
 mod echo;
 pub mod failover;
@@ -9,6 +10,7 @@ pub mod read;
 pub mod redis;
 pub mod remote;
 pub mod ring;
+pub mod sidecar;
 pub mod stream;
 pub mod tenants;
 pub mod topology;

@@ -25,9 +25,13 @@ pub async fn serve(url: &str) -> Result<()> {
     } else {
         Some(Ring::join(url).await?)
     };
-    // The peer runs on the threads of the runtime, and this is the main thread.
-    std::io::stdin().lines().map_while(std::io::Result::ok).for_each(|_| println!("{}", spent().as_nanos()));
+    answer_parent();
     Ok(())
+}
+
+/// Blocks the main thread until the input ends. The peer runs on the threads of the runtime.
+pub(super) fn answer_parent() {
+    std::io::stdin().lines().map_while(std::io::Result::ok).for_each(|_| println!("{}", spent().as_nanos()));
 }
 
 /// Such a process. It ends when this is dropped.
@@ -35,8 +39,12 @@ pub(super) struct Remote(Child);
 
 impl Remote {
     pub(super) fn start(url: &str) -> Self {
+        Self::with(&[PEER, url])
+    }
+
+    pub(super) fn with(arguments: &[&str]) -> Self {
         let mut command = Command::new(std::env::current_exe().expect("this program has a file"));
-        command.args([PEER, url]).stdin(Stdio::piped()).stdout(Stdio::piped());
+        command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
         Self(command.spawn().expect("it starts"))
     }
 

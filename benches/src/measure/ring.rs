@@ -18,7 +18,7 @@ use super::remote::Remote;
 use crate::sample::Sample;
 
 /// How many keys are set and read.
-const KEYS: usize = 10_000;
+pub(super) const KEYS: usize = 10_000;
 /// How many keys there are when another peer joins, and how many callers have set them.
 const MANY: usize = 1_000_000;
 const LOADERS: usize = 256;
@@ -81,7 +81,7 @@ async fn alone() -> Result<Sample> {
     Ok(Sample { ns_per_op, ..Sample::new("get_alone", &[]) })
 }
 
-fn urls(count: usize, copies: usize) -> Vec<String> {
+pub(super) fn urls(count: usize, copies: usize) -> Vec<String> {
     let all: Vec<String> = std::iter::repeat_with(free_address).take(count).collect();
     all.iter().map(|address| format!("ring://{address}?copies={copies}&peers={}", all.join(","))).collect()
 }
@@ -101,7 +101,7 @@ async fn peers(count: usize, copies: usize) -> Result<Vec<Ring>> {
 }
 
 /// Waits until a peer has what it should have, in a ring of so many.
-async fn ready(peer: &Ring, count: usize) -> Result<()> {
+pub(super) async fn ready(peer: &Ring, count: usize) -> Result<()> {
     loop {
         let status = peer.status().await?;
         if status.ready && status.members.len() == count {
