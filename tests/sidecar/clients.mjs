@@ -42,7 +42,20 @@ async function keyvRedis(number) {
   equal(await keyv.has("b"), false);
 }
 
+// The death of a peer disconnects these two, and they subscribe again by themselves.
+const heard = ["", ""];
+await io
+  .duplicate()
+  .on("message", (_, text) => heard.splice(0, 1, text))
+  .subscribe("rounds");
+const subscriber = await client.duplicate().on("error", console.error).connect();
+await subscriber.subscribe("rounds", (text) => heard.splice(1, 1, text));
+
+async function subscribers(number) {
+  while (heard.some((text) => text !== `${number}`)) await io.publish("rounds", number);
+}
+
 for (let number = 1; ; number++) {
-  await Promise.all([ioredis, nodeRedis, connectRedis, keyvRedis].map((check) => check(number)));
+  await Promise.all([ioredis, nodeRedis, connectRedis, keyvRedis, subscribers].map((check) => check(number)));
   console.log(number);
 }
