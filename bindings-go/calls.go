@@ -1205,6 +1205,11 @@ func (j *Job[T]) Kind() string {
 	return local(j.handle, "job.kind", (*answer).text)
 }
 
+// Name returns its kind, under the name that an Invocation of a command has for it.
+func (j *Job[T]) Name() string {
+	return local(j.handle, "job.name", (*answer).text)
+}
+
 // Payload returns its payload.
 func (j *Job[T]) Payload() (T, error) {
 	reply, err := do(context.Background(), j.handle, "job.payload", readReply)
@@ -1574,6 +1579,27 @@ func (r *Ring) Quit(ctx context.Context) error {
 // The error is always nil.
 func (r *Ring) Close() error { return tell(context.Background(), r.handle, "ring.close") }
 
+// Limiter opens a rate limiter that gives each key a count of tokens per period. Peers and clients that open the same
+// name share the tokens.
+//
+// Errors: [ErrInvalid] for a bad name, or if the count, the period or the burst is zero.
+// Cost: none.
+func (r *Ring) Limiter(ctx context.Context, name string, count int, per time.Duration, options LimiterOptions) (*Limiter, error) {
+	return do(ctx, r.handle, "ring.limiter", func(a *answer) *Limiter { return &Limiter{newHandle(a.handle(), "")} }, name, count, per, options.record())
+}
+
+// TakeAll takes tokens of several keys or limiters, all or nothing. Each part is a limiter, a key and a cost, which is
+// 1 if it is left out.
+//
+// Errors: [ErrInvalid] without parts; those of a limiter's Take.
+// Consistency: after a refusal the other parts are refunded, so concurrent calls may miss those tokens for a moment.
+// They stay taken if this call is cancelled.
+// Cost: that of one Take, or of two with a refund.
+func (r *Ring) TakeAll(ctx context.Context, parts ...Take) (Decision, error) {
+	defer runtime.KeepAlive(parts) // the core knows the limiters by number only
+	return do(ctx, r.handle, "ring.take_all", readDecision, packTakes(parts))
+}
+
 // Metrics returns the metrics of the ring as this peer sees it, and of its own calls, as text for Prometheus.
 //
 // Errors: [ErrClosed].
@@ -1714,8 +1740,8 @@ func (s *Store[T]) Incr(ctx context.Context, key string, by int64, options ...Bo
 // Any peer can Execute them, in any language, and they run on the peers that keep the key. Register them on all peers:
 // those without are skipped.
 //
-// A handler gets the name as Kind, the key and the payload of the command, as those of a pool do. What it returns is
-// the result. Nothing else of a task exists for a command.
+// A handler gets an Invocation with the name, the key and the payload, and returns the result. It may also take a Job,
+// of which nothing else works for a command. For commands with state, see Define.
 //
 // Each call of a handler has a goroutine of its own, and a context with the values of ctx that is canceled when the
 // handler is to stop. Errors and panics are told to [slog.Default]. When ctx is done, the worker is closed.
@@ -1745,6 +1771,43 @@ func (s *Store[T]) Execute(ctx context.Context, name string, key string, payload
 		return nil, err
 	}
 	return convert(replies, s.of("store.execute").Decode)
+}
+
+// Define defines commands with state on keys of this store, one for each name, until the worker is closed. Any peer or
+// client can Apply them, in any language. Define them on all peers.
+//
+// A handler gets a Command and returns the result. The state is the ordinary value of the key, so it is replicated and
+// moves with the key. Commands of one key run one at a time. A handler may be run again for the same call, so it must
+// have no effect besides its state and its result.
+//
+// Each call of a handler has a goroutine of its own, and a context with the values of ctx that is canceled when the
+// handler is to stop. Errors and panics are told to [slog.Default]. When ctx is done, the worker is closed.
+//
+// Errors: [ErrInvalid] without handlers, or for a bad name; [ErrClosed].
+// Cost: none.
+func (s *Store[T]) Define(ctx context.Context, handlers map[string]CommandHandler[T], options DefineOptions) (*Worker, error) {
+	return s.work(ctx, "store.define", takingCommands(handlers), options.record())
+}
+
+// Apply runs a command of Define on the state of a key, and returns its result; nothing if that is empty. The key need
+// not exist.
+//
+// Errors: [ErrInvalid] for a bad key, or a payload over "max_value"; [ErrNotFound] if no peer has defined the command;
+// [ErrConflict] if the handler fails, with its message: the state is unchanged then; [ErrLimited] if too many commands
+// wait; [ErrQuorum] if there is no answer in time: it may have been applied; [ErrClosed].
+// Consistency: as the Mode of the command says.
+// Cost: a round trip to the first peer that keeps the key. "exact" adds an agreement of those peers, which concurrent
+// calls for the key share.
+func (s *Store[T]) Apply(ctx context.Context, name string, key string, payload T, options ApplyOptions) (T, error) {
+	encoded, err := s.of("store.apply").Encode(payload)
+	if err != nil {
+		return *new(T), err
+	}
+	reply, err := do(ctx, s.handle, "store.apply", readReply, name, key, encoded, options.record())
+	if err != nil || reply == nil {
+		return *new(T), err
+	}
+	return s.of("store.apply").Decode(reply)
 }
 
 // All yields the entries of all keys, page by page: see Page. After an error the loop ends.
@@ -1888,6 +1951,208 @@ func (m *Multistore[T]) All(ctx context.Context) iter.Seq2[StoreEntry, error] {
 // Errors: [ErrInvalid] if it cannot.
 func (m *Multistore[T]) Decode(entry StoreEntry) (T, error) {
 	return m.of("decode").Decode(entry.Value)
+}
+
+// Name returns the name that it was defined under.
+func (c *Command[T]) Name() string {
+	return local(c.handle, "command.name", (*answer).text)
+}
+
+// Key returns its key.
+func (c *Command[T]) Key() string {
+	return local(c.handle, "command.key", (*answer).text)
+}
+
+// Payload returns the payload that the caller has sent.
+func (c *Command[T]) Payload() (T, error) {
+	reply, err := do(context.Background(), c.handle, "command.payload", readReply)
+	if err != nil {
+		return *new(T), err
+	}
+	return c.of("command.payload").Decode(reply)
+}
+
+// Now returns the time of the command, to the millisecond. Use it in place of the clock of the machine, which may be
+// behind that of the peer that had the key before.
+func (c *Command[T]) Now() time.Time {
+	return local(c.handle, "command.now", (*answer).time)
+}
+
+// State returns a copy of the state of the key; nothing if the key is absent. Only Keep and Delete change the state.
+func (c *Command[T]) State() (T, bool, error) {
+	reply, err := do(context.Background(), c.handle, "command.state", readReply)
+	if err != nil || reply == nil {
+		return *new(T), false, err
+	}
+	value, err := c.of("command.state").Decode(reply)
+	return value, true, err
+}
+
+// TTL returns the time until the key expires, if it does.
+func (c *Command[T]) TTL() (time.Duration, bool) {
+	if left := local(c.handle, "command.ttl", maybe((*answer).duration)); left != nil {
+		return *left, true
+	}
+	return 0, false
+}
+
+// Keep replaces the state of the key.
+func (c *Command[T]) Keep(state T, options KeepOptions) error {
+	encoded, err := c.of("command.keep").Encode(state)
+	if err != nil {
+		return err
+	}
+	return tell(context.Background(), c.handle, "command.keep", encoded, options.record())
+}
+
+// Delete removes the key, and its time to live.
+func (c *Command[T]) Delete() error {
+	return tell(context.Background(), c.handle, "command.delete")
+}
+
+// Peers returns the peers of the ring, including this one.
+//
+// Errors: [ErrClosed].
+// Consistency: as this peer knows the ring.
+// Cost: none.
+func (c *Channel[T]) Peers(ctx context.Context) ([]ChannelPeer, error) {
+	return do(ctx, c.handle, "channel.peers", all(readChannelPeer))
+}
+
+// Announcements returns the announcements of all peers, including this one. Those of a dead member stay until the ring
+// has given it up.
+//
+// Errors: [ErrTimeout] if a new peer does not get them in time; [ErrClosed].
+// Consistency: shows each Announce and Withdraw that returned while this peer was live.
+// Cost: none, once this peer has heard from all live ones.
+func (c *Channel[T]) Announcements(ctx context.Context) ([]Announcement[T], error) {
+	return do(ctx, c.handle, "channel.announcements", all(c.of("channel.announcements").readAnnouncement))
+}
+
+// Receive waits for events, and returns all that have arrived. The first ones name the peers and announcements that
+// there are. A call that is cancelled loses none.
+//
+// Errors: [ErrClosed] when this peer has ended.
+// Consistency: 64 MiB of messages may wait; later ones are counted in a gap.
+// Cost: none.
+func (c *Channel[T]) Receive(ctx context.Context) ([]ChannelEvent[T], error) {
+	return do(ctx, c.handle, "channel.receive", all(c.of("channel.receive").readChannelEvent))
+}
+
+// Send sends a message to the peer with this id or address.
+//
+// Errors: [ErrNotFound] if there is no such peer; [ErrInvalid] for a payload over "max_value"; [ErrTimeout];
+// [ErrClosed].
+// Consistency: at most once, and in order for each sender. The receiver gets a gap in place of lost messages.
+// Cost: no round trip; it waits while 2 MiB are on their way.
+func (c *Channel[T]) Send(ctx context.Context, peer string, payload T) error {
+	encoded, err := c.of("channel.send").Encode(payload)
+	if err != nil {
+		return err
+	}
+	return tell(ctx, c.handle, "channel.send", peer, encoded)
+}
+
+// Announce announces a small value of this peer under a name, in place of the one before.
+//
+// Errors: [ErrInvalid] for a bad name, or a value over 64 KiB; [ErrLimited] if this peer has announced 16 MiB;
+// [ErrTimeout]: it is announced, and some peer does not know yet; [ErrClosed].
+// Consistency: when this returns, all live peers know it. Others learn it when they join or come back.
+// Cost: a round trip to all peers.
+func (c *Channel[T]) Announce(ctx context.Context, name string, value T) error {
+	encoded, err := c.of("channel.announce").Encode(value)
+	if err != nil {
+		return err
+	}
+	return tell(ctx, c.handle, "channel.announce", name, encoded)
+}
+
+// Withdraw ends an announcement of this peer, if there is one.
+//
+// Errors: as Announce.
+// Consistency: as Announce.
+// Cost: as Announce.
+func (c *Channel[T]) Withdraw(ctx context.Context, name string) error {
+	return tell(ctx, c.handle, "channel.withdraw", name)
+}
+
+// Also returns a limiter with one more limit on each key, such as a daily quota beside a rate. A call takes from all
+// limits or from none. This limiter is not changed.
+//
+// Errors: [ErrInvalid] if the count, the period or the burst is zero, or if it has a limit with this period.
+// Cost: none.
+func (l *Limiter) Also(count int, per time.Duration, options AlsoOptions) (*Limiter, error) {
+	return do(context.Background(), l.handle, "limiter.also", func(a *answer) *Limiter { return &Limiter{newHandle(a.handle(), "")} }, count, per, options.record())
+}
+
+// Peek returns whether Take would be allowed, and takes nothing.
+//
+// Errors: as Take.
+// Cost: a round trip to the first peer that keeps the key.
+func (l *Limiter) Peek(ctx context.Context, key string, options TakeOptions) (Decision, error) {
+	return do(ctx, l.handle, "limiter.peek", readDecision, key, options.record())
+}
+
+// Take takes tokens of a key if it has enough, and returns the decision. A refusal takes nothing.
+//
+// Errors: [ErrInvalid] for a bad key, or a cost above the burst; [ErrQuorum], [ErrUnavailable] or [ErrLimited] in an
+// outage, unless WhenDown decides; [ErrClosed].
+// Consistency: as the Mode of the limiter says.
+// Cost: a round trip to the first peer that keeps the key; none for a leased token.
+func (l *Limiter) Take(ctx context.Context, key string, options TakeOptions) (Decision, error) {
+	return do(ctx, l.handle, "limiter.take", readDecision, key, options.record())
+}
+
+// Wait waits until a key has enough tokens, and takes them. It returns a refusal as soon as the timeout cannot suffice.
+//
+// Errors: as Take.
+// Consistency: callers that wait are not served in order.
+// Cost: one Take for each try.
+func (l *Limiter) Wait(ctx context.Context, key string, options WaitOptions) (Decision, error) {
+	return do(ctx, l.handle, "limiter.wait", readDecision, key, options.record())
+}
+
+// Refund gives tokens back to a key, up to its burst.
+//
+// Errors: as Take.
+// Cost: as Peek.
+func (l *Limiter) Refund(ctx context.Context, key string, options TakeOptions) (Decision, error) {
+	return do(ctx, l.handle, "limiter.refund", readDecision, key, options.record())
+}
+
+// Reset gives a key its whole burst again.
+//
+// Errors: as Take, but an outage is always an error.
+// Cost: as Peek.
+func (l *Limiter) Reset(ctx context.Context, key string) error {
+	return tell(ctx, l.handle, "limiter.reset", key)
+}
+
+// Publish sends a message to the subscribers of a topic, such as "flights.SFO.late".
+//
+// Errors: [ErrInvalid] for a bad topic, or a payload over "max_value"; [ErrTimeout]; [ErrClosed]. A dead peer is no
+// error.
+// Consistency: at most once, and in order for each publishing peer.
+// Cost: one copy for each peer with a subscriber, and no round trip.
+func (p *PubSub[T]) Publish(ctx context.Context, topic string, payload T) (Sent, error) {
+	encoded, err := p.of("pubsub.publish").Encode(payload)
+	if err != nil {
+		return Sent{}, err
+	}
+	return do(ctx, p.handle, "pubsub.publish", readSent, topic, encoded)
+}
+
+// Subscribe subscribes to the topics that a filter matches. In a filter, "*" stands for one word between dots, and ">"
+// at its end for one or more.
+//
+// Errors: [ErrInvalid] for a bad filter, or on a client; [ErrTimeout]; [ErrClosed].
+// Consistency: each message that is published after this has returned arrives, or a gap says that it did not.
+// Cost: a round trip to all peers.
+func (p *PubSub[T]) Subscribe(ctx context.Context, filter string, options SubscribeOptions) (*Subscription[T], error) {
+	read := func(a *answer) *Subscription[T] {
+		return &Subscription[T]{coded[T]{newHandle(a.handle(), filter), p.codec}}
+	}
+	return do(ctx, p.handle, "pubsub.subscribe", read, filter, options.record())
 }
 
 // pages yields the entries of one page after the other.
@@ -2181,6 +2446,96 @@ func (s *Store[T]) Codec() string { return s.codec.Name() }
 
 // String tells the store's name and codec.
 func (s *Store[T]) String() string { return fmt.Sprintf("ponos.Store(%q, %s)", s.Name(), s.Codec()) }
+
+// Channel is a named line between the peers of a ring. A message goes to one peer, at most once and in order, and a
+// loss is reported as a gap. An announcement is a small value of one peer that all others know, until the peer
+// withdraws it or leaves the ring.
+//
+// T is what a codec makes of the payloads: [ChannelOf] opens a channel with one, [Ring.Channel] one of bytes.
+type Channel[T any] struct{ coded[T] }
+
+// Channel opens the channel of this name, for messages between peers and for their announcements. All handles of a peer
+// share one inbox.
+//
+// Errors: [ErrInvalid] for a bad name (empty, over 200 bytes, with control characters or braces); [ErrLimited] for more
+// than 1,024 channels; [ErrClosed].
+// Cost: none.
+func (r *Ring) Channel(ctx context.Context, name string, options ...CodecOption) (*Channel[[]byte], error) {
+	codec, given := opener{r.handle, nil}.opening(named(options))
+	read := func(a *answer) *Channel[[]byte] {
+		return &Channel[[]byte]{coded[[]byte]{newHandle(a.handle(), name), codec}}
+	}
+	return do(ctx, opener{r.handle, nil}.client, "ring.channel", read, name, codec.Name(), given)
+}
+
+// ChannelOf opens a channel with a codec, as [Ring.Channel]; the codec's name is the channel's.
+func ChannelOf[T any](ctx context.Context, in *Ring, name string, codec Codec[T], options ...CodecOption) (*Channel[T], error) {
+	c, err := in.Channel(ctx, name, append(slices.Clone(options), CodecNamed(codec.Name()))...)
+	if err != nil {
+		return nil, err
+	}
+	return &Channel[T]{coded[T]{c.handle, codec}}, nil
+}
+
+// Name is the channel's name.
+func (c *Channel[T]) Name() string { return c.name() }
+
+// Codec is the name of the channel's codec.
+func (c *Channel[T]) Codec() string { return c.codec.Name() }
+
+// String tells the channel's name and codec.
+func (c *Channel[T]) String() string {
+	return fmt.Sprintf("ponos.Channel(%q, %s)", c.Name(), c.Codec())
+}
+
+// Limiter is a rate limiter whose state the peers of a ring keep. Each key has its own tokens, which come back at an
+// even rate. A peer that joins or leaves lets nothing extra through.
+type Limiter struct{ *handle }
+
+// PubSub is a namespace of topics on a ring. A message goes only to the peers that have a subscriber for it, and is not
+// stored.
+//
+// T is what a codec makes of the payloads: [PubSubOf] opens a pubsub with one, [Ring.PubSub] one of bytes.
+type PubSub[T any] struct{ coded[T] }
+
+// PubSub opens publish and subscribe under this name, which is a namespace of topics.
+//
+// Errors: [ErrInvalid] for a bad name; [ErrTimeout] if a new peer does not learn the subscriptions in time;
+// [ErrClosed].
+// Cost: a round trip to all peers, the first time.
+func (r *Ring) PubSub(ctx context.Context, name string, options ...CodecOption) (*PubSub[[]byte], error) {
+	codec, given := opener{r.handle, nil}.opening(named(options))
+	read := func(a *answer) *PubSub[[]byte] {
+		return &PubSub[[]byte]{coded[[]byte]{newHandle(a.handle(), name), codec}}
+	}
+	return do(ctx, opener{r.handle, nil}.client, "ring.pubsub", read, name, codec.Name(), given)
+}
+
+// PubSubOf opens a pubsub with a codec, as [Ring.PubSub]; the codec's name is the pubsub's.
+func PubSubOf[T any](ctx context.Context, in *Ring, name string, codec Codec[T], options ...CodecOption) (*PubSub[T], error) {
+	p, err := in.PubSub(ctx, name, append(slices.Clone(options), CodecNamed(codec.Name()))...)
+	if err != nil {
+		return nil, err
+	}
+	return &PubSub[T]{coded[T]{p.handle, codec}}, nil
+}
+
+// Name is the pubsub's name.
+func (p *PubSub[T]) Name() string { return p.name() }
+
+// Codec is the name of the pubsub's codec.
+func (p *PubSub[T]) Codec() string { return p.codec.Name() }
+
+// String tells the pubsub's name and codec.
+func (p *PubSub[T]) String() string { return fmt.Sprintf("ponos.PubSub(%q, %s)", p.Name(), p.Codec()) }
+
+// Subscription is a subscriber's queue of messages and gaps. A payload that the codec cannot read is an error of that
+// message alone. It ends when it is closed, or its peer has ended.
+type Subscription[T any] struct{ coded[T] }
+
+// Command is a call of a command with the state of its key, as a handler of Define gets it. Its changes are stored when
+// the handler returns, and dropped if it fails.
+type Command[T any] struct{ coded[T] }
 
 // Serving is a group whose events go to a handler, until this is closed.
 type Serving struct{ *handling }
@@ -2478,6 +2833,33 @@ func (s *Sink[T]) Batches(ctx context.Context, max int) iter.Seq2[[]Delivery[T],
 // Errors: [ErrTimeout] or [ErrUnavailable] if the engine cannot be reached; then others get the events after about five
 // seconds. Loops that wait end.
 func (s *Sink[T]) Close() error { return tell(context.Background(), s.handle, "sink.close") }
+
+// Events yields each event as it comes. It ends when this is closed or its peer has ended; or, with an error that
+// [errors.Is] the context's, when ctx is done. Leaving the loop loses nothing: the next loop goes on behind the last
+// event that was yielded.
+//
+// Errors: [ErrInvalid] with an event whose payload the codec cannot read: the loop goes on if it is not left.
+func (s *Subscription[T]) Events(ctx context.Context) iter.Seq2[TopicEvent[T], error] {
+	return each(s.Batches(ctx, 1))
+}
+
+func (s *Subscription[T]) item(a *answer) TopicEvent[T] {
+	return s.of("subscription.next").readTopicEvent(a)
+}
+
+// Batches is as Events, and yields all that is at hand at once, at most max: the fast way for many. A batch is never
+// empty, and the caller's: all of it counts as given. What the codec says is in the items' Err.
+//
+// Errors: also [ErrInvalid] if max is below 1.
+func (s *Subscription[T]) Batches(ctx context.Context, max int) iter.Seq2[[]TopicEvent[T], error] {
+	return batches(ctx, s.handle, "subscription.next", max, all(s.item))
+}
+
+// Close unsubscribes. Unread messages go to the other members of its queue group, or are dropped. A second call does
+// nothing. Loops that wait end. The error is always nil.
+func (s *Subscription[T]) Close() error {
+	return tell(context.Background(), s.handle, "subscription.close")
+}
 
 // Txn is a transaction on the keys of a map: conditions and operations that are done in one atomic step. Nothing
 // happens before [Txn.Commit].

@@ -151,9 +151,14 @@ func feed[I any](ctx context.Context, from *handle, op string, max int, read fun
 		}
 		return items
 	}
+	return batches(ctx, from, op, max, all)
+}
+
+// batches yields the answers of op, until one is empty or fails.
+func batches[I any](ctx context.Context, from *handle, op string, max int, read func(*answer) []I) iter.Seq2[[]I, error] {
 	return func(yield func([]I, error) bool) {
 		for {
-			items, err := do(ctx, from, op, all, max)
+			items, err := do(ctx, from, op, read, max)
 			if err == nil && len(items) == 0 || !yield(items, err) || err != nil {
 				return
 			}

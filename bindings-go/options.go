@@ -392,6 +392,133 @@ func (o WhyOptions) record() *record {
 	return given
 }
 
+// DefineOptions: options of commands with state.
+type DefineOptions struct {
+
+	// Mode: when the state is copied. Give all peers the same. Default: "exact".
+	Mode Mode
+	// Concurrency: for how many keys the handlers run at the same time on this peer. Default: 64.
+	Concurrency int
+}
+
+func (o DefineOptions) record() *record {
+	given := new(record)
+	given.add("mode", unless(string(o.Mode), ""))
+	given.add("concurrency", unless(o.Concurrency, 0))
+	return given
+}
+
+// ApplyOptions: options of a call of a command with state.
+type ApplyOptions struct {
+
+	// Timeout: how long it may take, 150 s at most. Default: the "timeout" of the ring, 5 s.
+	Timeout time.Duration
+}
+
+func (o ApplyOptions) record() *record {
+	given := new(record)
+	given.add("timeout", unless(o.Timeout, 0))
+	return given
+}
+
+// KeepOptions: options of a new state.
+type KeepOptions struct {
+
+	// TTL: how long the key lives from now. Default: it keeps the time that it has, and a new key does not expire.
+	TTL time.Duration
+}
+
+func (o KeepOptions) record() *record {
+	given := new(record)
+	given.add("ttl", unless(o.TTL, 0))
+	return given
+}
+
+// LimiterOptions: options of a rate limiter.
+type LimiterOptions struct {
+
+	// Burst: how many tokens a key can take at once, after a quiet time. Default: the count.
+	Burst int
+	// Mode: when the state of a key is copied. Use "exact" for quotas. Default: "fast".
+	Mode Mode
+	// Lease: this peer takes tokens of busy keys in advance, and hands them out without a round trip. The total is never
+	// exceeded, but a short window may be, by the leased tokens.
+	Lease bool
+	// WhenDown: the answer during an outage. Default: "fail".
+	WhenDown WhenDown
+	// Timeout: how long a decision may take before it counts as an outage. Default: the "timeout" of the ring, 5 s.
+	Timeout time.Duration
+}
+
+func (o LimiterOptions) record() *record {
+	given := new(record)
+	given.add("burst", unless(o.Burst, 0))
+	given.add("mode", unless(string(o.Mode), ""))
+	given.add("lease", unless(o.Lease, false))
+	given.add("when_down", unless(string(o.WhenDown), ""))
+	given.add("timeout", unless(o.Timeout, 0))
+	return given
+}
+
+// AlsoOptions: options of a further limit.
+type AlsoOptions struct {
+
+	// Burst: how many tokens a key can take at once, after a quiet time. Default: the count.
+	Burst int
+}
+
+func (o AlsoOptions) record() *record {
+	given := new(record)
+	given.add("burst", unless(o.Burst, 0))
+	return given
+}
+
+// TakeOptions: options of a call of a limiter.
+type TakeOptions struct {
+
+	// Cost: the number of tokens. Default: 1.
+	Cost int
+}
+
+func (o TakeOptions) record() *record {
+	given := new(record)
+	given.add("cost", unless(o.Cost, 0))
+	return given
+}
+
+// WaitOptions: options for waiting for tokens.
+type WaitOptions struct {
+
+	// Cost: the number of tokens. Default: 1.
+	Cost int
+	// Timeout: how long it may wait. Default: until it has the tokens.
+	Timeout time.Duration
+}
+
+func (o WaitOptions) record() *record {
+	given := new(record)
+	given.add("cost", unless(o.Cost, 0))
+	given.add("timeout", unless(o.Timeout, 0))
+	return given
+}
+
+// SubscribeOptions: options of a subscription.
+type SubscribeOptions struct {
+
+	// Group: a queue group: only one of its subscribers gets each message.
+	Group string
+	// Buffer: how many bytes of messages may wait for this subscriber. Beyond that the oldest are dropped, and a gap counts
+	// them. Default: 16 MiB.
+	Buffer int
+}
+
+func (o SubscribeOptions) record() *record {
+	given := new(record)
+	given.add("group", unless(o.Group, ""))
+	given.add("buffer", unless(o.Buffer, 0))
+	return given
+}
+
 // Message: an event of a batch or of a step, with options as [Stream.Publish] has them.
 type Message[T any] struct {
 	Topic   string

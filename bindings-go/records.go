@@ -26,7 +26,7 @@ func optionalInt(a *answer) *int {
 }
 
 // schema names the description that this package is made of.
-var schema = "9af20b0d1d053541"
+var schema = "9424f379a766c321"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -132,6 +132,18 @@ const (
 )
 
 var eventKinds = [...]EventKind{EventSet, EventDelete, EventExpire, EventClear, EventSynced, EventResynced}
+
+// Mode says: whether a state is copied to other peers before or after the caller gets its answer.
+type Mode string
+
+const (
+	// ModeExact: before: each call counts exactly once, also if a peer is killed. It needs most of the peers that keep the
+	// key.
+	ModeExact Mode = "exact"
+	// ModeFast: after, within 10 ms. A join or a leave loses nothing. If the peer that runs a key dies or stalls, its last
+	// calls may be lost or count twice. In a network split each side goes on by itself.
+	ModeFast Mode = "fast"
+)
 
 // Moves says: when a running resident may move to the worker that has its key now. A running task never moves.
 type Moves string
@@ -354,6 +366,18 @@ const (
 	BehindReject Behind = "reject"
 )
 
+// WhenDown says: how a limiter answers when the peers that keep a key cannot be reached.
+type WhenDown string
+
+const (
+	// DownFail: the call fails with an error.
+	DownFail WhenDown = "fail"
+	// DownAllow: the call is allowed.
+	DownAllow WhenDown = "allow"
+	// DownLocal: this peer decides alone, with its share of the limit.
+	DownLocal WhenDown = "local"
+)
+
 // Event is a change of a map, in order of revisions. Coalesced is the number of changes that an event stands for. It is
 // above 1 if the watcher was too slow; then Old is the value before the first of them, and Value the one after the
 // last.
@@ -433,6 +457,26 @@ type Merged[T any] struct {
 	Stream int
 	// Late: whether it came too late: an event that belongs after it was already returned.
 	Late bool
+}
+
+// Announcement is a value that a peer has announced.
+type Announcement[T any] struct {
+	// Peer: the id of the peer.
+	Peer string
+	// Name: the name of the announcement.
+	Name string
+	// Value: the announced value.
+	Value T
+	// Err: why the codec cannot read it, of kind ErrInvalid.
+	Err error
+}
+
+func (c coder[T]) readAnnouncement(a *answer) (r Announcement[T]) {
+	a.list()
+	r.Peer = a.text()
+	r.Name = a.text()
+	r.Value, r.Err = c.Decode(readReply(a))
+	return r
 }
 
 // Attempt is one run of a task.
@@ -534,6 +578,32 @@ func readBulkResult(a *answer) (r BulkResult) {
 	return r
 }
 
+// ChannelPeer is a peer at the other end of a channel, or this one.
+type ChannelPeer struct {
+	// ID: its id, as events and announcements have it. A peer that is restarted has another one.
+	ID string
+	// Address: where it listens.
+	Address string
+	// Live: whether its heartbeats arrive.
+	Live bool
+	// Member: whether it is a member of the ring.
+	Member bool
+	// Here: whether it is this peer.
+	Here bool
+}
+
+func readChannelPeer(a *answer) (r ChannelPeer) {
+	if a.list() < 0 {
+		return r
+	}
+	r.ID = a.text()
+	r.Address = a.text()
+	r.Live = a.flag()
+	r.Member = a.flag()
+	r.Here = a.flag()
+	return r
+}
+
 // Counted is the result of a change of a counter.
 type Counted[N int64 | float64] struct {
 	// Revision: the revision of the write.
@@ -548,6 +618,38 @@ func readCounted[N int64 | float64](a *answer) (r Counted[N]) {
 	}
 	r.Revision = a.u64()
 	r.Value = number[N](a)
+	return r
+}
+
+// Decision is the answer of a limiter. A refusal is an answer, and no error.
+type Decision struct {
+	// Allowed: whether the call may go ahead.
+	Allowed bool
+	// Limit: the burst of the tightest limit.
+	Limit int
+	// Remaining: how many tokens the key can still take now.
+	Remaining int
+	// RetryAfter: how long until the same call would be allowed, rounded up to a millisecond; zero if it is allowed.
+	RetryAfter time.Duration
+	// ResetAfter: how long until the key has its whole burst again, rounded up to a millisecond.
+	ResetAfter time.Duration
+	// RetryAfterSeconds: the time to wait in whole seconds, rounded up: the value of the HTTP header Retry-After.
+	RetryAfterSeconds int
+	// Degraded: whether WhenDown has decided, because the peers that keep the key could not be reached.
+	Degraded bool
+}
+
+func readDecision(a *answer) (r Decision) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Allowed = a.flag()
+	r.Limit = int(a.u64())
+	r.Remaining = int(a.u64())
+	r.RetryAfter = a.duration()
+	r.ResetAfter = a.duration()
+	r.RetryAfterSeconds = int(a.u64())
+	r.Degraded = a.flag()
 	return r
 }
 
@@ -1283,6 +1385,26 @@ func readScheduleInfo(a *answer) (r ScheduleInfo) {
 	return r
 }
 
+// Sent is the result of a publish on a ring.
+type Sent struct {
+	// Peers: to how many peers the message was sent.
+	Peers int
+	// Silent: how many peers have a subscriber for it and are silent.
+	Silent int
+	// Subscribers: how many subscribers it is for.
+	Subscribers int
+}
+
+func readSent(a *answer) (r Sent) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Peers = int(a.u64())
+	r.Silent = int(a.u64())
+	r.Subscribers = int(a.u64())
+	return r
+}
+
 // ServeCounts is how many events are being processed, were done, and failed.
 type ServeCounts struct {
 	// Running: how many handlers are running.
@@ -1690,3 +1812,110 @@ func readWritten(a *answer) (r Written) {
 
 // PreviousItems are those of Previous, in order, if that is a list or set; else nil.
 func (r Written) PreviousItems() [][]byte { return split(r.Previous, r.PreviousShape) }
+
+// ChannelEventKind says: the form of a [ChannelEvent].
+type ChannelEventKind string
+
+const (
+	// ChannelMessage: a message has arrived.
+	ChannelMessage ChannelEventKind = "message"
+	// ChannelGap: messages of a peer were lost at this place.
+	ChannelGap ChannelEventKind = "gap"
+	// ChannelAnnounced: a peer has announced a value, or changed it.
+	ChannelAnnounced ChannelEventKind = "announced"
+	// ChannelWithdrawn: an announcement has ended.
+	ChannelWithdrawn ChannelEventKind = "withdrawn"
+	// ChannelUp: a peer is live, for the first time or again.
+	ChannelUp ChannelEventKind = "up"
+	// ChannelDown: a peer has become silent. It may come back; if it has died, its last messages may be lost.
+	ChannelDown ChannelEventKind = "down"
+	// ChannelLeft: a peer is gone for good, with its announcements.
+	ChannelLeft ChannelEventKind = "left"
+	// ChannelReset: events were lost. Forget all peers and announcements: the current ones follow.
+	ChannelReset ChannelEventKind = "reset"
+)
+
+// ChannelEvent is an event of a channel.
+type ChannelEvent[T any] struct {
+	// Kind: its form. The fields of other forms are zero.
+	Kind ChannelEventKind
+	// Peer: the id of the peer.
+	Peer string
+	// Payload: the payload of the message.
+	Payload T
+	// Count: how many messages were lost; nothing if that is unknown.
+	Count *int
+	// Name: the name of the announcement.
+	Name string
+	// Value: the announced value.
+	Value T
+	// Err: why the codec cannot read it, of kind ErrInvalid.
+	Err error
+}
+
+func (c coder[T]) readChannelEvent(a *answer) (r ChannelEvent[T]) {
+	a.list()
+	switch r.Kind = word[ChannelEventKind](a); r.Kind {
+	case ChannelMessage:
+		r.Peer = a.text()
+		r.Payload, r.Err = c.Decode(readReply(a))
+	case ChannelGap:
+		r.Peer = a.text()
+		r.Count = optionalInt(a)
+	case ChannelAnnounced:
+		r.Peer = a.text()
+		r.Name = a.text()
+		r.Value, r.Err = c.Decode(readReply(a))
+	case ChannelWithdrawn:
+		r.Peer = a.text()
+		r.Name = a.text()
+	case ChannelUp:
+		r.Peer = a.text()
+	case ChannelDown:
+		r.Peer = a.text()
+	case ChannelLeft:
+		r.Peer = a.text()
+	case ChannelReset:
+	}
+	return r
+}
+
+func (r ChannelEvent[T]) fault() error { return r.Err }
+
+// TopicEventKind says: the form of a [TopicEvent].
+type TopicEventKind string
+
+const (
+	// TopicMessage: a published message.
+	TopicMessage TopicEventKind = "message"
+	// TopicGap: messages were lost at this place, or may have been.
+	TopicGap TopicEventKind = "gap"
+)
+
+// TopicEvent is an event of a subscription: a message, or a gap in place of lost ones.
+type TopicEvent[T any] struct {
+	// Kind: its form. The fields of other forms are zero.
+	Kind TopicEventKind
+	// Topic: the topic of the message.
+	Topic string
+	// Payload: the payload of the message.
+	Payload T
+	// Count: how many messages were lost; nothing if that is unknown.
+	Count *int
+	// Err: why the codec cannot read it, of kind ErrInvalid.
+	Err error
+}
+
+func (c coder[T]) readTopicEvent(a *answer) (r TopicEvent[T]) {
+	a.list()
+	switch r.Kind = word[TopicEventKind](a); r.Kind {
+	case TopicMessage:
+		r.Topic = a.text()
+		r.Payload, r.Err = c.Decode(readReply(a))
+	case TopicGap:
+		r.Count = optionalInt(a)
+	}
+	return r
+}
+
+func (r TopicEvent[T]) fault() error { return r.Err }

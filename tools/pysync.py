@@ -38,7 +38,7 @@ WORDS = {
     r"\bCoroutine\[Any, Any, (\w+)\]": r"\1",
     r"from \._ponos import Delivery, ": "from .delivery import Delivery\nfrom .._ponos import ",
     r"from \._ponos import Delivery\n": "from .delivery import Delivery\n",
-    r"from \.(_ponos|codec|deprecated|encode|errors?|options|records?|starts) import": r"from ..\1 import",
+    r"from \.(_ponos|codec|deprecated|encode|errors?|handling|options|records?|starts) ": r"from ..\1 ",
 }
 
 #: What is said of event loops, and what is said without them. Each has to be found.

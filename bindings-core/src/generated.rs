@@ -344,6 +344,16 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "ring.leave" => &Operation { name: "ring.leave", writes: false, local: false, begin: ring_leave },
         "ring.quit" => &Operation { name: "ring.quit", writes: false, local: false, begin: ring_quit },
         "ring.close" => &Operation { name: "ring.close", writes: false, local: false, begin: ring_close },
+        "ring.channel" => {
+            &Operation { name: "ring.channel", writes: false, local: false, begin: ring_channel }
+        }
+        "ring.limiter" => {
+            &Operation { name: "ring.limiter", writes: false, local: false, begin: ring_limiter }
+        }
+        "ring.take_all" => {
+            &Operation { name: "ring.take_all", writes: true, local: false, begin: ring_take_all }
+        }
+        "ring.pubsub" => &Operation { name: "ring.pubsub", writes: false, local: false, begin: ring_pubsub },
         "ring.metrics" => {
             &Operation { name: "ring.metrics", writes: false, local: false, begin: ring_metrics }
         }
@@ -376,6 +386,91 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         }
         "store.execute" => {
             &Operation { name: "store.execute", writes: true, local: false, begin: store_execute }
+        }
+        "store.define" => {
+            &Operation { name: "store.define", writes: true, local: false, begin: store_define }
+        }
+        "store.apply" => &Operation { name: "store.apply", writes: true, local: false, begin: store_apply },
+        "channel.peers" => {
+            &Operation { name: "channel.peers", writes: false, local: false, begin: channel_peers }
+        }
+        "channel.announcements" => &Operation {
+            name: "channel.announcements",
+            writes: false,
+            local: false,
+            begin: channel_announcements,
+        },
+        "channel.receive" => {
+            &Operation { name: "channel.receive", writes: false, local: false, begin: channel_receive }
+        }
+        "channel.wait" => {
+            &Operation { name: "channel.wait", writes: false, local: false, begin: channel_wait }
+        }
+        "channel.take" => {
+            &Operation { name: "channel.take", writes: false, local: false, begin: channel_take }
+        }
+        "channel.send" => {
+            &Operation { name: "channel.send", writes: true, local: false, begin: channel_send }
+        }
+        "channel.announce" => {
+            &Operation { name: "channel.announce", writes: true, local: false, begin: channel_announce }
+        }
+        "channel.withdraw" => {
+            &Operation { name: "channel.withdraw", writes: true, local: false, begin: channel_withdraw }
+        }
+        "limiter.also" => {
+            &Operation { name: "limiter.also", writes: false, local: true, begin: limiter_also }
+        }
+        "limiter.peek" => {
+            &Operation { name: "limiter.peek", writes: false, local: false, begin: limiter_peek }
+        }
+        "limiter.take" => {
+            &Operation { name: "limiter.take", writes: true, local: false, begin: limiter_take }
+        }
+        "limiter.wait" => {
+            &Operation { name: "limiter.wait", writes: true, local: false, begin: limiter_wait }
+        }
+        "limiter.refund" => {
+            &Operation { name: "limiter.refund", writes: true, local: false, begin: limiter_refund }
+        }
+        "limiter.reset" => {
+            &Operation { name: "limiter.reset", writes: true, local: false, begin: limiter_reset }
+        }
+        "pubsub.publish" => {
+            &Operation { name: "pubsub.publish", writes: true, local: false, begin: pubsub_publish }
+        }
+        "pubsub.subscribe" => {
+            &Operation { name: "pubsub.subscribe", writes: false, local: false, begin: pubsub_subscribe }
+        }
+        "subscription.next" => {
+            &Operation { name: "subscription.next", writes: false, local: false, begin: subscription_next }
+        }
+        "subscription.wait" => {
+            &Operation { name: "subscription.wait", writes: false, local: false, begin: subscription_wait }
+        }
+        "subscription.take" => {
+            &Operation { name: "subscription.take", writes: false, local: false, begin: subscription_take }
+        }
+        "subscription.close" => {
+            &Operation { name: "subscription.close", writes: false, local: false, begin: subscription_close }
+        }
+        "command.name" => {
+            &Operation { name: "command.name", writes: false, local: true, begin: command_name }
+        }
+        "command.key" => &Operation { name: "command.key", writes: false, local: true, begin: command_key },
+        "command.payload" => {
+            &Operation { name: "command.payload", writes: false, local: true, begin: command_payload }
+        }
+        "command.now" => &Operation { name: "command.now", writes: false, local: true, begin: command_now },
+        "command.state" => {
+            &Operation { name: "command.state", writes: false, local: true, begin: command_state }
+        }
+        "command.ttl" => &Operation { name: "command.ttl", writes: false, local: true, begin: command_ttl },
+        "command.keep" => {
+            &Operation { name: "command.keep", writes: false, local: true, begin: command_keep }
+        }
+        "command.delete" => {
+            &Operation { name: "command.delete", writes: false, local: true, begin: command_delete }
         }
         "serving.wait" => {
             &Operation { name: "serving.wait", writes: false, local: false, begin: serving_wait }
@@ -503,6 +598,7 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         }
         "job.id" => &Operation { name: "job.id", writes: false, local: true, begin: job_id },
         "job.kind" => &Operation { name: "job.kind", writes: false, local: true, begin: job_kind },
+        "job.name" => &Operation { name: "job.name", writes: false, local: true, begin: job_name },
         "job.payload" => &Operation { name: "job.payload", writes: false, local: true, begin: job_payload },
         "job.version" => &Operation { name: "job.version", writes: false, local: true, begin: job_version },
         "job.remembers" => {
@@ -1489,6 +1585,35 @@ fn ring_close(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.close()))
 }
 
+fn ring_channel(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Ring = target(on)?;
+    let name = args.take("the name")?;
+    let codec = args.take("the codec")?;
+    Ok(waits(on.channel(name, codec)))
+}
+
+fn ring_limiter(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Ring = target(on)?;
+    let name = args.take("the name")?;
+    let count = args.take("the count")?;
+    let per = args.take("per")?;
+    let options = args.options()?;
+    Ok(waits(on.limiter(name, count, per, options)))
+}
+
+fn ring_take_all(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Ring = target(on)?;
+    let parts = args.take("parts")?;
+    Ok(waits(on.take_all(parts)))
+}
+
+fn ring_pubsub(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Ring = target(on)?;
+    let name = args.take("the name")?;
+    let codec = args.take("the codec")?;
+    Ok(waits(on.pubsub(name, codec)))
+}
+
 fn ring_metrics(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Ring = target(on)?;
     Ok(waits(on.metrics()))
@@ -1589,6 +1714,188 @@ fn store_execute(on: &Object, args: &mut Args) -> Result<Begun> {
     let payload = args.take("the payload")?;
     let options = args.options()?;
     Ok(waits(on.execute(name, key, payload, options)))
+}
+
+fn store_define(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Store = target(on)?;
+    let commands = args.take("commands")?;
+    let options = args.options()?;
+    Ok(waits(on.define(commands, options)))
+}
+
+fn store_apply(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Store = target(on)?;
+    let name = args.take("the name")?;
+    let key = args.take("the key")?;
+    let payload = args.take("the payload")?;
+    let options = args.options()?;
+    Ok(waits(on.apply(name, key, payload, options)))
+}
+
+fn channel_peers(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Channel = target(on)?;
+    Ok(waits(on.peers()))
+}
+
+fn channel_announcements(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Channel = target(on)?;
+    Ok(waits(on.announcements()))
+}
+
+fn channel_receive(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Channel = target(on)?;
+    Ok(waits(on.receive()))
+}
+
+fn channel_wait(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Channel = target(on)?;
+    Ok(waits(on.wait()))
+}
+
+fn channel_take(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Channel = target(on)?;
+    Ok(Begun::Ready(on.take()?.into()))
+}
+
+fn channel_send(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Channel = target(on)?;
+    let peer = args.take("the peer")?;
+    let payload = args.take("the payload")?;
+    Ok(waits(on.send(peer, payload)))
+}
+
+fn channel_announce(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Channel = target(on)?;
+    let name = args.take("the name")?;
+    let value = args.take("the value")?;
+    Ok(waits(on.announce(name, value)))
+}
+
+fn channel_withdraw(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Channel = target(on)?;
+    let name = args.take("the name")?;
+    Ok(waits(on.withdraw(name)))
+}
+
+fn limiter_also(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Limiter = target(on)?;
+    let count = args.take("the count")?;
+    let per = args.take("per")?;
+    let options = args.options()?;
+    Ok(Begun::Ready(on.also(count, per, options)?.into()))
+}
+
+fn limiter_peek(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Limiter = target(on)?;
+    let key = args.take("the key")?;
+    let options = args.options()?;
+    Ok(waits(on.peek(key, options)))
+}
+
+fn limiter_take(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Limiter = target(on)?;
+    let key = args.take("the key")?;
+    let options = args.options()?;
+    Ok(waits(on.take(key, options)))
+}
+
+fn limiter_wait(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Limiter = target(on)?;
+    let key = args.take("the key")?;
+    let options = args.options()?;
+    Ok(waits(on.wait(key, options)))
+}
+
+fn limiter_refund(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Limiter = target(on)?;
+    let key = args.take("the key")?;
+    let options = args.options()?;
+    Ok(waits(on.refund(key, options)))
+}
+
+fn limiter_reset(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Limiter = target(on)?;
+    let key = args.take("the key")?;
+    Ok(waits(on.reset(key)))
+}
+
+fn pubsub_publish(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::PubSub = target(on)?;
+    let topic = args.take("the topic")?;
+    let payload = args.take("the payload")?;
+    Ok(waits(on.publish(topic, payload)))
+}
+
+fn pubsub_subscribe(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::PubSub = target(on)?;
+    let filter = args.take("the filter")?;
+    let options = args.options()?;
+    Ok(waits(on.subscribe(filter, options)))
+}
+
+fn subscription_next(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Subscription = target(on)?;
+    let max = args.take("max")?;
+    Ok(waits(on.next(max)))
+}
+
+fn subscription_wait(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Subscription = target(on)?;
+    let max = args.take("max")?;
+    Ok(waits(on.wait(max)))
+}
+
+fn subscription_take(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Subscription = target(on)?;
+    let max = args.take("max")?;
+    Ok(Begun::Ready(on.take(max)?.into()))
+}
+
+fn subscription_close(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Subscription = target(on)?;
+    Ok(waits(on.close()))
+}
+
+fn command_name(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Command = target(on)?;
+    Ok(Begun::Ready(on.name()?.into()))
+}
+
+fn command_key(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Command = target(on)?;
+    Ok(Begun::Ready(on.key()?.into()))
+}
+
+fn command_payload(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Command = target(on)?;
+    Ok(Begun::Ready(on.payload()?.into()))
+}
+
+fn command_now(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Command = target(on)?;
+    Ok(Begun::Ready(on.now()?.into()))
+}
+
+fn command_state(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Command = target(on)?;
+    Ok(Begun::Ready(on.state()?.into()))
+}
+
+fn command_ttl(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Command = target(on)?;
+    Ok(Begun::Ready(on.ttl()?.into()))
+}
+
+fn command_keep(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Command = target(on)?;
+    let state = args.take("the state")?;
+    let options = args.options()?;
+    Ok(Begun::Ready(on.keep(state, options)?.into()))
+}
+
+fn command_delete(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Command = target(on)?;
+    Ok(Begun::Ready(on.delete()?.into()))
 }
 
 fn serving_wait(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -1913,6 +2220,11 @@ fn job_kind(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.kind()?.into()))
 }
 
+fn job_name(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.name()?.into()))
+}
+
 fn job_payload(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     Ok(Begun::Ready(on.payload()?.into()))
@@ -2107,6 +2419,22 @@ fn worker_close(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.close()))
 }
 
+impl Options for api::AlsoOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("burst", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { burst: args.option("burst")? })
+    }
+}
+
+impl Options for api::ApplyOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("timeout", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { timeout: args.option("timeout")? })
+    }
+}
+
 impl Options for api::BatchOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] =
         &[("expect_last", Some(<u64 as Argument>::WANTED)), ("if_exists", None)];
@@ -2187,6 +2515,14 @@ impl Options for api::DashboardOptions {
             path_prefix: args.option("path_prefix")?,
             proxy_host: args.option("proxy_host")?,
         })
+    }
+}
+
+impl Options for api::DefineOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("mode", None), ("concurrency", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { mode: args.option("mode")?, concurrency: args.option("concurrency")? })
     }
 }
 
@@ -2391,6 +2727,14 @@ impl Options for api::JoinOptions {
     }
 }
 
+impl Options for api::KeepOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("ttl", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { ttl: args.option("ttl")? })
+    }
+}
+
 impl Options for api::KindOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] =
         &[("retries", None), ("retry_after", None), ("time_limit", None), ("keep_result", None)];
@@ -2425,6 +2769,22 @@ impl Options for api::LimitOptions {
             share: args.option("share")?,
             paused: args.option("paused")?,
             burst: args.option("burst")?,
+        })
+    }
+}
+
+impl Options for api::LimiterOptions {
+    const FLAGS: &'static [&'static str] = &["lease"];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("burst", None), ("mode", None), ("lease", None), ("when_down", None), ("timeout", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self {
+            burst: args.option("burst")?,
+            mode: args.option("mode")?,
+            lease: args.option("lease")?,
+            when_down: args.option("when_down")?,
+            timeout: args.option("timeout")?,
         })
     }
 }
@@ -2853,6 +3213,22 @@ impl Options for api::StreamOptions {
     }
 }
 
+impl Options for api::SubscribeOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("group", None), ("buffer", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { group: args.option("group")?, buffer: args.option("buffer")? })
+    }
+}
+
+impl Options for api::TakeOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("cost", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { cost: args.option("cost")? })
+    }
+}
+
 impl Options for api::TaskOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
         ("task_id", None),
@@ -2931,6 +3307,14 @@ impl Options for api::ValueOptions {
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self { ttl: args.option("ttl")?, replace: Options::read(args)? })
+    }
+}
+
+impl Options for api::WaitOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("cost", None), ("timeout", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { take: Options::read(args)?, timeout: args.option("timeout")? })
     }
 }
 
@@ -3067,6 +3451,12 @@ pub(crate) fn condition(name: &str, args: &mut Args) -> Result<Condition> {
     }
 }
 
+impl From<api::Announcement> for Plain {
+    fn from(of: api::Announcement) -> Self {
+        Self::List(vec![of.peer.into(), of.name.into(), of.value.into()])
+    }
+}
+
 impl From<ponos::pool::Attempt> for Plain {
     fn from(of: ponos::pool::Attempt) -> Self {
         Self::List(vec![
@@ -3110,9 +3500,29 @@ impl From<ponos::pool::BulkResult> for Plain {
     }
 }
 
+impl From<api::ChannelPeer> for Plain {
+    fn from(of: api::ChannelPeer) -> Self {
+        Self::List(vec![of.id.into(), of.address.into(), of.live.into(), of.member.into(), of.here.into()])
+    }
+}
+
 impl<N: Into<Self>> From<ponos::Counted<N>> for Plain {
     fn from(of: ponos::Counted<N>) -> Self {
         Self::List(vec![of.revision.into(), of.value.into()])
+    }
+}
+
+impl From<api::Decision> for Plain {
+    fn from(of: api::Decision) -> Self {
+        Self::List(vec![
+            of.allowed.into(),
+            of.limit.into(),
+            of.remaining.into(),
+            of.retry_after.into(),
+            of.reset_after.into(),
+            of.retry_after_seconds.into(),
+            of.degraded.into(),
+        ])
     }
 }
 
@@ -3409,6 +3819,12 @@ impl From<api::ScheduleInfo> for Plain {
     }
 }
 
+impl From<api::Sent> for Plain {
+    fn from(of: api::Sent) -> Self {
+        Self::List(vec![of.peers.into(), of.silent.into(), of.subscribers.into()])
+    }
+}
+
 impl From<ponos::stream::ServeCounts> for Plain {
     fn from(of: ponos::stream::ServeCounts) -> Self {
         Self::List(vec![
@@ -3571,6 +3987,36 @@ impl From<ponos::Written> for Plain {
     }
 }
 
+impl From<api::ChannelEvent> for Plain {
+    fn from(of: api::ChannelEvent) -> Self {
+        Self::List(match of {
+            api::ChannelEvent::Message { peer, payload } => {
+                vec!["message".into(), peer.into(), payload.into()]
+            }
+            api::ChannelEvent::Gap { peer, count } => vec!["gap".into(), peer.into(), count.into()],
+            api::ChannelEvent::Announced { peer, name, value } => {
+                vec!["announced".into(), peer.into(), name.into(), value.into()]
+            }
+            api::ChannelEvent::Withdrawn { peer, name } => vec!["withdrawn".into(), peer.into(), name.into()],
+            api::ChannelEvent::Up { peer } => vec!["up".into(), peer.into()],
+            api::ChannelEvent::Down { peer } => vec!["down".into(), peer.into()],
+            api::ChannelEvent::Left { peer } => vec!["left".into(), peer.into()],
+            api::ChannelEvent::Reset => vec!["reset".into()],
+        })
+    }
+}
+
+impl From<api::TopicEvent> for Plain {
+    fn from(of: api::TopicEvent) -> Self {
+        Self::List(match of {
+            api::TopicEvent::Message { topic, payload } => {
+                vec!["message".into(), topic.into(), payload.into()]
+            }
+            api::TopicEvent::Gap { count } => vec!["gap".into(), count.into()],
+        })
+    }
+}
+
 impl Word for ponos::pool::AttemptOutcome {
     const ALL: &'static [(&'static str, Self)] = &[
         ("running", Self::Running),
@@ -3629,6 +4075,10 @@ impl Word for api::EventKind {
         ("synced", Self::Synced),
         ("resynced", Self::Resynced),
     ];
+}
+
+impl Word for api::Mode {
+    const ALL: &'static [(&'static str, Self)] = &[("exact", Self::Exact), ("fast", Self::Fast)];
 }
 
 impl Word for ponos::pool::Moves {
@@ -3730,4 +4180,9 @@ impl Word for ponos::WaitCause {
 impl Word for ponos::stream::WhenBehind {
     const ALL: &'static [(&'static str, Self)] =
         &[("keep", Self::Keep), ("skip", Self::Skip), ("reject", Self::Reject)];
+}
+
+impl Word for api::WhenDown {
+    const ALL: &'static [(&'static str, Self)] =
+        &[("fail", Self::Fail), ("allow", Self::Allow), ("local", Self::Local)];
 }

@@ -76,6 +76,12 @@ impl Language {
         if TIMES.contains(&name) || NAMES.contains(&name) { self.spelled(name) } else { name.into() }
     }
 
+    /// The name of an option that is true or false: it has no unit, even if another call has a time of that name.
+    #[must_use]
+    pub fn flag(self, name: &str) -> String {
+        self.option(name).trim_end_matches("Ms").to_owned()
+    }
+
     /// Whether an option is called so in this language.
     pub(crate) fn calls(self, name: &str, given: &str) -> bool {
         // Go's options are functions, and cross by the name that they have here.

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "9af20b0d1d053541";
+pub(crate) const SCHEMA: &str = "9424f379a766c321";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -39,10 +39,12 @@ pub(crate) const NAMES: &[&str] = &[
     "answers",
     "any_worker",
     "at_once",
+    "buffer",
     "burst",
     "catch_up",
     "concurrency",
     "copies",
+    "cost",
     "cron",
     "cursor",
     "dead_letter",
@@ -71,6 +73,7 @@ pub(crate) const NAMES: &[&str] = &[
     "keep_result",
     "key",
     "kind",
+    "lease",
     "level",
     "listen",
     "live",
@@ -81,6 +84,7 @@ pub(crate) const NAMES: &[&str] = &[
     "max_len",
     "min",
     "min_version",
+    "mode",
     "moves",
     "not_before",
     "old_secret",
@@ -131,6 +135,7 @@ pub(crate) const NAMES: &[&str] = &[
     "watch_queue",
     "weight",
     "when_behind",
+    "when_down",
     "worker",
     "zone",
 ];

@@ -8,14 +8,15 @@ use std::sync::atomic::AtomicU64;
 use ponos::border::{Handlers, HostedJob, HostedWorker};
 use ponos::map::Stamps;
 use ponos::pool::Task;
-use ponos::ring::{Multistore, Ring, Store};
+use ponos::ring::{Channel, Multistore, Ring, Store};
 use ponos::stream::{Item, Merged};
 use ponos::{Bytes, Entry, Error, Event, Key, Map, Ponos, Pool, Shape, Sink, Snapshot, Stream};
+use ponos_apps::{Limiter, PubSub};
 
 use crate::items::Given;
 use crate::language::spoken;
 use crate::log::Logs;
-use crate::source::{SharedMerged, SharedReader, SharedWatcher};
+use crate::source::{SharedMerged, SharedReader, SharedSubscription, SharedWatcher};
 
 /// A value that every language has.
 #[derive(Debug, Default)]
@@ -100,8 +101,28 @@ pub enum Object {
     Store(Store),
     /// One whose keys can have several values.
     Multistore(Multistore),
+    /// Messages and announcements of the peers of a ring.
+    Channel(OnRing<Channel>),
+    /// A rate limiter.
+    Limiter(Limiter),
+    /// A namespace of topics on a ring.
+    PubSub(PubSub),
+    /// A subscriber of such topics.
+    Subscription(Arc<SharedSubscription>),
     /// Log records on their way.
     Logs(Arc<Logs>),
+}
+
+/// An object that keeps its peer running, as a store does: a garbage collector may free the ring while the program still uses this.
+#[derive(Clone, Debug)]
+pub struct OnRing<T>(pub T, pub Ring);
+
+impl<T> std::ops::Deref for OnRing<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
+    }
 }
 
 impl Object {
@@ -119,6 +140,10 @@ impl Object {
             Self::Job(job) => job.kind(),
             Self::Store(store) => store.name(),
             Self::Multistore(store) => store.name(),
+            Self::Channel(channel) => channel.name(),
+            Self::Limiter(limiter) => limiter.name(),
+            Self::PubSub(pubsub) => pubsub.name(),
+            Self::Subscription(subscription) => subscription.shared.name(),
             _ => "",
         }
     }

@@ -9,11 +9,12 @@ use ponos::stream::{CancelLevel, Item, Merged, Published, Ticket};
 use ponos::{Bytes, Delivery, Entry, Error, Event, EventId, Key, Shape};
 
 use crate::api::{
-    Attempt, Backlog, Client, Finding, Job, LimitInfo, Log, Map, MergedReader, Multistore, Owners,
-    PendingEvent, Pool, Reader, Reads, Ring, RingEvent, ScheduleInfo, Serving, SetResult, Sink, Store,
-    StoreEntry, StoredEvent, Stream, Task, TaskCount, TaskInfo, Watcher, Worker, WorkerInfo,
+    Announcement, Attempt, Backlog, Channel, ChannelEvent, ChannelPeer, Client, Command, Finding, Job,
+    LimitInfo, Limiter, Log, Map, MergedReader, Multistore, Owners, PendingEvent, Pool, PubSub, Reader,
+    Reads, Ring, RingEvent, ScheduleInfo, Serving, SetResult, Sink, Store, StoreEntry, StoredEvent, Stream,
+    Subscription, Task, TaskCount, TaskInfo, TopicEvent, Watcher, Worker, WorkerInfo,
 };
-use crate::args::{Headers, Sum};
+use crate::args::{Headers, Sum, Timestamp};
 use crate::errors::told;
 use crate::items::{Given, ticket};
 use crate::log::Record;
@@ -83,18 +84,23 @@ macro_rules! objects {
 
 // The objects of the description, and as what a program holds them.
 objects! {
+    Channel = Channel;
     Client = Client;
+    Command = Job;
     Job = Job;
+    Limiter = Limiter;
     Log = Logs;
     Map = Map;
     MergedReader = Merged;
     Multistore = Multistore;
     Pool = Pool;
+    PubSub = PubSub;
     Reader = Reader;
     Ring = Ring;
     Serving = Serving;
     Store = Store;
     Stream = Stream;
+    Subscription = Subscription;
     Task = Task;
     Watcher = Watcher;
     Worker = Worker;
@@ -250,6 +256,12 @@ impl From<NonZeroU64> for Plain {
     }
 }
 
+impl From<Timestamp> for Plain {
+    fn from(Timestamp(ms): Timestamp) -> Self {
+        Self::Time(ms)
+    }
+}
+
 /// In whole microseconds.
 impl From<Duration> for Plain {
     fn from(time: Duration) -> Self {
@@ -274,8 +286,11 @@ macro_rules! lists {
 }
 
 lists!(
+    Announcement,
     Attempt,
     Backlog,
+    ChannelEvent,
+    ChannelPeer,
     Finding,
     LimitInfo,
     Option<Bytes>,
@@ -290,6 +305,7 @@ lists!(
     StoredEvent,
     TaskCount,
     TaskInfo,
+    TopicEvent,
     WorkerInfo
 );
 

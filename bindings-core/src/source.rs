@@ -10,7 +10,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use parking_lot::Mutex;
 use ponos::stream::{Item, Merged, MergedReader};
 use ponos::{Event, EventId, Reader, Result, Watcher};
-use tokio::sync::Notify;
+use ponos_apps::{Received, Subscription};
+use tokio::sync::{Notify, OnceCell};
 
 /// What gives things one after the other, to one caller.
 pub trait Source: Send {
@@ -231,6 +232,55 @@ impl SharedMerged {
     #[must_use]
     pub fn merge(reader: MergedReader) -> Arc<Self> {
         Arc::new(Self::new(Merging(reader), ""))
+    }
+}
+
+/// A subscription, and whether it has given its last message.
+#[derive(Debug)]
+pub struct Subscribing {
+    subscription: Arc<Subscription>,
+    is_drained: bool,
+}
+
+impl Source for Subscribing {
+    type Item = Received;
+
+    async fn ready(&mut self, _: usize) -> Result<bool> {
+        self.subscription.ready().await;
+        Ok(!self.is_drained)
+    }
+
+    fn take(&mut self, max: usize) -> Vec<Received> {
+        let taken = self.subscription.take(max);
+        self.is_drained = taken.is_none();
+        taken.unwrap_or_default()
+    }
+}
+
+/// A subscription for many callers.
+#[derive(Debug)]
+pub struct SharedSubscription {
+    pub(crate) shared: Shared<Subscribing>,
+    subscription: Arc<Subscription>,
+    /// Whether it is a member of a queue group.
+    pub(crate) is_grouped: bool,
+    closed: OnceCell<()>,
+}
+
+impl SharedSubscription {
+    /// Takes a subscription to this filter over.
+    #[must_use]
+    pub fn new(subscription: Subscription, filter: &str, is_grouped: bool) -> Arc<Self> {
+        let subscription = Arc::new(subscription);
+        let shared =
+            Shared::new(Subscribing { subscription: subscription.clone(), is_drained: false }, filter);
+        Arc::new(Self { shared, subscription, is_grouped, closed: OnceCell::new() })
+    }
+
+    /// Ends all loops at once. Each caller waits until the other peers know.
+    pub(crate) async fn close(&self) {
+        self.shared.close();
+        self.closed.get_or_init(|| self.subscription.close()).await;
     }
 }
 

@@ -58,3 +58,12 @@ export function unreadable(record: object, name: string, error: unknown): void {
   };
   Object.defineProperty(record, name, { get });
 }
+
+/** Adds a field with the result of `read`. If that throws, the field throws when it is read. */
+export function attempted(record: object, name: string, read: () => unknown): void {
+  try {
+    (record as Record<string, unknown>)[name] = read();
+  } catch (error) {
+    unreadable(record, name, error);
+  }
+}

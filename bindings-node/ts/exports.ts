@@ -1,5 +1,6 @@
 // @generated from bindings-core/src/api by `make generate`: what a program can import of it.
 
+export type { Channel, Command, Limiter, PubSub } from "./applications.js";
 export { merge, type Pool, type Serving, type Stream, type Worker } from "./calls.js";
 export type * from "./feeds.js";
 export { connectRing, joinRing, open } from "./functions.js";

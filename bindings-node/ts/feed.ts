@@ -1,19 +1,19 @@
-// The async iterators of this package: watchers, readers, merged readers and sinks.
+// The async iterators of this package: watchers, readers, merged readers, sinks and subscriptions.
 
 import { show } from "./checks.js";
 import { type Handle, Held, NATIVE } from "./held.js";
-import { call, onAbort, pause, read } from "./queue.js";
+import { type CallOptions, call, onAbort, pause, read } from "./queue.js";
 
 /** How many items are fetched at once by default. */
 const BATCH = 256;
 
 /** How many items `next` fetches. A sink fetches one: the time to acknowledge an event begins when it is fetched. */
-const AHEAD = { watch: BATCH, reader: BATCH, merged: BATCH, sink: 1 };
+const AHEAD = { watch: BATCH, reader: BATCH, merged: BATCH, sink: 1, subscription: BATCH };
 
 /** @internal The word of the object in the core, what decodes its items, and what closes it. */
 interface Source<I> {
   readonly kind: keyof typeof AHEAD;
-  readonly unpack: (data: Uint8Array) => I[];
+  unpack(data: ArrayLike<unknown>): I[];
   readonly signal: AbortSignal | undefined;
 }
 
@@ -21,7 +21,7 @@ interface Source<I> {
 export const LEFT = Symbol("left");
 
 /**
- * What {@link Watcher}, {@link Reader}, {@link MergedReader} and {@link Sink} have in common: an async iterator, also for batches.
+ * The base of {@link Watcher}, {@link Reader}, {@link MergedReader}, {@link Sink} and {@link Subscription}: an async iterator, also for batches.
  *
  * Leaving a `for await` loop by `break`, `return` or an exception closes it; so does its signal, and then calls fail
  * with the signal's reason. While a call waits, the process stays alive.
@@ -124,7 +124,7 @@ export abstract class Feed<I> extends Held implements AsyncIterableIterator<I, u
   async #fetch(max: number): Promise<void> {
     await pause();
     const { kind, unpack } = this.#source;
-    const take = () => read<Uint8Array | undefined>(this[NATIVE], `${kind}.take`, [max]);
+    const take = () => read<ArrayLike<unknown> | undefined>(this[NATIVE], `${kind}.take`, [max]);
     let data = take();
     while (data?.length === 0) {
       await call(this[NATIVE], `${kind}.wait`, [max]);
@@ -146,4 +146,17 @@ export function opening<I, F extends Feed<I>>(open: () => Promise<F>): Opening<F
       yield* await opened;
     },
   });
+}
+
+/** @internal Waits for items, and takes them in a second call: so a signal that fires in between loses none. */
+export async function waitThenTake<A extends unknown[]>(
+  on: Handle,
+  kind: string,
+  options?: CallOptions,
+): Promise<A> {
+  for (;;) {
+    await call(on, `${kind}.wait`, [], options);
+    const taken = read<A>(on, `${kind}.take`);
+    if (taken.length > 0) return taken;
+  }
 }

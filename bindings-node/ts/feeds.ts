@@ -6,8 +6,8 @@ import { Feed, LEFT } from "./feed.js";
 import { type Handle, NATIVE } from "./held.js";
 import { StreamEvent, type StreamItem, unpackItems } from "./item.js";
 import { type CallOptions, call, read } from "./queue.js";
-import type * as records from "./records.js";
 import type { Merged } from "./records.js";
+import * as records from "./records.js";
 import { Delivery, type SinkItem, tickets } from "./sink.js";
 
 /**
@@ -22,7 +22,7 @@ import { Delivery, type SinkItem, tickets } from "./sink.js";
 export class Watcher<T> extends Feed<records.MapEvent<T>> {
   /** @internal */
   constructor(native: Handle, values: Values<T>, signal?: AbortSignal) {
-    super(native, { kind: "watch", unpack: (data) => unpackEvents(data, values), signal });
+    super(native, { kind: "watch", unpack: (data: Uint8Array) => unpackEvents(data, values), signal });
   }
 }
 
@@ -41,7 +41,7 @@ export class Reader<T> extends Feed<StreamItem<T>> {
   constructor(native: Handle, values: Values<T>, signal?: AbortSignal) {
     super(native, {
       kind: "reader",
-      unpack: (data) => unpackItems(data, (head) => new StreamEvent(head, values)),
+      unpack: (data: Uint8Array) => unpackItems(data, (head) => new StreamEvent(head, values)),
       signal,
     });
   }
@@ -68,7 +68,8 @@ export class MergedReader<T> extends Feed<Merged<T>> {
   constructor(native: Handle, values: Values<T>[], signal?: AbortSignal) {
     super(native, {
       kind: "merged",
-      unpack: (data) => unpackItems(data, (head) => new StreamEvent(head, values[head.count] as Values<T>)),
+      unpack: (data: Uint8Array) =>
+        unpackItems(data, (head) => new StreamEvent(head, values[head.count] as Values<T>)),
       signal,
     });
   }
@@ -90,7 +91,7 @@ export class Sink<T> extends Feed<SinkItem<T>> {
   constructor(native: Handle, values: Values<T>, signal?: AbortSignal) {
     super(native, {
       kind: "sink",
-      unpack: (data) => unpackItems(data, (head) => new Delivery(head, values, native)),
+      unpack: (data: Uint8Array) => unpackItems(data, (head) => new Delivery(head, values, native)),
       signal,
     });
   }
@@ -119,5 +120,32 @@ export class Sink<T> extends Feed<SinkItem<T>> {
   override async close(): Promise<void> {
     super.close();
     await call(this[NATIVE], "sink.close", []);
+  }
+}
+
+/**
+ * A subscriber's queue of messages and gaps. A payload that the codec cannot read is an error of that
+ * message alone. It ends when it is closed, or its peer has ended.
+ *
+ * Leaving a `for await` loop by `break`, `return` or an exception closes it, and so does its signal. While a
+ * call waits for items, the process stays alive.
+ */
+export class Subscription<T> extends Feed<records.TopicEvent<T>> {
+  /** @internal */
+  constructor(native: Handle, values: Values<T>, signal?: AbortSignal) {
+    super(native, {
+      kind: "subscription",
+      unpack: (data: records.TopicEventFields[]) => data.map((each) => records.topicEvent(each, values)),
+      signal,
+    });
+  }
+
+  /**
+   * Unsubscribes. Unread messages go to the other members of its queue group, or are dropped. A second call
+   * does nothing.
+   */
+  override async close(): Promise<void> {
+    super.close();
+    await call(this[NATIVE], "subscription.close", []);
   }
 }

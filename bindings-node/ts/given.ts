@@ -1,6 +1,8 @@
 // Types of arguments, and how they are sent to the core.
 
+import type { Limiter } from "./applications.js";
 import type { Values } from "./codec.js";
+import { Held, NATIVE } from "./held.js";
 import { StreamEvent } from "./item.js";
 import type { BatchOptions, Condition, PublishOptions } from "./options.js";
 import type { CallOptions } from "./queue.js";
@@ -64,3 +66,12 @@ export const lifetime = (ttlMs: number | null): number | null => (ttlMs === unde
 /** @internal Encodes a condition of a transaction. */
 export const condition = <T>(values: Values<T>, of: Condition<T>): object | undefined =>
   typeof of === "string" ? { [of]: true } : values.encodeIn(of as { value?: T }, "value");
+
+/** A part of `ring.takeAll`: tokens of one key of a limiter. The cost is 1 if it is left out. */
+export type Take = readonly [limiter: Limiter, key: string, cost?: number | undefined];
+
+/** @internal The parts with the handles of their limiters. The core refuses anything else. */
+export function takes(parts: Iterable<Take>): unknown[] {
+  const handle = (each: unknown) => (each instanceof Held ? each[NATIVE] : each);
+  return Array.from(parts, (part) => (Array.isArray(part) ? part.map(handle) : part));
+}

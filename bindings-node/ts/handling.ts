@@ -1,13 +1,14 @@
 // Calls the handlers of the program: for the events of a group, and for the tasks of a pool.
 
 import { setImmediate } from "node:timers";
+import type { Command } from "./applications.js";
 import { show, wellFormed } from "./checks.js";
 import type { Values } from "./codec.js";
 import { type Failure, thrown } from "./error.js";
 import { described, print } from "./failure.js";
 import { type Handle, Held, NATIVE, VALUES } from "./held.js";
 import { unpackItems } from "./item.js";
-import type { ServeOptions, WorkOptions } from "./options.js";
+import type { DefineOptions, ServeOptions, WorkOptions } from "./options.js";
 import { call, onAbort, read } from "./queue.js";
 import { Delivery } from "./sink.js";
 import { Job } from "./tasks.js";
@@ -23,6 +24,19 @@ export type Handler<T> = (event: Delivery<T>, context: HandlerContext) => unknow
 
 /** Runs a task: what it returns, or what that resolves to, is the task's result. */
 export type TaskHandler<T> = (job: Job<T>, context: HandlerContext) => unknown;
+
+/** Runs a command of `store.define`, and returns its result or a promise of it. If it throws, the state is unchanged. */
+export type CommandHandler<T> = (command: Command<T>, context: HandlerContext) => unknown;
+
+/** A call of a command without state, as a handler of `store.register` gets it. */
+export interface Invocation<T> {
+  /** The name that the handler is registered under. */
+  readonly name: string;
+  /** The key that the caller has named. */
+  readonly key: string;
+  /** The value that the caller has sent. */
+  readonly payload: T;
+}
 
 /** Handlers by kind: `event`, or the kind of a task. */
 type Handlers = Record<string, (given: never, context: HandlerContext) => unknown>;
@@ -71,6 +85,8 @@ export abstract class Handled extends Held<unknown> {
   readonly #kind: "serving" | "worker";
   readonly #handlers: Handlers;
   readonly #onError: (error: unknown, given: never) => void;
+  /** Makes the argument of a handler of an event or a job. */
+  readonly #view: (given: object) => never;
   /** The running handlers, by the number of the call. */
   readonly #running = new Map<number, AbortController>();
   /** Results that the core does not have yet: the number of the call, its result, and the error message. */
@@ -82,12 +98,16 @@ export abstract class Handled extends Held<unknown> {
     values: Values<unknown>,
     kind: "serving" | "worker",
     handlers: Handlers,
-    { signal, onError }: ServeOptions<never> | WorkOptions<never>,
+    { signal, onError }: ServeOptions<never> | WorkOptions<never> | DefineOptions<never>,
+    View?: typeof Command,
   ) {
     super(native, values);
     this.#kind = kind;
     this.#handlers = handlers;
-    this.#onError = onError ?? ((error, { id }) => print(`the handler of ${id}`, error));
+    this.#view = (given) => (View && given instanceof Job ? new View(given[NATIVE], values) : given) as never;
+    this.#onError = onError
+      ? (error, given) => onError(error, this.#view(given))
+      : (error, { id }) => print(`the handler of ${id}`, error);
     const close = async () => call(native, `${kind}.close`, []);
     const forget = signal && onAbort(signal, () => close().catch(() => {}));
     this.#serve()
@@ -120,7 +140,7 @@ export abstract class Handled extends Held<unknown> {
     let end: unknown = number;
     let hasReturned = false;
     try {
-      const result = await this.#handlers[given.kind]?.(given as never, contextOf(given, stop));
+      const result = await this.#handlers[given.kind]?.(this.#view(given), contextOf(given, stop));
       hasReturned = true;
       // The result for an event is not used.
       if (result !== undefined && this.#kind === "worker") end = [number, this.#encoded(result)];

@@ -33,7 +33,7 @@ export { exactJson } from "./exact.js";
 export * from "./exports.js";
 export type { Feed, Opening } from "./feed.js";
 export type * from "./given.js";
-export type { Handler, HandlerContext, TaskHandler } from "./handling.js";
+export type { CommandHandler, Handler, HandlerContext, Invocation, TaskHandler } from "./handling.js";
 export type { StreamEvent, StreamItem } from "./item.js";
 export { type LogLevel, type LogRecord, setLogger } from "./log.js";
 export type { PonosMap, Status } from "./map.js";

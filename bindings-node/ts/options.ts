@@ -1,9 +1,20 @@
 // @generated from bindings-core/src/api by `make generate`: what can be said besides the arguments of a call.
 
+import type { Command } from "./applications.js";
 import type { Codec } from "./codec.js";
 import type { EventHeaders, StreamStart } from "./given.js";
 import type { CallOptions } from "./queue.js";
-import type { CatchUp, Consistency, Moves, Ordering, Overlap, TaskState, WhenBehind } from "./records.js";
+import type {
+  CatchUp,
+  Consistency,
+  Mode,
+  Moves,
+  Ordering,
+  Overlap,
+  TaskState,
+  WhenBehind,
+  WhenDown,
+} from "./records.js";
 import type { Delivery } from "./sink.js";
 import type { Job } from "./tasks.js";
 
@@ -558,6 +569,26 @@ export interface StoreOptions<T = Uint8Array> extends CallOptions {
   copies?: number | undefined;
 }
 
+/** Options of a rate limiter. */
+export interface LimiterOptions extends CallOptions {
+  /** How many tokens a key can take at once, after a quiet time. Default: the count. */
+  burst?: number | undefined;
+  /** When the state of a key is copied. Use "exact" for quotas. Default: "fast". */
+  mode?: Mode | undefined;
+  /**
+   * This peer takes tokens of busy keys in advance, and hands them out without a round trip. The total is
+   * never exceeded, but a short window may be, by the leased tokens.
+   */
+  lease?: boolean | undefined;
+  /** The answer during an outage. Default: "fail". */
+  whenDown?: WhenDown | undefined;
+  /**
+   * How many milliseconds a decision may take before it counts as an outage. Default: the "timeout" of the
+   * ring, 5 s.
+   */
+  timeoutMs?: number | undefined;
+}
+
 /** Options for reading one key. */
 export interface LookupOptions extends ReadOptions {
   /**
@@ -634,6 +665,60 @@ export interface ExecuteOptions extends CallOptions {
   fanout?: number | undefined;
   /** How many milliseconds it may take. Default: the "timeout" of the ring, 5 s. */
   timeoutMs?: number | undefined;
+}
+
+/** Options of commands with state. */
+export interface DefineOptions<T> extends CallOptions {
+  /** Hears why handlers fail. Default: it is written to the console. */
+  onError?: ((error: unknown, command: Command<T>) => void) | undefined;
+  /** When the state is copied. Give all peers the same. Default: "exact". */
+  mode?: Mode | undefined;
+  /** For how many keys the handlers run at the same time on this peer. Default: 64. */
+  concurrency?: number | undefined;
+}
+
+/** Options of a call of a command with state. */
+export interface ApplyOptions extends CallOptions {
+  /** How many milliseconds it may take, 150 s at most. Default: the "timeout" of the ring, 5 s. */
+  timeoutMs?: number | undefined;
+}
+
+/** Options of a further limit. */
+export interface AlsoOptions {
+  /** How many tokens a key can take at once, after a quiet time. Default: the count. */
+  burst?: number | undefined;
+}
+
+/** Options of a call of a limiter. */
+export interface TakeOptions extends CallOptions {
+  /** The number of tokens. Default: 1. */
+  cost?: number | undefined;
+}
+
+/** Options for waiting for tokens. */
+export interface WaitOptions extends TakeOptions {
+  /** How many milliseconds it may wait. Default: until it has the tokens. */
+  timeoutMs?: number | undefined;
+}
+
+/** Options of a subscription. */
+export interface SubscribeOptions extends CallOptions {
+  /** A queue group: only one of its subscribers gets each message. */
+  group?: string | undefined;
+  /**
+   * How many bytes of messages may wait for this subscriber. Beyond that the oldest are dropped, and a gap
+   * counts them. Default: 16 MiB.
+   */
+  buffer?: number | undefined;
+}
+
+/** Options of a new state. */
+export interface KeepOptions {
+  /**
+   * How many milliseconds the key lives from now. Default: it keeps the time that it has, and a new key does
+   * not expire.
+   */
+  ttlMs?: number | undefined;
 }
 
 /** When an event is delivered again. */
@@ -823,6 +908,12 @@ export interface FilterOptions extends CallOptions {
    * progress and stop. Default: no limit.
    */
   scan?: number | undefined;
+}
+
+/** Options for opening an object that has only a codec to choose. */
+export interface CodecOptions<T = Uint8Array> extends CallOptions {
+  /** How values are written and read. Default: {@link bytes}. */
+  codec?: Codec<T> | undefined;
 }
 
 /** A condition of a transaction on one key: exactly one of these. */

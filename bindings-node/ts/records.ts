@@ -1,13 +1,13 @@
 // @generated from bindings-core/src/api by `make generate`: what operations give.
 
 import type { Values } from "./codec.js";
-import { data, later } from "./data.js";
+import { attempted, data, later } from "./data.js";
 import { formerly } from "./deprecated.js";
 import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
 
 /** @internal Names the description that this package is made of. */
-export const SCHEMA = "9af20b0d1d053541";
+export const SCHEMA = "9424f379a766c321";
 
 /**
  * How an attempt has ended.
@@ -105,6 +105,16 @@ export type EventKind = "set" | "delete" | "expire" | "clear" | "synced" | "resy
 
 /** @internal Each by its number. */
 export const EVENT_KINDS: readonly EventKind[] = ["set", "delete", "expire", "clear", "synced", "resynced"];
+
+/**
+ * Whether a state is copied to other peers before or after the caller gets its answer.
+ *
+ * - `"exact"`: Before: each call counts exactly once, also if a peer is killed. It needs most of the peers
+ * that keep the key.
+ * - `"fast"`: After, within 10 ms. A join or a leave loses nothing. If the peer that runs a key dies or
+ * stalls, its last calls may be lost or count twice. In a network split each side goes on by itself.
+ */
+export type Mode = "exact" | "fast";
 
 /**
  * When a running resident may move to the worker that has its key now. A running task never moves.
@@ -278,6 +288,15 @@ export type WaitCause =
  */
 export type WhenBehind = "keep" | "skip" | "reject";
 
+/**
+ * How a limiter answers when the peers that keep a key cannot be reached.
+ *
+ * - `"fail"`: The call fails with an error.
+ * - `"allow"`: The call is allowed.
+ * - `"local"`: This peer decides alone, with its share of the limit.
+ */
+export type WhenDown = "fail" | "allow" | "local";
+
 /** A key has a new value. */
 export interface SetEvent<T> {
   readonly kind: "set";
@@ -368,6 +387,29 @@ export type MapEvent<T> =
   | ClearEvent
   | SyncedEvent
   | ResyncedEvent;
+
+/** A value that a peer has announced. */
+export interface Announcement<T> {
+  /** The id of the peer. */
+  readonly peer: string;
+  /** The name of the announcement. */
+  readonly name: string;
+  /** The announced value. */
+  readonly value: T;
+}
+
+/** @internal As it crosses the border. */
+export type AnnouncementFields = [peer: string, name: string, value: Content];
+
+/** @internal */
+export const announcement = <T>(
+  [peer, name, value]: AnnouncementFields,
+  values: Values<T>,
+): Announcement<T> => {
+  const record = { peer, name } as Announcement<T>;
+  attempted(record, "value", () => values.decode(value));
+  return data(record);
+};
 
 /** One run of a task. */
 export interface Attempt {
@@ -470,6 +512,27 @@ export const bulkResult = ([matched, changed, scanned, total, cursor]: BulkResul
     cursor,
   });
 
+/** A peer at the other end of a channel, or this one. */
+export interface ChannelPeer {
+  /** Its id, as events and announcements have it. A peer that is restarted has another one. */
+  readonly id: string;
+  /** Where it listens. */
+  readonly address: string;
+  /** Whether its heartbeats arrive. */
+  readonly live: boolean;
+  /** Whether it is a member of the ring. */
+  readonly member: boolean;
+  /** Whether it is this peer. */
+  readonly here: boolean;
+}
+
+/** @internal As it crosses the border. */
+export type ChannelPeerFields = [id: string, address: string, live: boolean, member: boolean, here: boolean];
+
+/** @internal */
+export const channelPeer = ([id, address, live, member, here]: ChannelPeerFields): ChannelPeer =>
+  data({ id, address, live, member, here });
+
 /** The result of a change of a counter. */
 export interface Counted<N> {
   /** The revision of the write. */
@@ -483,6 +546,55 @@ export type CountedFields<N> = [revision: bigint, value: N];
 
 /** @internal */
 export const counted = <N>([revision, value]: CountedFields<N>): Counted<N> => data({ revision, value });
+
+/** The answer of a limiter. A refusal is an answer, and no error. */
+export interface Decision {
+  /** Whether the call may go ahead. */
+  readonly allowed: boolean;
+  /** The burst of the tightest limit. */
+  readonly limit: number;
+  /** How many tokens the key can still take now. */
+  readonly remaining: number;
+  /** How long until the same call would be allowed, rounded up to a millisecond; zero if it is allowed. */
+  readonly retryAfterMs: number;
+  /** How long until the key has its whole burst again, rounded up to a millisecond. */
+  readonly resetAfterMs: number;
+  /** The time to wait in whole seconds, rounded up: the value of the HTTP header Retry-After. */
+  readonly retryAfterSeconds: number;
+  /** Whether `whenDown` has decided, because the peers that keep the key could not be reached. */
+  readonly degraded: boolean;
+}
+
+/** @internal As it crosses the border. */
+export type DecisionFields = [
+  allowed: boolean,
+  limit: number,
+  remaining: number,
+  retryAfterMs: bigint,
+  resetAfterMs: bigint,
+  retryAfterSeconds: number,
+  degraded: boolean,
+];
+
+/** @internal */
+export const decision = ([
+  allowed,
+  limit,
+  remaining,
+  retryAfterMs,
+  resetAfterMs,
+  retryAfterSeconds,
+  degraded,
+]: DecisionFields): Decision =>
+  data({
+    allowed,
+    limit,
+    remaining,
+    retryAfterMs: Number(retryAfterMs) / 1e3,
+    resetAfterMs: Number(resetAfterMs) / 1e3,
+    retryAfterSeconds,
+    degraded,
+  });
 
 /** The stream was deleted. What follows belongs to the new stream of that name. */
 export interface Deleted {
@@ -1419,6 +1531,22 @@ export const scheduleInfo = ([
     zone,
   });
 
+/** The result of a publish on a ring. */
+export interface Sent {
+  /** To how many peers the message was sent. */
+  readonly peers: number;
+  /** How many peers have a subscriber for it and are silent. */
+  readonly silent: number;
+  /** How many subscribers it is for. */
+  readonly subscribers: number;
+}
+
+/** @internal As it crosses the border. */
+export type SentFields = [peers: number, silent: number, subscribers: number];
+
+/** @internal */
+export const sent = ([peers, silent, subscribers]: SentFields): Sent => data({ peers, silent, subscribers });
+
 /** How many events are being processed, were done, and failed. */
 export interface ServeCounts {
   /** How many handlers are running. */
@@ -1871,6 +1999,228 @@ export const written = <T>([revision, changed, previous]: WrittenFields, values:
   later(record, "previous", () => values.decode(previous));
   return data(record, true);
 };
+
+/** A message has arrived. */
+export interface ChannelMessage<T> {
+  readonly kind: "message";
+  /** The id of the peer. */
+  readonly peer: string;
+  /** The payload of the message. */
+  readonly payload: T;
+}
+
+/** @internal As it crosses the border. */
+export type ChannelMessageFields = [kind: "message", peer: string, payload: Content];
+
+/** @internal */
+export const channelMessage = <T>(
+  [kind, peer, payload]: ChannelMessageFields,
+  values: Values<T>,
+): ChannelMessage<T> => {
+  const record = { kind, peer } as ChannelMessage<T>;
+  attempted(record, "payload", () => values.decode(payload));
+  return data(record);
+};
+
+/** Messages of a peer were lost at this place. */
+export interface ChannelGap {
+  readonly kind: "gap";
+  /** The id of the peer. */
+  readonly peer: string;
+  /** How many messages were lost; nothing if that is unknown. */
+  readonly count: number | undefined;
+}
+
+/** @internal As it crosses the border. */
+export type ChannelGapFields = [kind: "gap", peer: string, count: number | undefined];
+
+/** @internal */
+export const channelGap = ([kind, peer, count]: ChannelGapFields): ChannelGap => data({ kind, peer, count });
+
+/** A peer has announced a value, or changed it. */
+export interface ChannelAnnounced<T> {
+  readonly kind: "announced";
+  /** The id of the peer. */
+  readonly peer: string;
+  /** The name of the announcement. */
+  readonly name: string;
+  /** The announced value. */
+  readonly value: T;
+}
+
+/** @internal As it crosses the border. */
+export type ChannelAnnouncedFields = [kind: "announced", peer: string, name: string, value: Content];
+
+/** @internal */
+export const channelAnnounced = <T>(
+  [kind, peer, name, value]: ChannelAnnouncedFields,
+  values: Values<T>,
+): ChannelAnnounced<T> => {
+  const record = { kind, peer, name } as ChannelAnnounced<T>;
+  attempted(record, "value", () => values.decode(value));
+  return data(record);
+};
+
+/** An announcement has ended. */
+export interface ChannelWithdrawn {
+  readonly kind: "withdrawn";
+  /** The id of the peer. */
+  readonly peer: string;
+  /** The name of the announcement. */
+  readonly name: string;
+}
+
+/** @internal As it crosses the border. */
+export type ChannelWithdrawnFields = [kind: "withdrawn", peer: string, name: string];
+
+/** @internal */
+export const channelWithdrawn = ([kind, peer, name]: ChannelWithdrawnFields): ChannelWithdrawn =>
+  data({ kind, peer, name });
+
+/** A peer is live, for the first time or again. */
+export interface ChannelUp {
+  readonly kind: "up";
+  /** The id of the peer. */
+  readonly peer: string;
+}
+
+/** @internal As it crosses the border. */
+export type ChannelUpFields = [kind: "up", peer: string];
+
+/** @internal */
+export const channelUp = ([kind, peer]: ChannelUpFields): ChannelUp => data({ kind, peer });
+
+/** A peer has become silent. It may come back; if it has died, its last messages may be lost. */
+export interface ChannelDown {
+  readonly kind: "down";
+  /** The id of the peer. */
+  readonly peer: string;
+}
+
+/** @internal As it crosses the border. */
+export type ChannelDownFields = [kind: "down", peer: string];
+
+/** @internal */
+export const channelDown = ([kind, peer]: ChannelDownFields): ChannelDown => data({ kind, peer });
+
+/** A peer is gone for good, with its announcements. */
+export interface ChannelLeft {
+  readonly kind: "left";
+  /** The id of the peer. */
+  readonly peer: string;
+}
+
+/** @internal As it crosses the border. */
+export type ChannelLeftFields = [kind: "left", peer: string];
+
+/** @internal */
+export const channelLeft = ([kind, peer]: ChannelLeftFields): ChannelLeft => data({ kind, peer });
+
+/** Events were lost. Forget all peers and announcements: the current ones follow. */
+export interface ChannelReset {
+  readonly kind: "reset";
+}
+
+/** @internal As it crosses the border. */
+export type ChannelResetFields = [kind: "reset"];
+
+/** @internal */
+export const channelReset = ([kind]: ChannelResetFields): ChannelReset => data({ kind });
+
+/** An event of a channel. */
+export type ChannelEvent<T> =
+  | ChannelMessage<T>
+  | ChannelGap
+  | ChannelAnnounced<T>
+  | ChannelWithdrawn
+  | ChannelUp
+  | ChannelDown
+  | ChannelLeft
+  | ChannelReset;
+
+/** @internal As it crosses the border. */
+export type ChannelEventFields =
+  | ChannelMessageFields
+  | ChannelGapFields
+  | ChannelAnnouncedFields
+  | ChannelWithdrawnFields
+  | ChannelUpFields
+  | ChannelDownFields
+  | ChannelLeftFields
+  | ChannelResetFields;
+
+/** @internal */
+export function channelEvent<T>(fields: ChannelEventFields, values: Values<T>): ChannelEvent<T> {
+  switch (fields[0]) {
+    case "message":
+      return channelMessage(fields, values);
+    case "gap":
+      return channelGap(fields);
+    case "announced":
+      return channelAnnounced(fields, values);
+    case "withdrawn":
+      return channelWithdrawn(fields);
+    case "up":
+      return channelUp(fields);
+    case "down":
+      return channelDown(fields);
+    case "left":
+      return channelLeft(fields);
+    case "reset":
+      return channelReset(fields);
+  }
+}
+
+/** A published message. */
+export interface TopicMessage<T> {
+  readonly kind: "message";
+  /** The topic of the message. */
+  readonly topic: string;
+  /** The payload of the message. */
+  readonly payload: T;
+}
+
+/** @internal As it crosses the border. */
+export type TopicMessageFields = [kind: "message", topic: string, payload: Content];
+
+/** @internal */
+export const topicMessage = <T>(
+  [kind, topic, payload]: TopicMessageFields,
+  values: Values<T>,
+): TopicMessage<T> => {
+  const record = { kind, topic } as TopicMessage<T>;
+  attempted(record, "payload", () => values.decode(payload));
+  return data(record);
+};
+
+/** Messages were lost at this place, or may have been. */
+export interface TopicGap {
+  readonly kind: "gap";
+  /** How many messages were lost; nothing if that is unknown. */
+  readonly count: number | undefined;
+}
+
+/** @internal As it crosses the border. */
+export type TopicGapFields = [kind: "gap", count: number | undefined];
+
+/** @internal */
+export const topicGap = ([kind, count]: TopicGapFields): TopicGap => data({ kind, count });
+
+/** An event of a subscription: a message, or a gap in place of lost ones. */
+export type TopicEvent<T> = TopicMessage<T> | TopicGap;
+
+/** @internal As it crosses the border. */
+export type TopicEventFields = TopicMessageFields | TopicGapFields;
+
+/** @internal */
+export function topicEvent<T>(fields: TopicEventFields, values: Values<T>): TopicEvent<T> {
+  switch (fields[0]) {
+    case "message":
+      return topicMessage(fields, values);
+    case "gap":
+      return topicGap(fields);
+  }
+}
 
 /** An item of one of several streams. */
 export interface Merged<T> {

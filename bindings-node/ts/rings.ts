@@ -1,8 +1,11 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
+import { Channel, Command, Limiter, PubSub } from "./applications.js";
 import { Worker } from "./calls.js";
 import type { Codec } from "./codec.js";
-import { callable, type TaskHandler } from "./handling.js";
+import type { Take } from "./given.js";
+import * as give from "./given.js";
+import { type CommandHandler, callable, type TaskHandler } from "./handling.js";
 import { type Handle, NATIVE, Named, OPEN, VALUES } from "./held.js";
 import { Opener } from "./opener.js";
 import type * as Options from "./options.js";
@@ -148,6 +151,69 @@ export class Ring extends Opener {
    */
   async close(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "ring.close", [], options);
+  }
+
+  /**
+   * Opens the channel of this name, for messages between peers and for their announcements. All handles of a
+   * peer share one inbox.
+   *
+   * *Errors*: `invalid` for a bad name (empty, over 200 bytes, with control characters or braces); `limited`
+   * for more than 1,024 channels; `closed`.
+   * *Cost*: none.
+   */
+  channel(name: string, options?: Options.CodecOptions<Uint8Array>): Promise<Channel<Uint8Array>>;
+  channel<T>(name: string, options: Options.CodecOptions<T> & { codec: Codec<T> }): Promise<Channel<T>>;
+  async channel(name: string, options: Options.CodecOptions<unknown> = {}): Promise<Channel<unknown>> {
+    return this[OPEN]("ring.channel", Channel, name, options);
+  }
+
+  /**
+   * Opens a rate limiter that gives each key a count of tokens per period. Peers and clients that open the
+   * same name share the tokens.
+   *
+   * *Errors*: `invalid` for a bad name, or if the count, the period or the burst is zero.
+   * *Cost*: none.
+   */
+  async limiter(
+    name: string,
+    count: number,
+    perMs: number,
+    options?: Options.LimiterOptions,
+  ): Promise<Limiter> {
+    return new Limiter(await call(this[NATIVE], "ring.limiter", [name, count, perMs], options));
+  }
+
+  /**
+   * Takes tokens of several keys or limiters, all or nothing. Each part is a limiter, a key and a cost, which
+   * is 1 if it is left out.
+   *
+   * *Errors*: `invalid` without parts; those of a limiter's `take`.
+   * *Consistency*: after a refusal the other parts are refunded, so concurrent calls may miss those tokens for
+   * a moment. They stay taken if this call is cancelled.
+   * *Cost*: that of one `take`, or of two with a refund.
+   *
+   * @example
+   * const ring = await joinRing("ring://127.0.0.1:0");
+   * const users = await ring.limiter("users", 10, 60_000);
+   * const site = await ring.limiter("site", 1_000, 1_000);
+   * const { allowed } = await ring.takeAll([[users, "ann"], [site, "search", 5]]);
+   * await ring.leave();
+   */
+  async takeAll(parts: Iterable<Take>, options?: CallOptions): Promise<records.Decision> {
+    return records.decision(await call(this[NATIVE], "ring.take_all", [give.takes(parts)], options));
+  }
+
+  /**
+   * Opens publish and subscribe under this name, which is a namespace of topics.
+   *
+   * *Errors*: `invalid` for a bad name; `timeout` if a new peer does not learn the subscriptions in time;
+   * `closed`.
+   * *Cost*: a round trip to all peers, the first time.
+   */
+  pubsub(name: string, options?: Options.CodecOptions<Uint8Array>): Promise<PubSub<Uint8Array>>;
+  pubsub<T>(name: string, options: Options.CodecOptions<T> & { codec: Codec<T> }): Promise<PubSub<T>>;
+  async pubsub(name: string, options: Options.CodecOptions<unknown> = {}): Promise<PubSub<unknown>> {
+    return this[OPEN]("ring.pubsub", PubSub, name, options);
   }
 
   /**
@@ -370,8 +436,8 @@ export class Store<T> extends Named<T> {
    * closed. Any peer can `execute` them, in any language, and they run on the peers that keep the key.
    * Register them on all peers: those without are skipped.
    *
-   * A handler gets the name as `kind`, the key and the payload of the command, as those of a pool do. What it
-   * returns is the result. Nothing else of a task exists for a command.
+   * A handler gets an `Invocation` with the name, the key and the payload, and returns the result. It may also
+   * take a `Job`, of which nothing else works for a command. For commands with state, see `define`.
    *
    * *Errors*: `invalid` without handlers, or for a bad name; `closed`.
    * *Cost*: none.
@@ -401,6 +467,55 @@ export class Store<T> extends Named<T> {
     return (
       await call<Content[]>(this[NATIVE], "store.execute", [name, key, this[VALUES].encode(payload)], options)
     ).map((each) => this[VALUES].decode(each));
+  }
+
+  /**
+   * Defines commands with state on keys of this store, one for each name, until the worker is closed. Any peer
+   * or client can `apply` them, in any language. Define them on all peers.
+   *
+   * A handler gets a `Command` and returns the result. The state is the ordinary value of the key, so it is
+   * replicated and moves with the key. Commands of one key run one at a time. A handler may be run again for
+   * the same call, so it must have no effect besides its state and its result.
+   *
+   * *Errors*: `invalid` without handlers, or for a bad name; `closed`.
+   * *Cost*: none.
+   *
+   * @example
+   * const ring = await joinRing("ring://127.0.0.1:0");
+   * const sums = await ring.store("sums", { codec: json<number>() });
+   * await sums.define({ add: (command) => command.keep((command.state ?? 0) + command.payload) });
+   * await sums.apply("add", "ann", 2);
+   * await ring.leave();
+   */
+  async define(
+    handlers: Record<string, CommandHandler<T>>,
+    options: Options.DefineOptions<T> = {},
+  ): Promise<Worker> {
+    const { onError, ...given } = options;
+    const known = callable(handlers);
+    const native = await call<Handle>(this[NATIVE], "store.define", [Object.keys(handlers)], given);
+    return new Worker(native, this[VALUES], "worker", known, options, Command);
+  }
+
+  /**
+   * Runs a command of `define` on the state of a key, and returns its result; nothing if that is empty. The
+   * key need not exist.
+   *
+   * *Errors*: `invalid` for a bad key, or a payload over "max_value"; `not_found` if no peer has defined the
+   * command; `conflict` if the handler fails, with its message: the state is unchanged then; `limited` if too
+   * many commands wait; `quorum` if there is no answer in time: it may have been applied; `closed`.
+   * *Consistency*: as the `mode` of the command says.
+   * *Cost*: a round trip to the first peer that keeps the key. "exact" adds an agreement of those peers, which
+   * concurrent calls for the key share.
+   */
+  async apply(name: string, key: string, payload: T, options?: Options.ApplyOptions): Promise<T | undefined> {
+    const found = await call<Content | undefined>(
+      this[NATIVE],
+      "store.apply",
+      [name, key, this[VALUES].encode(payload)],
+      options,
+    );
+    return found === undefined ? undefined : this[VALUES].decode(found);
   }
 
   /** Yields the entries of all keys: see `page`. */

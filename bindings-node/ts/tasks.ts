@@ -156,6 +156,11 @@ export class Job<T> extends Held<T> {
     return read(this[NATIVE], "job.kind");
   }
 
+  /** Returns its kind, under the name that an `Invocation` of a command has for it. */
+  get name(): string {
+    return read(this[NATIVE], "job.name");
+  }
+
   /** Returns its payload. */
   get payload(): T {
     return this[VALUES].decode(read<Content>(this[NATIVE], "job.payload"));

@@ -9,6 +9,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from importlib.metadata import metadata
 from pathlib import Path
+from typing import get_args
 
 import ponos
 import ponos.sync
@@ -68,7 +69,9 @@ def test_the_main_ones_have_an_example():
 
 
 def test_everything_public_is_documented():
-    silent = [name for name, thing in {**PUBLIC, **MEMBERS}.items() if not inspect.getdoc(thing)]
+    # A union has no docstring at run time; its classes are checked.
+    things = {name: thing for name, thing in (PUBLIC | MEMBERS).items() if not get_args(thing)}
+    silent = [name for name, thing in things.items() if not inspect.getdoc(thing)]
     assert [name for name in silent if not hasattr(OSError, name.split(".")[-1])] == []
     for module in (ponos, ponos.sync, calls, codec, error, log, runtime):
         assert module.__doc__

@@ -204,9 +204,30 @@ async def main(pool: ponos.Pool[int]) -> None:
     f: str = await (await send.enqueue("ann")).result()  # wrong
 """
 
+RINGS = """
+def own(call: ponos.Invocation[int]) -> int: return len(call.name + call.key) + call.payload
+def released(job: ponos.Job[int]) -> int: return job.payload
+def step(command: ponos.Command[int]) -> int: return (command.state or 0) + command.payload
+def odd(call: ponos.Invocation[int]) -> object: return call.attempt  # wrong
 
-def test_task_functions_have_the_types_of_their_parameters_and_results(tmp_path):
-    command = [sys.executable, "-m", "mypy", "--strict", "-c", TASKS]
+async def rings(store: ponos.Store[int], blocking: ponos.sync.Store[int], news: ponos.PubSub[int]) -> None:
+    await store.register({"own": own, "released": released})
+    await store.define({"step": step, "own": own})
+    blocking.register({"own": own})
+    blocking.define({"step": step})
+    await store.register({"step": step})  # wrong
+    await store.define({"released": released})  # wrong
+    async for event in news.subscribe("t"):
+        a: int = event.payload if event.kind == "message" else event.count or 0
+        event.payload  # wrong
+"""
+
+
+def test_task_functions_and_commands_have_the_types_of_their_parameters_and_results(tmp_path):
+    program = TASKS + RINGS
+    command = [sys.executable, "-m", "mypy", "--strict", "-c", program]
     said = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
     refused = {int(line.split(":")[1]) for line in said.splitlines() if ": error:" in line}
-    assert refused == {at for at, line in enumerate(TASKS.splitlines(), 1) if line.endswith("# wrong")}, said
+    assert refused == {at for at, line in enumerate(program.splitlines(), 1) if line.endswith("# wrong")}, (
+        said
+    )

@@ -59,6 +59,9 @@ const worker = await pool.work({ k: (job) => void jobs.push(job) });
 const task = await pool.enqueue("k", Buffer.from(""));
 await task.result();
 const ring = await ponos.joinRing("ring://127.0.0.1:0");
+const [store, pubsub] = [await ring.store("s"), await ring.pubsub("p")];
+await store.define({ c: (command) => void jobs.push(command) });
+await store.apply("c", "k", Buffer.from(""));
 const ofMaps = [client, map, map.snapshot(), map.txn(), map.watch()];
 for (const object of [
   ...ofMaps,
@@ -76,7 +79,11 @@ for (const object of [
   ...jobs,
   ring,
   await ring.multistore("m"),
-  await ring.store("s"),
+  store,
+  await ring.channel("c"),
+  await ring.limiter("l", 1, 1_000),
+  pubsub,
+  await pubsub.subscribe("t"),
 ]) {
   const name = object.constructor.name;
   const said = new Set();

@@ -23,6 +23,11 @@ CLASSES += [
     ponos.Ring,
     ponos.Multistore,
     ponos.Store,
+    ponos.Command,
+    ponos.Channel,
+    ponos.Limiter,
+    ponos.PubSub,
+    ponos.Subscription,
 ]
 #: Special methods that are how one calls an operation.
 SPECIAL = {"__aenter__", "__aexit__", "__aiter__", "__anext__", "__contains__", "__enter__", "__exit__"}

@@ -89,6 +89,11 @@ pub fn go(doc: &str) -> BTreeSet<String> {
         "Ring",
         "Multistore",
         "Store",
+        "Command",
+        "Channel",
+        "Limiter",
+        "PubSub",
+        "Subscription",
     ];
     let named = |text: &str| text.chars().take_while(|c| c.is_alphanumeric()).collect::<String>();
     let told = doc.lines().filter_map(|line| line.strip_prefix("func "));
@@ -135,6 +140,11 @@ pub fn rust(source: &str) -> BTreeSet<String> {
         "Ring",
         "Multistore",
         "Store",
+        "KeyState",
+        "Channel",
+        "Limiter",
+        "PubSub",
+        "Subscription",
     ];
     let mut names = BTreeSet::new();
     let (mut class, mut public) = (None, "");

@@ -17,8 +17,10 @@
 //!   options of another one.
 //! - A struct of the core that is named here by `pub use` is a **record**: all languages have it with the
 //!   same fields. So is a struct of this folder whose name does not end with `Options`. Bytes with a shape
-//!   beside them are a value, which the codec of the program decodes. An enum whose variants have fields is a
-//!   record with several forms.
+//!   beside them are a value, which the codec of the program decodes. So is a field of the type `Value`; if the
+//!   codec fails there, the error belongs to that record alone.
+//! - An enum whose variants have fields is a record with several forms, which `kind` tells apart. Python and
+//!   Node have a type for each form (`TopicEvent::Gap` is `TopicGap`), and Go has one struct with all fields.
 //! - An enum whose variants have no fields is a choice of **words**, the same in every language.
 //! - `Start` is where to begin: a word, or a word with what it needs.
 //! - An object that is returned many at once has `# Fields`, one method each; languages read a field only
@@ -51,6 +53,10 @@ mod multistore;
 mod pool;
 mod pool_operator;
 mod ring;
+mod ring_channel;
+mod ring_limiter;
+mod ring_pubsub;
+mod ring_state;
 mod serve;
 mod sink;
 mod stream;
@@ -81,6 +87,10 @@ pub use ring::{
     ReadOptions, RegisterOptions, Ring, SetResult, Store, StoreEntry, StoreOptions, WriteOptions,
     connect_ring, join_ring,
 };
+pub use ring_channel::{Announcement, Channel, ChannelEvent, ChannelPeer};
+pub use ring_limiter::{AlsoOptions, Decision, Limiter, LimiterOptions, TakeOptions, WaitOptions, WhenDown};
+pub use ring_pubsub::{PubSub, Sent, SubscribeOptions, Subscription, TopicEvent};
+pub use ring_state::{ApplyOptions, Command, DefineOptions, KeepOptions, Mode};
 pub use serve::{ServeOptions, Serving};
 pub use sink::{NackOptions, Ordering, Sink, SinkOptions, Step};
 pub use stream::{

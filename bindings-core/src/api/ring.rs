@@ -37,7 +37,9 @@ use crate::args::{Needed, Sum, Value};
 /// says who was not there, or why it has refused. *Consistency*: when this returns, the peer is a member and takes calls; it gets the keys that it has to keep
 /// later: see `ready` of its status. *Cost*: a connection to and from each peer.
 pub async fn join_ring(url: String, options: JoinOptions) -> Result<Ring> {
-    ponos::ring::Ring::join_with(&url, options.core()).await.map(Ring)
+    let ring = ponos::ring::Ring::join_with(&url, options.core()).await?;
+    ponos_apps::install(&ring)?;
+    Ok(Ring(ring))
 }
 
 /// Connects to a ring as a client, which holds no data and does not listen. It is no member: nothing moves when it comes or goes.
@@ -544,8 +546,8 @@ impl Store {
     /// Registers handlers for commands on keys of this store, one for each name, until what this returns is closed. Any peer can `execute`
     /// them, in any language, and they run on the peers that keep the key. Register them on all peers: those without are skipped.
     ///
-    /// A handler gets the name as `kind`, the key and the payload of the command, as those of a pool do. What it returns is the result. Nothing else
-    /// of a task exists for a command.
+    /// A handler gets an `Invocation` with the name, the key and the payload, and returns the result. It may also take a `Job`, of which
+    /// nothing else works for a command. For commands with state, see `define`.
     ///
     /// *Errors*: `Invalid` without handlers, or for a bad name; `Closed`. *Cost*: none.
     pub async fn register(self, kinds: Vec<String>, options: RegisterOptions) -> Result<Worker> {

@@ -29,6 +29,11 @@ impl Job {
         Ok(self.0.kind().to_owned())
     }
 
+    /// Returns its kind, under the name that an `Invocation` of a command has for it.
+    pub fn name(&self) -> Result<String> {
+        self.kind()
+    }
+
     /// Returns its payload.
     pub fn payload(&self) -> Result<Value> {
         Ok(Value::copy_from_slice(self.0.payload()))

@@ -9,7 +9,7 @@ use super::{Args, Argument, EXACT, Options, mistyped};
 use crate::items::as_ticket;
 use crate::language::spoken;
 use crate::layout::TICKET;
-use crate::plain::{Misuse, Plain};
+use crate::plain::{Misuse, Object, Plain};
 
 /// How many things are wanted at most.
 #[derive(Clone, Copy, Debug)]
@@ -177,6 +177,29 @@ impl Argument for CallEnd {
         let (number, result) = (args.take("the call")?, args.option("the result")?);
         let failure: Option<String> = args.option("the failure")?;
         Ok(Self(number, failure.map_or(Ok(result), Err)))
+    }
+}
+
+/// Tokens to take from a key of a limiter.
+#[derive(Debug)]
+pub struct Take {
+    pub(crate) limiter: ponos_apps::Limiter,
+    pub(crate) key: String,
+    pub(crate) cost: Option<usize>,
+}
+
+impl Argument for Take {
+    const WANTED: &'static str = "a limiter with a key and an optional cost";
+
+    fn read(name: &str, given: Plain) -> Result<Self> {
+        let Plain::List(parts) = given else { return Err(mistyped(name, Self::WANTED, &given)) };
+        let mut args = Args::new(parts);
+        let limiter = match args.next() {
+            Plain::Object(Object::Limiter(limiter)) => limiter,
+            other => return Err(mistyped(name, Self::WANTED, &other)),
+        };
+        let take = Self { limiter, key: args.take("the key")?, cost: args.option("cost")? };
+        args.end().map(|()| take)
     }
 }
 

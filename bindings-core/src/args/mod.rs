@@ -12,7 +12,7 @@ use ponos::{Bytes, Error, Result};
 use crate::language::{Language, spoken};
 use crate::plain::{Misuse, Plain};
 
-pub use kinds::{Asker, CallEnd, Defaults, Headers, Max, Sum, Tickets, Timestamp};
+pub use kinds::{Asker, CallEnd, Defaults, Headers, Max, Sum, Take, Tickets, Timestamp};
 pub(crate) use txn::condition;
 pub use txn::{Compare, Part};
 pub use word::Word;
@@ -58,6 +58,9 @@ pub(crate) trait Options: Sized {
     /// How many of them, at the end, only Go can give.
     const HIDDEN: usize = 0;
 
+    /// The flags whose name is that of a time in another set. Here the name has no unit.
+    const FLAGS: &'static [&'static str] = &[];
+
     /// Reads them in that order.
     fn read(args: &mut Args) -> Result<Self>;
 }
@@ -68,7 +71,7 @@ pub(crate) struct Args(std::vec::IntoIter<Plain>);
 /// The error for an argument of a wrong type.
 #[must_use]
 pub fn mistyped(name: &str, wanted: &str, given: &Plain) -> Error {
-    let name = spoken().option(name);
+    let name = if wanted == bool::WANTED { spoken().flag(name) } else { spoken().option(name) };
     Error::invalid(format!("{name} must be {wanted}, not {}", given.show())).with_source(Misuse::Type)
 }
 
@@ -97,13 +100,13 @@ impl Args {
     /// Options may come as a list, or as a record for languages that name them by an object, instead of in their order.
     pub(crate) fn options<O: Options>(&mut self) -> Result<O> {
         let hidden = if spoken() == Language::Go { 0 } else { O::HIDDEN };
-        self.name(&O::NAMES[..O::NAMES.len() - hidden])?;
+        self.name(&O::NAMES[..O::NAMES.len() - hidden], O::FLAGS)?;
         O::read(self)
     }
 
     /// What is left is what nobody has asked for, and so nobody knows.
     pub(crate) fn end(mut self) -> Result<()> {
-        self.name(&[])?;
+        self.name(&[], &[])?;
         match self.0.find(|rest| !matches!(rest, Plain::Nil)) {
             None => Ok(()),
             Some(rest) => {
@@ -113,7 +116,7 @@ impl Args {
         }
     }
 
-    fn name(&mut self, names: &[(&str, Option<&str>)]) -> Result<()> {
+    fn name(&mut self, names: &[(&str, Option<&str>)], flags: &[&str]) -> Result<()> {
         let Some(Plain::List(_) | Plain::Record(_)) = self.0.as_slice().first() else { return Ok(()) };
         let fields = match self.next() {
             Plain::List(options) => {
@@ -124,10 +127,15 @@ impl Args {
             _ => return Ok(()),
         };
         let mut list: Vec<Plain> = names.iter().map(|_| Plain::Nil).collect();
+        let is_flag = |name: &str| spoken() == Language::Node && flags.contains(&name);
+        let spelled = |name: &str| if is_flag(name) { spoken().flag(name) } else { spoken().spelled(name) };
         for (name, value) in fields {
-            let Some(at) = names.iter().position(|(known, _)| spoken().calls(known, &name)) else {
+            let is_meant = |known: &str| {
+                if is_flag(known) { spelled(known) == name } else { spoken().calls(known, &name) }
+            };
+            let Some(at) = names.iter().position(|(known, _)| is_meant(known)) else {
                 let name = if spoken() == Language::Go { spoken().option(&name) } else { name };
-                let known: Vec<String> = names.iter().map(|(name, _)| spoken().spelled(name)).collect();
+                let known: Vec<String> = names.iter().map(|(name, _)| spelled(name)).collect();
                 let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
                 let message = format!("unknown option {}; known are {known}", quoted(&name));
                 return Err(Error::invalid(message).with_source(Misuse::Type));

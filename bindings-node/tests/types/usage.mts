@@ -6,6 +6,9 @@ import {
   type Delivery,
   type Entry,
   type Gap,
+  type Invocation,
+  type Job,
+  joinRing,
   json,
   type MapEvent,
   type Merged,
@@ -223,6 +226,27 @@ async function tasks(): Promise<void> {
   if (lines !== 2) throw new Error(`${lines} lines`);
 }
 
+async function rings(): Promise<void> {
+  await using ring = await joinRing("ring://127.0.0.1:0");
+  const store = await ring.store("numbers", { codec: json<number>() });
+  await store.register({
+    own: (call: Invocation<number>) => call.name.length + call.payload,
+    released: (job: Job<number>) => job.attempt,
+    // @ts-expect-error: only tasks have attempts
+    wrong: (call: Invocation<number>) => call.attempt,
+  });
+  if ((await store.execute("own", "k", 1))[0] !== 4) throw new Error("an invocation has no name");
+  await store.define({ look: ({ state }) => is<typeof state, number | undefined>(true) });
+  const news = await ring.pubsub("news", { codec: json<number>() });
+  await using subscription = await news.subscribe("t");
+  await news.publish("t", 1);
+  for await (const event of subscription) {
+    if (event.kind === "message") is<typeof event.payload, number>(true);
+    else is<typeof event.count, number | undefined>(true);
+    break;
+  }
+}
+
 async function errors(): Promise<void> {
   try {
     await open("memry://");
@@ -242,5 +266,6 @@ await counters();
 await events();
 await streams();
 await tasks();
+await rings();
 await errors();
 console.log("used");

@@ -24,7 +24,22 @@ A stream is an ordered log of events: readers each see all of it, the sinks of a
 
 from ._ponos import Delivery, Event, Merged, StreamEvent
 from ._ponos import Handle as _Handle
-from .calls import Job, Multistore, Pool, Ring, Serving, Store, Stream, Task, Txn, Worker
+from .calls import (
+    Channel,
+    Command,
+    Job,
+    Limiter,
+    Multistore,
+    Pool,
+    PubSub,
+    Ring,
+    Serving,
+    Store,
+    Stream,
+    Task,
+    Txn,
+    Worker,
+)
 from .client import Client, Scope, Step
 from .codec import Codec, raw, text
 
@@ -37,6 +52,7 @@ from .feeds import *
 from .functions import connect_ring, join_ring, merge
 from .functions import open as open
 from .handling import cancellation
+from .invocation import Invocation
 from .log import disable_logging, enable_logging
 from .map import Map, Snapshot
 from .options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
@@ -70,3 +86,7 @@ __all__ += ["Connection", "Enqueue", "Enqueued", "Middleware", "TaskFunction", "
 __all__ += ["Durability", "KindOptions", "ScheduleOptions", "TaskOptions", "WorkOptions", "connect_ring"]
 __all__ += ["Attempt", "BulkResult", "KindInfo", "LimitInfo", "Listing", "PoolInfo", "TaskCount", "TaskPage"]
 __all__ += ["Finding", "GroupDetails", "Job", "MapEntry", "MapInfo", "MapPage", "ObjectInfo", "PendingEvent"]
+__all__ += ["Announcement", "Channel", "ChannelAnnounced", "ChannelDown", "ChannelEvent", "ChannelGap"]
+__all__ += ["ChannelLeft", "ChannelMessage", "ChannelPeer", "ChannelReset", "ChannelUp", "ChannelWithdrawn"]
+__all__ += ["Command", "Decision", "Invocation", "Limiter"]
+__all__ += ["PubSub", "Sent", "Subscription", "TopicEvent", "TopicGap", "TopicMessage"]

@@ -14,17 +14,22 @@ from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
 from ._ponos import Delivery, Handle, StreamEvent
 from .codec import Held, known, raw
 from .deprecated import deprecated
-from .encode import Headers, Topics, encode_all, given, packed
+from .encode import Headers, Topics, encode_all, given, packed, with_handles
 from .errors import ClosedError
-from .feeds import Reader, Sink
+from .feeds import Reader, Sink, Subscription
+from .handling import taking
 from .options import KindOptions
 from .record import adopt
 from .records import (
+    Announcement,
     Attempt,
     Backlog,
     Batch,
     BulkResult,
+    ChannelEvent,
+    ChannelPeer,
     Counted,
+    Decision,
     Durability,
     Edited,
     Entry,
@@ -45,6 +50,7 @@ from .records import (
     RingEvent,
     RingStatus,
     ScheduleInfo,
+    Sent,
     ServeCounts,
     SetResult,
     Status,
@@ -59,6 +65,7 @@ from .records import (
     Why,
     WorkerInfo,
     Written,
+    channel_event,
 )
 from .runtime import Handled, Opening, answer, do
 from .starts import Start
@@ -2996,6 +3003,11 @@ class Job(Held[V]):
         return self._ask("job.kind")
 
     @property
+    def name(self) -> str:
+        """Returns its kind, under the name that an `Invocation` of a command has for it."""
+        return self._ask("job.name")
+
+    @property
     def payload(self) -> V:
         """Returns its payload."""
         return (self._ask("job.payload")).decoded()
@@ -3357,6 +3369,282 @@ class Worker(Handled[V]):
         await self.close()
 
 
+class Command(Held[V]):
+    """A call of a command with the state of its key, as a handler of `define` gets it. Its changes are stored when
+    the handler returns, and dropped if it fails.
+    """
+
+    __slots__ = ()
+
+    @property
+    def name(self) -> str:
+        """Returns the name that it was defined under."""
+        return self._ask("command.name")
+
+    @property
+    def key(self) -> str:
+        """Returns its key."""
+        return self._ask("command.key")
+
+    @property
+    def payload(self) -> V:
+        """Returns the payload that the caller has sent."""
+        return (self._ask("command.payload")).decoded()
+
+    @property
+    def now(self) -> float:
+        """Returns the time of the command, to the millisecond. Use it in place of the clock of the machine, which may be
+        behind that of the peer that had the key before. In seconds since 1970.
+        """
+        return self._ask("command.now")
+
+    @property
+    def state(self) -> V | None:
+        """Returns a copy of the state of the key; nothing if the key is absent. Only `keep` and `delete` change the
+        state.
+        """
+        found = self._ask("command.state")
+        return None if found is None else found.decoded()
+
+    @property
+    def ttl(self) -> float | None:
+        """Returns the time until the key expires, if it does. In seconds."""
+        found = self._ask("command.ttl")
+        return None if found is None else found / 1e6
+
+    def keep(self, state: V, *, ttl: float | timedelta | None = None) -> None:
+        """Replaces the state of the key.
+
+        - `ttl`, in seconds: How long the key lives from now. Default: it keeps the time that it has, and a new key
+          does not expire.
+        """
+        self._ask("command.keep", self._encode(state), [ttl])
+
+    def delete(self) -> None:
+        """Removes the key, and its time to live."""
+        self._ask("command.delete")
+
+    def __repr__(self) -> str:
+        return f"<ponos.Command {self.name!r} {self.key!r}>"
+
+
+class Channel(Held[V]):
+    """A named line between the peers of a ring. A message goes to one peer, at most once and in order, and a loss is
+    reported as a gap. An announcement is a small value of one peer that all others know, until the peer withdraws
+    it or leaves the ring.
+    """
+
+    __slots__ = ()
+
+    async def peers(self) -> list[ChannelPeer]:
+        """Returns the peers of the ring, including this one.
+
+        Errors: `ClosedError`.
+        Consistency: as this peer knows the ring.
+        Cost: none.
+        """
+        return [ChannelPeer(*each) for each in await do(self._ask, "channel.peers")]
+
+    async def announcements(self) -> list[Announcement[V]]:
+        """Returns the announcements of all peers, including this one. Those of a dead member stay until the ring has
+        given it up.
+
+        Errors: `TimeoutError` if a new peer does not get them in time; `ClosedError`.
+        Consistency: shows each `announce` and `withdraw` that returned while this peer was live.
+        Cost: none, once this peer has heard from all live ones.
+        """
+        return [Announcement(*each) for each in await do(self._ask, "channel.announcements")]
+
+    async def receive(self) -> list[ChannelEvent[V]]:
+        """Waits for events, and returns all that have arrived. The first ones name the peers and announcements that
+        there are. A call that is cancelled loses none.
+
+        Errors: `ClosedError` when this peer has ended.
+        Consistency: 64 MiB of messages may wait; later ones are counted in a gap.
+        Cost: none.
+        """
+        taken: list[Any] = []
+        while not taken:
+            await do(self._ask, "channel.wait")
+            taken = self._ask("channel.take")
+        return [channel_event(each) for each in taken]
+
+    async def send(self, peer: str, payload: V) -> None:
+        """Sends a message to the peer with this id or address.
+
+        Errors: `NotFoundError` if there is no such peer; `InvalidError` for a payload over "max_value";
+        `TimeoutError`; `ClosedError`.
+        Consistency: at most once, and in order for each sender. The receiver gets a gap in place of lost messages.
+        Cost: no round trip; it waits while 2 MiB are on their way.
+        """
+        await do(self._ask, "channel.send", peer, self._encode(payload))
+
+    async def announce(self, name: str, value: V) -> None:
+        """Announces a small value of this peer under a name, in place of the one before.
+
+        Errors: `InvalidError` for a bad name, or a value over 64 KiB; `LimitedError` if this peer has announced 16
+        MiB; `TimeoutError`: it is announced, and some peer does not know yet; `ClosedError`.
+        Consistency: when this returns, all live peers know it. Others learn it when they join or come back.
+        Cost: a round trip to all peers.
+        """
+        await do(self._ask, "channel.announce", name, self._encode(value))
+
+    async def withdraw(self, name: str) -> None:
+        """Ends an announcement of this peer, if there is one.
+
+        Errors: as `announce`.
+        Consistency: as `announce`.
+        Cost: as `announce`.
+        """
+        await do(self._ask, "channel.withdraw", name)
+
+    @property
+    def name(self) -> str:
+        """The channel's name."""
+        return self._name
+
+    @property
+    def codec(self) -> str:
+        """The name of the channel's codec."""
+        return self._codec.name
+
+    def __repr__(self) -> str:
+        return f"<ponos.Channel {self.name!r}>"
+
+
+class Limiter(Held[Any]):
+    """A rate limiter whose state the peers of a ring keep. Each key has its own tokens, which come back at an even
+    rate. A peer that joins or leaves lets nothing extra through.
+    """
+
+    __slots__ = ()
+
+    def also(self, count: int, per: float | timedelta, *, burst: int | None = None) -> Limiter:
+        """Returns a limiter with one more limit on each key, such as a daily quota beside a rate. A call takes from all
+        limits or from none. This limiter is not changed.
+
+        - `burst`: How many tokens a key can take at once, after a quiet time. Default: the count.
+
+        Errors: `InvalidError` if the count, the period or the burst is zero, or if it has a limit with this period.
+        Cost: none.
+        """
+        return Limiter(self._ask("limiter.also", count, per, [burst]))
+
+    async def peek(self, key: str, *, cost: int | None = None) -> Decision:
+        """Returns whether `take` would be allowed, and takes nothing.
+
+        - `cost`: The number of tokens. Default: 1.
+
+        Errors: as `take`.
+        Cost: a round trip to the first peer that keeps the key.
+        """
+        return Decision._of(await do(self._ask, "limiter.peek", key, [cost]))
+
+    async def take(self, key: str, *, cost: int | None = None) -> Decision:
+        """Takes tokens of a key if it has enough, and returns the decision. A refusal takes nothing.
+
+        - `cost`: The number of tokens. Default: 1.
+
+        Errors: `InvalidError` for a bad key, or a cost above the burst; `QuorumError`, `UnavailableError` or
+        `LimitedError` in an outage, unless `when_down` decides; `ClosedError`.
+        Consistency: as the `mode` of the limiter says.
+        Cost: a round trip to the first peer that keeps the key; none for a leased token.
+        """
+        return Decision._of(await do(self._ask, "limiter.take", key, [cost]))
+
+    async def wait(
+        self, key: str, *, cost: int | None = None, timeout: float | timedelta | None = None
+    ) -> Decision:
+        """Waits until a key has enough tokens, and takes them. It returns a refusal as soon as the `timeout` cannot
+        suffice.
+
+        - `cost`: The number of tokens. Default: 1.
+        - `timeout`, in seconds: How long it may wait. Default: until it has the tokens.
+
+        Errors: as `take`.
+        Consistency: callers that wait are not served in order.
+        Cost: one `take` for each try.
+        """
+        return Decision._of(await do(self._ask, "limiter.wait", key, [cost, timeout]))
+
+    async def refund(self, key: str, *, cost: int | None = None) -> Decision:
+        """Gives tokens back to a key, up to its burst.
+
+        - `cost`: The number of tokens. Default: 1.
+
+        Errors: as `take`.
+        Cost: as `peek`.
+        """
+        return Decision._of(await do(self._ask, "limiter.refund", key, [cost]))
+
+    async def reset(self, key: str) -> None:
+        """Gives a key its whole burst again.
+
+        Errors: as `take`, but an outage is always an error.
+        Cost: as `peek`.
+        """
+        await do(self._ask, "limiter.reset", key)
+
+
+class PubSub(Held[V]):
+    """A namespace of topics on a ring. A message goes only to the peers that have a subscriber for it, and is not
+    stored.
+    """
+
+    __slots__ = ()
+
+    async def publish(self, topic: str, payload: V) -> Sent:
+        """Sends a message to the subscribers of a topic, such as "flights.SFO.late".
+
+        Errors: `InvalidError` for a bad topic, or a payload over "max_value"; `TimeoutError`; `ClosedError`. A dead
+        peer is no error.
+        Consistency: at most once, and in order for each publishing peer.
+        Cost: one copy for each peer with a subscriber, and no round trip.
+        """
+        return Sent(*await do(self._ask, "pubsub.publish", topic, self._encode(payload)))
+
+    def subscribe(
+        self, filter: str, *, group: str | None = None, buffer: int | None = None
+    ) -> Opening[Subscription[V]]:
+        """Subscribes to the topics that a filter matches. In a filter, "*" stands for one word between dots, and ">" at
+        its end for one or more. Use it with `async with` or `async for`, or `await` it.
+
+        - `group`: A queue group: only one of its subscribers gets each message.
+        - `buffer`: How many bytes of messages may wait for this subscriber. Beyond that the oldest are dropped, and a
+          gap counts them. Default: 16 MiB.
+
+        Errors: `InvalidError` for a bad filter, or on a client; `TimeoutError`; `ClosedError`.
+        Consistency: each message that is published after this has returned arrives, or a gap says that it did not.
+        Cost: a round trip to all peers.
+
+            ring = await ponos.join_ring("ring://127.0.0.1:0")
+            news = await ring.pubsub("news", codec=ponos.json)
+            async with news.subscribe("late.*") as late:
+                await news.publish("late.SFO", 25)
+                async for event in late:
+                    assert event.kind == "message" and event.payload == 25
+                    break
+            await ring.leave()
+        """
+        return Opening(self._open(Subscription[V], "pubsub.subscribe", filter, [group, buffer]))
+
+    async def _open(self, kind: Callable[[Any], T], *args: object) -> T:
+        return kind(await do(self._ask, *args))
+
+    @property
+    def name(self) -> str:
+        """The pubsub's name."""
+        return self._name
+
+    @property
+    def codec(self) -> str:
+        """The name of the pubsub's codec."""
+        return self._codec.name
+
+    def __repr__(self) -> str:
+        return f"<ponos.PubSub {self.name!r}>"
+
+
 class Store(Held[V]):
     """Keys and values that the peers of a ring keep together, made by `ring.store`.
 
@@ -3677,8 +3965,8 @@ class Store(Held[V]):
         `async def` handlers run on this event loop, `def` handlers in threads. There, the calls of what a handler is
         given wait for their answers.
 
-        A handler gets the name as `kind`, the key and the payload of the command, as those of a pool do. What it
-        returns is the result. Nothing else of a task exists for a command.
+        A handler gets an `Invocation` with the name, the key and the payload, and returns the result. It may also
+        take a `Job`, of which nothing else works for a command. For commands with state, see `define`.
 
         - `concurrency`: How many commands they run at the same time on this peer. Default: 64.
 
@@ -3732,6 +4020,63 @@ class Store(Held[V]):
                 [answers, level, fanout, timeout],
             )
         ]
+
+    def define(
+        self,
+        handlers: Mapping[str, Callable[[Command[V]], object]],
+        *,
+        mode: Literal["exact", "fast"] | None = None,
+        concurrency: int | None = None,
+    ) -> Opening[Worker[V]]:
+        """Defines commands with state on keys of this store, one for each name, until the worker is closed. Any peer or
+        client can `apply` them, in any language. Define them on all peers. Use it with `async with`, or `await` it.
+
+        Handlers are plain functions or coroutine functions. All run on one thread, so they must not block.
+
+        A handler gets a `Command` and returns the result. The state is the ordinary value of the key, so it is
+        replicated and moves with the key. Commands of one key run one at a time. A handler may be run again for the
+        same call, so it must have no effect besides its state and its result.
+
+        - `mode`: When the state is copied. Give all peers the same. Default: "exact".
+        - `concurrency`: For how many keys the handlers run at the same time on this peer. Default: 64.
+
+        Errors: `InvalidError` without handlers, or for a bad name; `ClosedError`.
+        Cost: none.
+
+            ring = await ponos.join_ring("ring://127.0.0.1:0")
+            sums = await ring.store("sums", codec=ponos.json)
+            async with sums.define({"add": lambda command: command.keep((command.state or 0) + command.payload)}):
+                await sums.apply("add", "ann", 2)
+            assert await sums.get("ann") == 2
+            await ring.leave()
+        """
+        return Opening(
+            self._open(
+                lambda handle: Worker(handle, taking(Command, handlers), self._codec),
+                "store.define",
+                list(handlers),
+                [mode, concurrency],
+            )
+        )
+
+    async def apply(
+        self, name: str, key: str, payload: V, *, timeout: float | timedelta | None = None
+    ) -> V | None:
+        """Runs a command of `define` on the state of a key, and returns its result; nothing if that is empty. The key
+        need not exist.
+
+        - `timeout`, in seconds: How long it may take, 150 s at most. Default: the "timeout" of the ring, 5 s.
+
+        Errors: `InvalidError` for a bad key, or a payload over "max_value"; `NotFoundError` if no peer has defined
+        the command; `ConflictError` if the handler fails, with its message: the state is unchanged then;
+        `LimitedError` if too many commands wait; `QuorumError` if there is no answer in time: it may have been
+        applied; `ClosedError`.
+        Consistency: as the `mode` of the command says.
+        Cost: a round trip to the first peer that keeps the key. "exact" adds an agreement of those peers, which
+        concurrent calls for the key share.
+        """
+        found = await do(self._ask, "store.apply", name, key, self._encode(payload), [timeout])
+        return None if found is None else found.decoded()
 
     async def _open(self, kind: Callable[[Any], T], *args: object) -> T:
         return kind(await do(self._ask, *args))
@@ -4270,6 +4615,92 @@ class Ring(Held[Any]):
         second call does nothing.
         """
         await do(self._ask, "ring.close")
+
+    @overload
+    async def channel(self, name: str, *, codec: None = ...) -> Channel[bytes]: ...
+
+    @overload
+    async def channel(self, name: str, *, codec: Codec[V]) -> Channel[V]: ...
+
+    async def channel(self, name: str, *, codec: Codec[Any] | None = None) -> Channel[Any]:
+        """Opens the channel of this name, for messages between peers and for their announcements. All handles of a peer
+        share one inbox.
+
+        `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
+
+        Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces);
+        `LimitedError` for more than 1,024 channels; `ClosedError`.
+        Cost: none.
+        """
+        codec = known(codec)
+        handle = await do(self._ask, "ring.channel", name, codec.name, [])
+        return Channel(handle if codec is raw else Handle(handle, codec=codec), codec, name)
+
+    async def limiter(
+        self,
+        name: str,
+        count: int,
+        per: float | timedelta,
+        *,
+        burst: int | None = None,
+        mode: Literal["exact", "fast"] | None = None,
+        lease: bool = False,
+        when_down: Literal["fail", "allow", "local"] | None = None,
+        timeout: float | timedelta | None = None,
+    ) -> Limiter:
+        """Opens a rate limiter that gives each key a count of tokens per period. Peers and clients that open the same
+        name share the tokens.
+
+        - `burst`: How many tokens a key can take at once, after a quiet time. Default: the count.
+        - `mode`: When the state of a key is copied. Use "exact" for quotas. Default: "fast".
+        - `lease`: This peer takes tokens of busy keys in advance, and hands them out without a round trip. The total
+          is never exceeded, but a short window may be, by the leased tokens.
+        - `when_down`: The answer during an outage. Default: "fail".
+        - `timeout`, in seconds: How long a decision may take before it counts as an outage. Default: the "timeout" of
+          the ring, 5 s.
+
+        Errors: `InvalidError` for a bad name, or if the count, the period or the burst is zero.
+        Cost: none.
+        """
+        return Limiter(
+            await do(self._ask, "ring.limiter", name, count, per, [burst, mode, lease, when_down, timeout])
+        )
+
+    async def take_all(self, parts: Iterable[tuple[Limiter, str] | tuple[Limiter, str, int]]) -> Decision:
+        """Takes tokens of several keys or limiters, all or nothing. Each part is a limiter, a key and a cost, which is 1
+        if it is left out.
+
+        Errors: `InvalidError` without parts; those of a limiter's `take`.
+        Consistency: after a refusal the other parts are refunded, so concurrent calls may miss those tokens for a
+        moment. They stay taken if this call is cancelled.
+        Cost: that of one `take`, or of two with a refund.
+
+            ring = await ponos.join_ring("ring://127.0.0.1:0")
+            users, site = await ring.limiter("users", 10, per=60), await ring.limiter("site", 1_000, per=1)
+            decision = await ring.take_all([(users, "ann"), (site, "search", 5)])
+            assert decision.allowed
+            await ring.leave()
+        """
+        return Decision._of(await do(self._ask, "ring.take_all", with_handles(parts)))
+
+    @overload
+    async def pubsub(self, name: str, *, codec: None = ...) -> PubSub[bytes]: ...
+
+    @overload
+    async def pubsub(self, name: str, *, codec: Codec[V]) -> PubSub[V]: ...
+
+    async def pubsub(self, name: str, *, codec: Codec[Any] | None = None) -> PubSub[Any]:
+        """Opens publish and subscribe under this name, which is a namespace of topics.
+
+        `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
+
+        Errors: `InvalidError` for a bad name; `TimeoutError` if a new peer does not learn the subscriptions in time;
+        `ClosedError`.
+        Cost: a round trip to all peers, the first time.
+        """
+        codec = known(codec)
+        handle = await do(self._ask, "ring.pubsub", name, codec.name, [])
+        return PubSub(handle if codec is raw else Handle(handle, codec=codec), codec, name)
 
     async def metrics(self) -> str:
         """Returns the metrics of the ring as this peer sees it, and of its own calls, as text for Prometheus.

@@ -27,3 +27,11 @@ def encode_all(encode: Callable[[V], bytes], items: Iterable[V]) -> list[bytes]:
     if isinstance(items, (str, bytes)):
         raise TypeError(f"items are given in a list, not {type(items).__name__}")
     return [encode(item) for item in items]
+
+
+def with_handles(parts: Iterable[Any]) -> list[Any]:
+    """Tuples in which each object is replaced by its handle. The core refuses anything else."""
+    return [
+        [getattr(each, "_handle", each) for each in part] if isinstance(part, (tuple, list)) else part
+        for part in parts
+    ]

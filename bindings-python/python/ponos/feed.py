@@ -28,6 +28,8 @@ class Feed(Generic[T]):
     _wait: ClassVar[str]
     _close: ClassVar[str]
     _ahead: ClassVar[int] = BATCH
+    #: Makes an item of its fields, unless the native half has made it.
+    _read: ClassVar[Any] = None
 
     def __init__(self, handle: Handle[Any]) -> None:
         self._handle, self._buffer, self._turn = handle, deque[T](), asyncio.Lock()
@@ -64,7 +66,7 @@ class Feed(Generic[T]):
                 await do(self._handle._ask, self._wait, max)
         if taken is None:
             raise StopAsyncIteration
-        return taken
+        return taken if self._read is None else [*map(self._read, taken)]
 
 
 class Batches(Generic[T]):

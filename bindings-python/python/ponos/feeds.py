@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, TypeVar
 
 from ._ponos import Delivery, Event, Merged, StreamEvent
 from .feed import Feed
-from .records import NEWS, Deleted, Gap
+from .records import NEWS, Deleted, Gap, TopicEvent, topic_event
 from .runtime import do
 
 if TYPE_CHECKING:
@@ -49,6 +49,27 @@ class Watcher(Feed[MapEvent[V]]):
         self.close()
 
 
+class Subscription(Feed[TopicEvent[V]]):
+    """A subscriber's queue of messages and gaps. A payload that the codec cannot read is an error of that message
+    alone. It ends when it is closed, or its peer has ended.
+
+    Use it with `async for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (a
+    time-out, a cancelled task): the next loop goes on where this one was.
+    """
+
+    __slots__ = ()
+
+    _take, _wait, _close = "subscription.take", "subscription.wait", "subscription.close"
+    _read = staticmethod(topic_event)
+
+    async def close(self) -> None:
+        """Unsubscribes. Unread messages go to the other members of its queue group, or are dropped. A second call does
+        nothing.
+        """
+        self._buffer.clear()
+        await do(self._handle._ask, "subscription.close")
+
+
 class Sink(Feed[Delivery[V] | Gap | Deleted]):
     """A consumer of a group. The consumers of a group share the events of a stream. Acknowledge each event, or give
     it back. Gaps and deletions, as a reader gets them, need no answer.
@@ -82,6 +103,7 @@ class Sink(Feed[Delivery[V] | Gap | Deleted]):
         Errors: `TimeoutError` or `UnavailableError` if the engine cannot be reached; then others get the events after
         about five seconds.
         """
+        self._buffer.clear()
         await do(self._handle._ask, "sink.close")
 
 
@@ -132,4 +154,4 @@ class MergedReader(Feed[Merged[V]]):
         self._buffer.clear()
 
 
-__all__ = ["MapEvent", "MergedReader", "Reader", "Sink", "Watcher"]
+__all__ = ["MapEvent", "MergedReader", "Reader", "Sink", "Subscription", "Watcher"]

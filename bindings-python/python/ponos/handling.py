@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from contextvars import ContextVar, copy_context
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from ._ponos import Handle, Pending
@@ -66,6 +67,16 @@ def cancellation() -> Literal["draining", "cancelled", "deadline", "fenced", "cl
 def cannot_await() -> bool:
     """Whether the caller is a `def` handler, on a thread without an event loop."""
     return _current.get().in_thread and asyncio._get_running_loop() is None
+
+
+def taking(view: Callable[[Any, Any], object], handlers: Mapping[str, Handler]) -> dict[str, Handler]:
+    """Handlers that get another class in place of a job. None of its calls waits, so plain functions need no thread."""
+
+    async def call(handler: Handler, job: Any) -> Any:
+        result = handler(view(job._handle, job._codec))
+        return await result if inspect.isawaitable(result) else result
+
+    return {name: partial(call, each) if callable(each) else each for name, each in handlers.items()}
 
 
 class Handlers(Generic[V]):

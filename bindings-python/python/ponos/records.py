@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeAlias, TypeVar
 
 from .deprecated import Unpackable
 from .encode import Headers
@@ -18,7 +18,26 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "9af20b0d1d053541"
+SCHEMA = "9424f379a766c321"
+
+
+class Announcement(Data, Generic[V]):
+    """A value that a peer has announced."""
+
+    __slots__ = {
+        "_value": "",
+        "name": """The name of the announcement.""",
+        "peer": """The id of the peer.""",
+    }
+    _names = "peer name value"
+
+    def __init__(self, peer: str, name: str, value: Value[V]) -> None:
+        self.peer, self.name, self._value = peer, name, value
+
+    @property
+    def value(self) -> V:
+        """The announced value. It is decoded when it is first asked for."""
+        return self._value.decoded()
 
 
 @dataclass(frozen=True)
@@ -88,6 +107,22 @@ class BulkResult(Data):
 
 
 @dataclass(frozen=True)
+class ChannelPeer(Data):
+    """A peer at the other end of a channel, or this one."""
+
+    id: str
+    """Its id, as events and announcements have it. A peer that is restarted has another one."""
+    address: str
+    """Where it listens."""
+    live: bool
+    """Whether its heartbeats arrive."""
+    member: bool
+    """Whether it is a member of the ring."""
+    here: bool
+    """Whether it is this peer."""
+
+
+@dataclass(frozen=True)
 class Counted(Data, Generic[N]):
     """The result of a change of a counter."""
 
@@ -95,6 +130,33 @@ class Counted(Data, Generic[N]):
     """The revision of the write."""
     value: N
     """The new value of the counter."""
+
+
+@dataclass(frozen=True)
+class Decision(Data):
+    """The answer of a limiter. A refusal is an answer, and no error."""
+
+    allowed: bool
+    """Whether the call may go ahead."""
+    limit: int
+    """The burst of the tightest limit."""
+    remaining: int
+    """How many tokens the key can still take now."""
+    retry_after: float
+    """How long until the same call would be allowed, rounded up to a millisecond; zero if it is allowed. In seconds."""
+    reset_after: float
+    """How long until the key has its whole burst again, rounded up to a millisecond. In seconds."""
+    retry_after_seconds: int
+    """The time to wait in whole seconds, rounded up: the value of the HTTP header Retry-After."""
+    degraded: bool
+    """Whether `when_down` has decided, because the peers that keep the key could not be reached."""
+
+    def __bool__(self) -> bool:
+        return self.allowed
+
+    @classmethod
+    def _of(cls, found: Any) -> Decision:
+        return cls(found[0], found[1], found[2], found[3] / 1e6, found[4] / 1e6, found[5], found[6])
 
 
 @dataclass(frozen=True)
@@ -714,6 +776,18 @@ class ScheduleInfo(Data):
 
 
 @dataclass(frozen=True)
+class Sent(Data):
+    """The result of a publish on a ring."""
+
+    peers: int
+    """To how many peers the message was sent."""
+    silent: int
+    """How many peers have a subscriber for it and are silent."""
+    subscribers: int
+    """How many subscribers it is for."""
+
+
+@dataclass(frozen=True)
 class ServeCounts(Data):
     """How many events are being processed, were done, and failed."""
 
@@ -1018,6 +1092,185 @@ class Written(Data, Generic[V]):
         return None if self._previous is None else self._previous.decoded()
 
 
+class ChannelMessage(Data, Generic[V]):
+    """A message has arrived."""
+
+    kind: ClassVar[Literal["message"]] = "message"
+    __match_args__ = (
+        "peer",
+        "payload",
+    )
+    __slots__ = {
+        "_payload": "",
+        "peer": """The id of the peer.""",
+    }
+    _names = "peer payload"
+
+    def __init__(self, peer: str, payload: Value[V]) -> None:
+        self.peer, self._payload = peer, payload
+
+    @property
+    def payload(self) -> V:
+        """The payload of the message. It is decoded when it is first asked for."""
+        return self._payload.decoded()
+
+
+@dataclass(frozen=True)
+class ChannelGap(Data):
+    """Messages of a peer were lost at this place."""
+
+    kind: ClassVar[Literal["gap"]] = "gap"
+    peer: str
+    """The id of the peer."""
+    count: int | None = None
+    """How many messages were lost; nothing if that is unknown."""
+
+
+class ChannelAnnounced(Data, Generic[V]):
+    """A peer has announced a value, or changed it."""
+
+    kind: ClassVar[Literal["announced"]] = "announced"
+    __match_args__ = (
+        "peer",
+        "name",
+        "value",
+    )
+    __slots__ = {
+        "_value": "",
+        "name": """The name of the announcement.""",
+        "peer": """The id of the peer.""",
+    }
+    _names = "peer name value"
+
+    def __init__(self, peer: str, name: str, value: Value[V]) -> None:
+        self.peer, self.name, self._value = peer, name, value
+
+    @property
+    def value(self) -> V:
+        """The announced value. It is decoded when it is first asked for."""
+        return self._value.decoded()
+
+
+@dataclass(frozen=True)
+class ChannelWithdrawn(Data):
+    """An announcement has ended."""
+
+    kind: ClassVar[Literal["withdrawn"]] = "withdrawn"
+    peer: str
+    """The id of the peer."""
+    name: str
+    """The name of the announcement."""
+
+
+@dataclass(frozen=True)
+class ChannelUp(Data):
+    """A peer is live, for the first time or again."""
+
+    kind: ClassVar[Literal["up"]] = "up"
+    peer: str
+    """The id of the peer."""
+
+
+@dataclass(frozen=True)
+class ChannelDown(Data):
+    """A peer has become silent. It may come back; if it has died, its last messages may be lost."""
+
+    kind: ClassVar[Literal["down"]] = "down"
+    peer: str
+    """The id of the peer."""
+
+
+@dataclass(frozen=True)
+class ChannelLeft(Data):
+    """A peer is gone for good, with its announcements."""
+
+    kind: ClassVar[Literal["left"]] = "left"
+    peer: str
+    """The id of the peer."""
+
+
+@dataclass(frozen=True)
+class ChannelReset(Data):
+    """Events were lost. Forget all peers and announcements: the current ones follow."""
+
+    kind: ClassVar[Literal["reset"]] = "reset"
+
+
+ChannelEvent: TypeAlias = (
+    ChannelMessage[V]
+    | ChannelGap
+    | ChannelAnnounced[V]
+    | ChannelWithdrawn
+    | ChannelUp
+    | ChannelDown
+    | ChannelLeft
+    | ChannelReset
+)
+"""An event of a channel."""
+
+_CHANNEL_EVENTS: dict[str, Callable[..., ChannelEvent[Any]]] = {
+    "message": ChannelMessage,
+    "gap": ChannelGap,
+    "announced": ChannelAnnounced,
+    "withdrawn": ChannelWithdrawn,
+    "up": ChannelUp,
+    "down": ChannelDown,
+    "left": ChannelLeft,
+    "reset": ChannelReset,
+}
+
+
+def channel_event(found: Any) -> ChannelEvent[Any]:
+    """Reads one as the core sends it."""
+    return _CHANNEL_EVENTS[found[0]](*found[1:])
+
+
+class TopicMessage(Data, Generic[V]):
+    """A published message."""
+
+    kind: ClassVar[Literal["message"]] = "message"
+    __match_args__ = (
+        "topic",
+        "payload",
+    )
+    __slots__ = {
+        "_payload": "",
+        "topic": """The topic of the message.""",
+    }
+    _names = "topic payload"
+
+    def __init__(self, topic: str, payload: Value[V]) -> None:
+        self.topic, self._payload = topic, payload
+
+    @property
+    def payload(self) -> V:
+        """The payload of the message. It is decoded when it is first asked for."""
+        return self._payload.decoded()
+
+
+@dataclass(frozen=True)
+class TopicGap(Data):
+    """Messages were lost at this place, or may have been."""
+
+    kind: ClassVar[Literal["gap"]] = "gap"
+    count: int | None = None
+    """How many messages were lost; nothing if that is unknown."""
+
+
+TopicEvent: TypeAlias = TopicMessage[V] | TopicGap
+"""An event of a subscription: a message, or a gap in place of lost ones."""
+
+_TOPIC_EVENTS: dict[str, Callable[..., TopicEvent[Any]]] = {
+    "message": TopicMessage,
+    "gap": TopicGap,
+}
+
+
+def topic_event(found: Any) -> TopicEvent[Any]:
+    """Reads one as the core sends it."""
+    return _TOPIC_EVENTS[found[0]](*found[1:])
+
+
 @dataclass(frozen=True)
 class Message(Generic[V]):
     """An event of a batch or of a step, with options as `Stream.publish` has them."""
@@ -1043,11 +1296,23 @@ class Message(Generic[V]):
 NEWS = (Deleted, Gap)
 
 __all__ = [
+    "Announcement",
     "Attempt",
     "Backlog",
     "Batch",
     "BulkResult",
+    "ChannelAnnounced",
+    "ChannelDown",
+    "ChannelEvent",
+    "ChannelGap",
+    "ChannelLeft",
+    "ChannelMessage",
+    "ChannelPeer",
+    "ChannelReset",
+    "ChannelUp",
+    "ChannelWithdrawn",
     "Counted",
+    "Decision",
     "Deleted",
     "Durability",
     "Edited",
@@ -1074,6 +1339,7 @@ __all__ = [
     "RingEvent",
     "RingStatus",
     "ScheduleInfo",
+    "Sent",
     "ServeCounts",
     "SetResult",
     "Status",
@@ -1083,6 +1349,9 @@ __all__ = [
     "TaskCount",
     "TaskInfo",
     "TaskPage",
+    "TopicEvent",
+    "TopicGap",
+    "TopicMessage",
     "Transfer",
     "TxnDone",
     "Why",

@@ -20,14 +20,17 @@ type call struct {
 
 // functions are those that need no object, and those of this driver.
 var functions = map[string]any{
-	"ConnectRing":    ponos.ConnectRingWith,
-	"JoinRing":       ponos.JoinRingWith,
-	"Merge":          ponos.Merge[[]byte],
-	"NewStep":        ponos.NewStep,
-	"Open":           ponos.OpenWith,
-	"Watch":          watch,
-	"filter key":     ponos.Exactly,
-	"filter prefix":  ponos.Prefix,
+	"ConnectRing":   ponos.ConnectRingWith,
+	"JoinRing":      ponos.JoinRingWith,
+	"Merge":         ponos.Merge[[]byte],
+	"NewStep":       ponos.NewStep,
+	"Open":          ponos.OpenWith,
+	"Watch":         watch,
+	"filter key":    ponos.Exactly,
+	"filter prefix": ponos.Prefix,
+	"part": func(l *ponos.Limiter, key string, cost int) ponos.Take {
+		return ponos.Take{Limiter: l, Key: key, Cost: cost}
+	},
 	"start position": ponos.FromPosition,
 	"start revision": ponos.FromRevision,
 	"start snapshot": ponos.FromSnapshot,

@@ -18,7 +18,7 @@ const objects = new Map();
 const waiting = new Map();
 
 /** What JavaScript has another name for. */
-const others = { contains: "has", len: "size", time_left: "timeLeftMs" };
+const others = { contains: "has", len: "size", time_left: "timeLeftMs", ttl: "ttlMs" };
 const camel = (name) => others[name] ?? name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
 
 const say = (what) => process.stdout.write(`${exact.encode(what)}\n`);

@@ -61,7 +61,7 @@ async def handle(by: str, given: Any) -> Any:
     call = f"{by}/{next(calls)}"
     end = asyncio.get_running_loop().create_future()
     OBJECTS[call], OBJECTS[f"{call}/end"] = given, end
-    say({"called": call, "event": None if isinstance(given, ponos.Job) else given})
+    say({"called": call, "event": given if isinstance(given, ponos.Delivery) else None})
     return await end
 
 

@@ -32,6 +32,8 @@ fn main() -> ExitCode {
 
 /// The files with the public methods of Rust, from `core/src`.
 const RUST_FILES: &[&str] = &[
+    "../../apps/src/limiter/mod",
+    "../../apps/src/pubsub/mod",
     "../../cli/src/dashboard/mod",
     "../../cli/src/exporter",
     "client",
@@ -63,11 +65,14 @@ const RUST_FILES: &[&str] = &[
     "pool/worker/mod",
     "pool/worker/resident",
     "pool/workers",
+    "ring/channel",
     "ring/command",
     "ring/entries",
+    "ring/key_state",
     "ring/metrics",
     "ring/mod",
     "ring/multistore",
+    "ring/stateful",
     "ring/store",
     "step/ack",
     "step/mod",

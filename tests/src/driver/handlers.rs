@@ -1,9 +1,10 @@
 //! What handlers do, whatever their language: a payload or the kind of a task says it.
 //!
 //! An event `fail` fails once, and `hang` is never done with. A task `hold` is kept until a step ends it, `fail` fails once,
-//! and `room` is a resident that knows the last message; any other gives back its payload.
+//! and `room` is a resident that knows the last message; any other gives back its payload. A command with state `hold` is kept too;
+//! any other keeps its payload and returns the state before, but `fail` fails after that.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
@@ -21,6 +22,8 @@ pub(super) struct Handlers {
     /// The tasks that are kept, by their worker.
     held: Mutex<HashMap<String, VecDeque<String>>>,
     holds: Notify,
+    /// The workers whose handlers get commands with state.
+    pub(super) stateful: Mutex<HashSet<String>>,
 }
 
 impl Handlers {
@@ -29,6 +32,11 @@ impl Handlers {
         let mut seen = self.seen.lock().get(group).cloned().unwrap_or_default();
         seen.sort();
         json!({"value": seen})
+    }
+
+    fn hold(&self, worker: &str, job: &str) {
+        self.held.lock().entry(worker.to_owned()).or_default().push_back(job.to_owned());
+        self.holds.notify_waiters();
     }
 
     /// The task of a worker that steps are about, until one ends it.
@@ -48,8 +56,10 @@ impl Session {
     pub(super) async fn handle(self: Arc<Self>, said: Value) {
         let call = said["called"].as_str().unwrap_or_default();
         let (of, _) = call.split_once('/').unwrap_or_default();
+        let is_stateful = self.handlers.stateful.lock().contains(of);
         let end = match self.forms.item(&said["event"], "bytes") {
             Ok(event) => self.see(of, &event),
+            Err(_) if is_stateful => self.swap(of, call).await,
             Err(_) => self.run(of, call).await,
         };
         if let Some(end) = end {
@@ -110,13 +120,25 @@ impl Session {
         match (kind.as_str()?, attempt.as_u64()?) {
             ("fail", 1) => Some(Err("as it was told")),
             ("hold", _) => {
-                self.handlers.held.lock().entry(worker.to_owned()).or_default().push_back(job.to_owned());
-                self.handlers.holds.notify_waiters();
+                self.handlers.hold(worker, job);
                 None
             }
             ("room", _) => self.reside(job).await.or(Some(Err("it was interrupted"))),
             _ => Some(Ok(self.about(job, "job.payload", &Value::Null).await?)),
         }
+    }
+
+    /// How the handler of a command with state ends.
+    async fn swap(&self, worker: &str, command: &str) -> Option<Result<Value, &'static str>> {
+        let name = self.about(command, "command.name", &Value::Null).await?;
+        if name == "hold" {
+            self.handlers.hold(worker, command);
+            return None;
+        }
+        let before = self.about(command, "command.state", &Value::Null).await?;
+        let payload = self.about(command, "command.payload", &Value::Null).await?;
+        self.about(command, "command.keep", &json!({"state": payload})).await?;
+        Some(if name == "fail" { Err("as it was told") } else { Ok(before) })
     }
 
     /// A resident that knows the last message; nothing if it is interrupted.

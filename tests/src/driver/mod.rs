@@ -120,23 +120,34 @@ impl Driver {
         let (on, name) = (on.unwrap_or_default(), result.unwrap_or_default());
         let done = match operation {
             "serving.seen" => Ok(Ok(self.session.handlers.seen(on))),
-            "stream.request" if !name.is_empty() => self.begin(on, args, name).await,
+            "stream.request" | "store.apply" if !name.is_empty() => {
+                self.begin(operation, on, args, name).await
+            }
             "await" => match self.asked.remove(on) {
                 Some(asked) => asked.await.map_err(|error| error.to_string())?,
                 None => Err(format!("was not asked for {on}")),
             },
             _ if operation.ends_with(".next") => self.session.gather(operation, on, args).await,
-            _ if operation.starts_with("job.") => self.session.about_held(operation, on, args).await,
+            _ if operation.starts_with("job.") || operation.starts_with("command.") => {
+                self.session.about_held(operation, on, args).await
+            }
             _ => self.session.ask(operation, on, args, name).await,
         };
         done.map_err(|what| format!("the {} driver {what}", self.language.name()))
     }
 
-    /// Sends a request of a stream, whose reply another step waits for.
-    async fn begin(&mut self, on: &str, args: &Value, name: &str) -> Result<Outcome, String> {
+    /// Begins a call whose answer another step waits for.
+    async fn begin(
+        &mut self,
+        operation: &str,
+        on: &str,
+        args: &Value,
+        name: &str,
+    ) -> Result<Outcome, String> {
         let (session, on, args) = (self.session.clone(), on.to_owned(), args.clone());
+        let operation = operation.to_owned();
         let mut asked: Pin<Box<dyn Future<Output = _> + Send>> =
-            Box::pin(async move { session.ask("stream.request", &on, &args, "").await });
+            Box::pin(async move { session.ask(&operation, &on, &args, "").await });
         // So it is on its way before the next step.
         if let Ok(done) = tokio::time::timeout(Duration::from_millis(1), &mut asked).await {
             asked = Box::pin(async { done });

@@ -90,6 +90,9 @@ impl Session {
         self.forms.check(operation, args)?;
         let codec = self.forms.codec(on, args);
         let mut request = self.forms.call(operation, on, args, name);
+        if operation == "store.define" {
+            self.handlers.stateful.lock().insert(name.to_owned());
+        }
         if !name.is_empty() {
             let scope = if operation == "client.scope" { &args["name"] } else { &Value::Null };
             self.forms.opens(name, codec.clone(), scope);

@@ -1,7 +1,7 @@
 //! What the scenarios know of each operation: it is called by its name, so a new one needs no line in their drivers.
 
 use crate::names::Names;
-use crate::surface::{Field, Operation, Surface};
+use crate::surface::{Field, Operation, Surface, snake};
 use crate::types::{Type, inside};
 
 /// A table of all public operations and of the parts of transactions, `[name, type]` of each argument and option, and of
@@ -18,7 +18,14 @@ pub(crate) fn table(surface: &Surface, names: &Names<'_>) -> String {
         let fields = fields.shown().map(|field| pair(&field.name, &inner(&field.kind)));
         format!("    \"{name}\": [{}]", list(fields))
     });
-    let records: Vec<String> = records.collect();
+    let mut records: Vec<String> = records.collect();
+    for (name, union) in &surface.tagged {
+        for (variant, form) in &union.variants {
+            let fields = form.fields.shown().map(|field| pair(&field.name, &inner(&field.kind)));
+            let fields = list(std::iter::once(pair("kind", "String")).chain(fields));
+            records.push(format!("    \"{name}.{}\": [{fields}]", snake(variant)));
+        }
+    }
     format!(
         "{{\n  \"operations\": {{\n{}\n  }},\n  \"records\": {{\n{}\n  }},\n  \"names\": {{\n{}\n  }}\n}}\n",
         operations.join(",\n"),

@@ -58,6 +58,7 @@ fn about(name: &str, text: &str) -> String {
 fn pascal(name: &str) -> String {
     let word = |word: &str| match word {
         "ca" | "id" | "tls" | "ttl" => word.to_uppercase(),
+        "pubsub" => "PubSub".to_owned(),
         _ => camel(&format!("_{word}")),
     };
     name.split('_').map(word).collect()
@@ -70,7 +71,7 @@ fn written(kind: &Type) -> &str {
             "String" | "File" => "string",
             "EventId" => "EventID",
             "Bytes" => "[]byte",
-            "TaskState" => "TaskState",
+            "Mode" | "TaskState" | "WhenDown" => name,
             "Duration" => "time.Duration",
             "bool" => "bool",
             "f64" => "float64",

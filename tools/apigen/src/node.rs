@@ -116,6 +116,7 @@ fn written(surface: &Surface, kind: &Type) -> String {
             "Message" => "Message<T>",
             "Asker" => "StreamEvent<unknown>",
             "Step" => "Step",
+            "Take" => "Take",
             choice if surface.choices.contains_key(choice) => choice,
             _ => "number",
         }

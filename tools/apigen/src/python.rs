@@ -137,6 +137,7 @@ fn annotation(surface: &Surface, kind: &Type) -> String {
             "Defaults" => "Mapping[str, KindOptions] | None".to_owned(),
             "Message" => "Message[V]".to_owned(),
             "Step" => "Step".to_owned(),
+            "Take" => "tuple[Limiter, str] | tuple[Limiter, str, int]".to_owned(),
             "Asker" => "StreamEvent[Any]".to_owned(),
             choice => literal(surface, choice).unwrap_or_else(|| "int".to_owned()),
         },
@@ -179,6 +180,7 @@ fn sent(name: &str, kind: &Type) -> String {
         },
         Type::Many(inner) if inner.is_time() => format!("list({name})"),
         Type::Many(inner) if inner.is_one("Message") => format!("packed({name}, self._encode)"),
+        Type::Many(inner) if inner.is_one("Take") => format!("with_handles({name})"),
         Type::Many(inner) if inner.is_value() => {
             format!("encode_all(self._encode, {name})")
         }

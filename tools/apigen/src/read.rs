@@ -54,7 +54,10 @@ impl Reader {
                 Item::Enum(item) => {
                     self.documented(&item.attrs, item.ident.span(), &item.ident.to_string());
                     let name = item.ident.to_string();
-                    self.surface.choices.extend(choice(item, &format!("api::{name}")).map(|it| (name, it)));
+                    match choice(item, &format!("api::{name}")) {
+                        Some(choice) => drop(self.surface.choices.insert(name, choice)),
+                        None => drop(self.surface.tagged.insert(name, records::variants(item))),
+                    }
                 }
                 _ => {}
             }
@@ -171,9 +174,10 @@ impl Reader {
             }
             let (name, word) = (&function.sig.ident, &self.surface.objects[at].word);
             let id = alias(&function.attrs).unwrap_or_else(|| format!("{word}.{name}"));
-            if let Some(operation) =
+            if let Some(mut operation) =
                 self.operation(&function.attrs, (&function.sig, &function.block), &id, heading)
             {
+                operation.result = operation.result.replace("Self", &of);
                 let object = &mut self.surface.objects[at];
                 match heading {
                     "# Parts" => object.parts.push(operation),

@@ -155,7 +155,7 @@ pub(crate) fn members(fields: &Fields) -> Members {
 }
 
 /// One of several: each with the word that says which it is.
-fn variants(item: &syn::ItemEnum) -> Union {
+pub(crate) fn variants(item: &syn::ItemEnum) -> Union {
     let variant = |variant: &syn::Variant| {
         let (name, fields) = (variant.ident.to_string(), members(&variant.fields));
         let kind = Some(snake(&name));

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::format::through;
-use crate::surface::{Choice, Field, Member, Object, Operation, Options, Record, Surface, snake};
+use crate::surface::{Choice, Field, Member, Object, Operation, Options, Record, Surface, Union, snake};
 use crate::types::Type;
 
 const HEAD: &str = "//! @generated from `api/` by `make generate`: the operations by name, and their options.
@@ -49,6 +49,7 @@ pub(crate) fn surface(surface: &Surface, root: &Path) -> Result<String, String> 
         parts(&mut out, "condition", object, &object.conditions);
     }
     surface.records.values().filter(|record| !record.path.is_empty()).for_each(|it| record(&mut out, it));
+    surface.tagged.iter().for_each(|(name, union)| tagged(&mut out, name, union));
     for Choice { path, words, .. } in surface.choices.values() {
         let each = words.iter().map(|(word, _)| format!("({:?}, Self::{word}),", snake(word)));
         let _ = writeln!(
@@ -122,6 +123,22 @@ fn record(out: &mut String, record: &Record) {
     out.push_str("])\n}\n}\n");
 }
 
+/// A record with several forms, as it crosses: the word of its form, and the fields of that.
+fn tagged(out: &mut String, name: &str, union: &Union) {
+    let _ = writeln!(
+        out,
+        "\nimpl From<api::{name}> for Plain {{\nfn from(of: api::{name}) -> Self {{\nSelf::List(match of {{"
+    );
+    for (variant, form) in &union.variants {
+        let names: Vec<&str> = form.fields.0.iter().map(|field| field.name.as_str()).collect();
+        let pattern = if names.is_empty() { String::new() } else { format!("{{ {} }}", names.join(", ")) };
+        let fields: String = names.iter().map(|name| format!(", {name}.into()")).collect();
+        let _ =
+            writeln!(out, "api::{name}::{variant} {pattern} => vec![{:?}.into(){fields}],", snake(variant));
+    }
+    out.push_str("})\n}\n}\n");
+}
+
 /// What reads one of several parts by its name.
 fn parts(out: &mut String, what: &str, object: &Object, parts: &[Operation]) {
     let Some(first) = parts.first() else { return };
@@ -184,6 +201,13 @@ fn options(out: &mut String, name: &str, options: &Options, surface: &Surface) {
     let _ = writeln!(out, "\nimpl Options for api::{name} {{");
     if !options.hidden.is_empty() {
         let _ = writeln!(out, "const HIDDEN: usize = {};", options.hidden.len());
+    }
+    let times = || surface.options.values().flat_map(|set| &set.fields).filter(|field| field.kind.is_time());
+    let flags = surface.each(&options.fields).into_iter().filter(|field| field.kind.is_one("bool"));
+    let flags: Vec<_> =
+        flags.map(|flag| &flag.name).filter(|flag| times().any(|time| time.name == **flag)).collect();
+    if !flags.is_empty() {
+        let _ = writeln!(out, "const FLAGS: &'static [&'static str] = &{flags:?};");
     }
     out.push_str("const NAMES: &'static [(&'static str, Option<&'static str>)] = &[\n");
     for Field { name: field, kind, .. } in surface.each(&options.fields).into_iter().chain(&options.hidden) {

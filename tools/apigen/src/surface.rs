@@ -5,6 +5,9 @@ use std::collections::BTreeMap;
 use crate::layout::Layout;
 use crate::types::Type;
 
+/// The objects that have no codec and call no handlers.
+pub(crate) const UNCODED: &[&str] = &["Limiter", "Ring"];
+
 /// All of it.
 #[derive(Debug, Default)]
 pub(crate) struct Surface {
@@ -15,6 +18,8 @@ pub(crate) struct Surface {
     pub(crate) records: BTreeMap<String, Record>,
     pub(crate) choices: BTreeMap<String, Choice>,
     pub(crate) unions: BTreeMap<String, Union>,
+    /// The records with several forms that cross as a list: the word of the form, and then its fields.
+    pub(crate) tagged: BTreeMap<String, Union>,
     /// What readers and sinks give in turn: the words that say which it is, in the order of their numbers.
     pub(crate) items: Choice,
     /// An item of several streams: it has one of those among its fields, so languages make it as they make them.
@@ -33,6 +38,12 @@ pub(crate) struct Union {
 }
 
 impl Union {
+    /// Its forms, each with the name of its type in a language that has one for each: `TopicEvent::Gap` is `TopicGap`.
+    pub(crate) fn forms(&self, name: &str) -> Vec<(String, &Record)> {
+        let prefix = name.trim_end_matches("Event");
+        self.variants.iter().map(|(variant, form)| (format!("{prefix}{variant}"), form)).collect()
+    }
+
     /// The fields that any of them has, each once.
     pub(crate) fn fields(&self) -> Members {
         let mut all: Vec<Member> = Vec::new();
@@ -75,6 +86,16 @@ impl Members {
     /// Those that languages have: what only says how to read another is none by itself.
     pub(crate) fn shown(&self) -> impl Iterator<Item = &Member> {
         self.0.iter().filter(|member| !member.name.ends_with("_shape"))
+    }
+
+    /// Whether a codec reads this field.
+    pub(crate) fn is_value(&self, member: &Member) -> bool {
+        member.kind == "Value" || self.shape_of(member).is_some()
+    }
+
+    /// Whether a codec reads one of them.
+    pub(crate) fn has_value(&self) -> bool {
+        self.0.iter().any(|member| self.is_value(member))
     }
 
     /// The field that says how the bytes of this one are read: it is a value of the program then.
@@ -150,6 +171,14 @@ impl Object {
         self.operations.iter().any(|operation| operation.function == function)
     }
 
+    /// Whether this operation removes what it has waited for. An event loop does that in two calls, `wait` and `take`, because it drops
+    /// the answer of a cancelled call.
+    pub(crate) fn waits_then_takes(&self, operation: &Operation) -> bool {
+        let is_its_take =
+            |take: &Operation| take.function == "take" && !take.public && take.result == operation.result;
+        operation.waits && self.operations.iter().any(is_its_take)
+    }
+
     /// The operation that ends it at the end of a block: the graceful one, if it has two.
     pub(crate) fn ending(&self) -> &'static str {
         if self.has("quit") { "quit" } else { "close" }
@@ -215,6 +244,11 @@ impl Operation {
         self.arguments.iter().any(|(name, _)| name == "payloads")
     }
 
+    /// Whether it starts handlers that get a `Command` in place of a `Job`.
+    pub(crate) fn defines_commands(&self) -> bool {
+        self.arguments.iter().any(|(name, _)| name == "commands")
+    }
+
     /// Whether it opens something by name, whose values a codec makes.
     pub(crate) fn opens(&self) -> bool {
         self.arguments.iter().any(|(name, _)| name == "codec")
@@ -231,7 +265,8 @@ impl Surface {
             let fields = options.fields.iter().map(|field| format!("{} {:?}", field.name, field.kind));
             format!("{name} {:?}", fields.collect::<Vec<_>>())
         });
-        let records = self.records.iter().map(|(name, record)| {
+        let records = self.records.iter().map(|(name, record)| (name.clone(), record)).chain(self.forms());
+        let records = records.map(|(name, record)| {
             let fields = record.fields.0.iter().map(|field| format!("{} {}", field.name, field.kind));
             format!("{name} {:?}", fields.collect::<Vec<_>>())
         });
@@ -242,6 +277,11 @@ impl Surface {
         // FNV-1a: the same everywhere and for ever.
         let add = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
         format!("{:016x}", text.join("\n").bytes().fold(0xcbf2_9ce4_8422_2325, add))
+    }
+
+    /// The forms of all tagged records.
+    pub(crate) fn forms(&self) -> impl Iterator<Item = (String, &Record)> {
+        self.tagged.iter().flat_map(|(name, union)| union.forms(name))
     }
 
     /// An object of the description.

@@ -21,23 +21,42 @@ The calls are those of `ponos`, without `await`; a client may be shared between 
 What both have in common, such as codecs, errors and `ponos.Message`, is in `ponos` alone.
 """
 
+from ..calls import Command
 from ..map import Snapshot
-from .calls import Job, Multistore, Pool, Ring, Serving, Store, Stream, Task, Txn, Worker
+from .calls import (
+    Channel,
+    Job,
+    Limiter,
+    Multistore,
+    Pool,
+    PubSub,
+    Ring,
+    Serving,
+    Store,
+    Stream,
+    Task,
+    Txn,
+    Worker,
+)
 from .client import Client, Scope, Step
 from .delivery import Delivery
-from .feeds import MergedReader, Reader, Sink, Watcher
+from .feeds import MergedReader, Reader, Sink, Subscription, Watcher
 from .functions import connect_ring, join_ring, merge
 from .functions import open as open
 from .map import Map
 
 __all__ = [
+    "Channel",
     "Client",
+    "Command",
     "Delivery",
     "Job",
+    "Limiter",
     "Map",
     "MergedReader",
     "Multistore",
     "Pool",
+    "PubSub",
     "Reader",
     "Ring",
     "Scope",
@@ -47,6 +66,7 @@ __all__ = [
     "Step",
     "Store",
     "Stream",
+    "Subscription",
     "Task",
     "Txn",
     "Watcher",

@@ -26,6 +26,8 @@ class Feed(Generic[T]):
     _wait: ClassVar[str]
     _close: ClassVar[str]
     _ahead: ClassVar[int] = BATCH
+    #: Makes an item of its fields, unless the native half has made it.
+    _read: ClassVar[Any] = None
 
     def __init__(self, handle: Handle[Any]) -> None:
         self._handle, self._buffer, self._turn = handle, deque[T](), threading.Lock()
@@ -62,7 +64,7 @@ class Feed(Generic[T]):
                 do(self._handle._ask, self._wait, max)
         if taken is None:
             raise StopIteration
-        return taken
+        return taken if self._read is None else [*map(self._read, taken)]
 
 
 class Batches(Generic[T]):

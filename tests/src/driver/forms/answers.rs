@@ -66,6 +66,11 @@ impl Forms {
             }
             _ => {}
         }
+        let word = given.get(0).or_else(|| self.field(given, "kind")).and_then(Value::as_str);
+        let form = format!("{kind}.{}", word.unwrap_or_default());
+        if self.table["records"].get(&form).is_some() {
+            return self.fields(&form, given, codec);
+        }
         match (kind.rsplit("::").next().unwrap_or_default(), given) {
             (_, Value::Null) => Ok(Value::Null),
             // What Go has for none.
@@ -82,7 +87,7 @@ impl Forms {
             ("(Bytes,Shape)", _) if self.language == Language::Go => Ok(self.entry(given, codec)),
             ("Bytes" | "Value" | "(Bytes,Shape)", _) => Ok(self.read_value(given, None, codec)),
             ("(Key,Entry)", Value::Array(pair)) => Ok(json!([pair[0], self.entry(&pair[1], codec)])),
-            ("Moment" | "Deadline", _) => Ok(self.moment(given)),
+            ("Moment" | "Deadline" | "Timestamp", _) => Ok(self.moment(given)),
             ("Position", Value::String(_)) => Ok(given.clone()),
             ("Position", _) => {
                 let parts = self.fields(kind, given, codec)?;

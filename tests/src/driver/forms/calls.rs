@@ -34,8 +34,8 @@ impl Forms {
             let handler = json!({"handler": name});
             match &*operation {
                 "stream.serve" => given.insert(1, handler),
-                "pool.work" | "store.register" => {
-                    let kinds = args["kinds"].as_array().into_iter().flatten().filter_map(Value::as_str);
+                "pool.work" | "store.register" | "store.define" => {
+                    let kinds = given[0].as_array().into_iter().flatten().filter_map(Value::as_str);
                     given[0] = kinds.map(|kind| (kind.to_owned(), handler.clone())).collect();
                 }
                 _ => {}
@@ -147,7 +147,7 @@ impl Forms {
             {
                 super::go::options(given)
             }
-            _ => given.map(|(name, _, given)| (self.name(name), given)).collect(),
+            _ => given.map(|(name, kind, given)| (self.name(name, kind), given)).collect(),
         }
     }
 
@@ -170,6 +170,9 @@ impl Forms {
             }
             "Compare" | "Part" => self.part(kind, given, with),
             "Message" => self.message(given, with),
+            "Take" if self.language == Language::Go => {
+                json!({"do": "part", "args": [given[0], given[1], given[2]]})
+            }
             "Filter" => self.filter(given),
             "Headers" => self.headers(given),
             "Defaults" => self.defaults(given, with),
@@ -206,7 +209,7 @@ impl Forms {
             let given = found(name, kind, given)?;
             let read = self.read(kind, given, with);
             let is_header = kind == "Headers" && self.language == Language::Go;
-            Some((self.name(name), if is_header { super::go::headers(&read) } else { read }))
+            Some((self.name(name, kind), if is_header { super::go::headers(&read) } else { read }))
         });
         fields.collect()
     }
@@ -260,10 +263,11 @@ impl Forms {
     }
 
     /// What an option is called; Go's JSON finds a field by its letters.
-    fn name(&self, name: &str) -> String {
+    fn name(&self, name: &str, kind: &str) -> String {
         match self.language {
             Language::Rust => name.to_owned(),
             Language::Python => Named::Python.option(name),
+            Language::Node if kind == "bool" => Named::Node.flag(&Named::Node.spelled(name)),
             Language::Node => Named::Node.spelled(name),
             Language::Go => name.replace('_', ""),
         }

@@ -27,6 +27,8 @@ pub(super) fn call(operation: &str, on: &Value, mut args: Vec<Value>) -> Value {
 fn method(operation: &str) -> String {
     match operation.rsplit('.').next().unwrap_or_default() {
         "id" => "ID".to_owned(),
+        "ttl" => "TTL".to_owned(),
+        "pubsub" => "PubSub".to_owned(),
         "ended" => "Wait".to_owned(),
         "get" if operation == "map.get" => "Entry".to_owned(),
         name => {

@@ -5,12 +5,12 @@ use std::process::Command;
 
 use super::kinds::kinds;
 use super::objects::objects;
-use super::records::typed;
+use super::records::{is_coded, typed};
 use super::{Go, WIDTH, middleware, options, pascal, written};
 use crate::composites;
 use crate::docs::{ACK, camel, paragraphs, wrapped};
 use crate::format::through;
-use crate::surface::{Object, Operation, Surface};
+use crate::surface::{Object, Operation, Surface, UNCODED};
 use crate::types::{Type, inside};
 
 const HEAD: &str = r#"// Code generated from bindings-core/src/api by make generate; DO NOT EDIT.
@@ -45,7 +45,14 @@ const RECEIVERS: &[(&str, &str, &str)] = &[
     ("Ring", "r *Ring", "r.handle"),
     ("Store", "s *Store[T]", "s.handle"),
     ("Multistore", "m *Multistore[T]", "m.handle"),
+    ("Command", "c *Command[T]", "c.handle"),
+    ("Channel", "c *Channel[T]", "c.handle"),
+    ("Limiter", "l *Limiter", "l.handle"),
+    ("PubSub", "p *PubSub[T]", "p.handle"),
 ];
+
+/// Reads of a key, which may have the zero value: a second result says whether it is there.
+const LOOKUPS: &[&str] = &["command.state", "store.get"];
 
 /// Calls that Go has in a form of its own: iterators, what waits for goroutines, what keeps something alive.
 const BY_HAND: &[&str] = &[
@@ -136,7 +143,7 @@ pub(crate) fn calls(surface: &Surface) -> Result<String, String> {
         if object.has_pages() {
             out.push_str(&ALL.replace("RECEIVER", receiver).replace("SELF", &receiver[..1]));
         }
-        if object.has("receive") {
+        if object.has("message") {
             out.push_str(MESSAGES);
         }
         for composite in composites::of(object) {
@@ -184,8 +191,8 @@ fn method(
         );
         return Ok(());
     }
-    if ["Reader", "Sink"].contains(&result.as_str()) {
-        return feed(out, surface, operation, &docs);
+    if ["Reader", "Sink", "Subscription"].contains(&result.as_str()) {
+        return feed(out, surface, operation, receiver, &docs);
     }
     if result == "Worker" {
         return handled(out, surface, operation, receiver);
@@ -230,8 +237,7 @@ fn method(
 fn ending(operation: &Operation, call: &str, zero: &str, decoded: &str) -> String {
     match operation.result.as_str() {
         "Option<Entry>" => format!("entry, err := {call}\nreturn entry, entry.Revision > 0, err\n"),
-        // A key may have the zero value.
-        "Option<Value>" if operation.id == "store.get" => format!(
+        "Option<Value>" if LOOKUPS.contains(&&*operation.id) => format!(
             "reply, err := {call}\nif err != nil || reply == nil {{\nreturn {zero}, err\n}}\n\
              value, err := {decoded}\nreturn value, true, err\n"
         ),
@@ -333,6 +339,13 @@ impl Given {
                 return self.encoded(name, &encode, zero);
             }
             "String" if matches!(kind, Type::Many(_)) => ("[]string".to_owned(), format!("listed({name})")),
+            "Take" => {
+                let _ = writeln!(
+                    self.body,
+                    "defer runtime.KeepAlive({name}) // the core knows the limiters by number only"
+                );
+                ("...Take".to_owned(), format!("packTakes({name})"))
+            }
             "Start" => ("Choice".to_owned(), format!("chosen({name})")),
             "Timestamp" => ("time.Time".to_owned(), format!("{name}.UnixMilli()")),
             "EventId" | "TaskState" => (written(kind).to_owned(), format!("string({name})")),
@@ -386,18 +399,25 @@ impl Given {
 }
 
 /// What opens something that gives items one after the other.
-fn feed(out: &mut String, surface: &Surface, operation: &Operation, docs: &str) -> Result<(), String> {
+fn feed(
+    out: &mut String,
+    surface: &Surface,
+    operation: &Operation,
+    receiver: &str,
+    docs: &str,
+) -> Result<(), String> {
+    let on = &receiver[..1];
     let Operation { function, id, result, arguments, .. } = operation;
     let mut given = Given::default();
     arguments.iter().for_each(|(name, kind)| given.argument(&camel(name), kind, "", ""));
-    let called = given.sends.first().cloned().unwrap_or_else(|| "s.name()".to_owned());
+    let called = given.sends.first().cloned().unwrap_or_else(|| format!("{on}.name()"));
     given.options(surface, operation)?;
     let (name, takes, sends) = (pascal(function), given.takes.join(", "), given.sends.join(", "));
     let _ = writeln!(
         out,
-        "\n{docs}func (s *Stream[T]) {name}(ctx context.Context, {takes}) (*{result}[T], error) {{\n\
-         read := func(a *answer) *{result}[T] {{ return &{result}[T]{{coded[T]{{newHandle(a.handle(), {called}), s.codec}}}} }}\n\
-         return do(ctx, s.handle, {id:?}, read, {sends})\n}}"
+        "\n{docs}func ({receiver}) {name}(ctx context.Context, {takes}) (*{result}[T], error) {{\n\
+         read := func(a *answer) *{result}[T] {{ return &{result}[T]{{coded[T]{{newHandle(a.handle(), {called}), {on}.codec}}}} }}\n\
+         return do(ctx, {on}.handle, {id:?}, read, {sends})\n}}"
     );
     Ok(())
 }
@@ -412,12 +432,17 @@ fn handled(out: &mut String, surface: &Surface, operation: &Operation, receiver:
     let mut given = Given::default();
     given.options(surface, operation)?;
     let (name, on, takes) = (pascal(function), &receiver[..1], given.takes.join(", "));
+    let (handler, handlers) = match operation.defines_commands() {
+        true => ("CommandHandler", "takingCommands(handlers)".to_owned()),
+        false => ("TaskHandler", format!("{on}.handleThrough(handlers)")),
+    };
+    let sends = given.sends.join(", ");
     let (about, rest) = docs.split_once("\n\n*Errors*").unwrap_or((docs, ""));
     let docs = documentation(&name, &format!("{about}\n\n{HANDLERS}\n\n*Errors*{rest}"));
     let _ = writeln!(
         out,
-        "\n{docs}func ({receiver}) {name}(ctx context.Context, handlers map[string]TaskHandler[T], {takes}) (*Worker, error) {{\n\
-         return {on}.work(ctx, {id:?}, {on}.handleThrough(handlers), named(options))\n}}"
+        "\n{docs}func ({receiver}) {name}(ctx context.Context, handlers map[string]{handler}[T], {takes}) (*Worker, error) {{\n\
+         return {on}.work(ctx, {id:?}, {handlers}, {sends})\n}}"
     );
     Ok(())
 }
@@ -459,7 +484,8 @@ pub(super) fn documentation(name: &str, text: &str) -> String {
 pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String, String, String)> {
     let result = operation.result.as_str();
     // What is read here needs no error, unless a codec reads it or a name may be none.
-    let fails = operation.waits || ["Value", "Option<Value>", "Task"].contains(&result);
+    let fails =
+        operation.waits || ["Value", "Option<Value>", "Task"].contains(&result) || UNCODED.contains(&result);
     let form = |returned: &str, read: &str, zero: &str| {
         let returned = if fails { format!("({returned}, error)") } else { returned.to_owned() };
         Some((returned, read.to_owned(), zero.to_owned()))
@@ -475,10 +501,18 @@ pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String
         "i64" | "Sum" => form("int64", "number[int64]", "0"),
         "String" => form("string", "(*answer).text", "\"\""),
         "Duration" => form("time.Duration", "(*answer).duration", "0"),
-        "Option<Value>" if operation.id == "store.get" => form("T, bool", "readReply", "*new(T), false"),
+        "Option<Value>" if LOOKUPS.contains(&&*operation.id) => {
+            form("T, bool", "readReply", "*new(T), false")
+        }
         "Value" | "Option<Value>" => form("T", "readReply", "*new(T)"),
         "Option<Duration>" => {
             Some(("(time.Duration, bool)".to_owned(), "maybe((*answer).duration)".to_owned(), String::new()))
+        }
+        "Timestamp" => form("time.Time", "(*answer).time", "time.Time{}"),
+        object if UNCODED.contains(&object) => {
+            let read =
+                format!("func(a *answer) *{object} {{ return &{object}{{newHandle(a.handle(), \"\")}} }}");
+            form(&format!("*{object}"), &read, "nil")
         }
         "Headers" => form("[]HeaderField", "all(readHeader)", "nil"),
         "Vec<Option<Value>>" => form("[]*T", "all(readReply)", "nil"),
@@ -494,6 +528,10 @@ pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String
         }
         _ => match (inside(result, "Option"), inside(result, "Vec")) {
             (Some(of), _) => form(&format!("*{of}"), &format!("maybe(read{of})"), "nil"),
+            (_, Some(of)) if is_coded(surface, of) => {
+                let id = &operation.id;
+                form(&format!("[]{of}[T]"), &format!("all({}.of({id:?}).read{of})", &id[..1]), "nil")
+            }
             (_, Some(of)) => form(&format!("[]{of}"), &format!("all(read{of})"), "nil"),
             _ => None,
         },

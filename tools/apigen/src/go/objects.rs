@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use super::calls::documentation;
-use crate::surface::{Object, Operation, Surface};
+use crate::surface::{Object, Operation, Surface, UNCODED};
 
 /// What gives items one after the other: what it gives, and how the end of its loops is told.
 struct Feed {
@@ -34,6 +34,12 @@ const FEEDS: &[Feed] = &[
         close: "",
         read: "delivery := readDelivery(a, s.of(\"sink.next\"))\ndelivery.from = s.handle\nreturn delivery",
     },
+    Feed {
+        object: "Subscription",
+        item: "TopicEvent[T]",
+        close: "The error is always nil.",
+        read: "return s.of(\"subscription.next\").readTopicEvent(a)",
+    },
 ];
 
 /// Objects whose type has more than a handle and a codec, and is written by hand.
@@ -52,6 +58,12 @@ nothing: the next loop goes on behind the last item that was yielded.
 Errors: [ErrInvalid] with an event whose payload the codec cannot read: the loop goes on if it is not left; [ErrInternal], [ErrInvalid] \
 without an event if the engine holds what is not ours: the loop ends. Cost: no round trip for new events.";
 
+/// The same for items that are not of a stream.
+const RECORD_LOOPS: &str = "yields each event as it comes. It ends when this is closed or its peer has ended; or, with an error that \
+[errors.Is] the context's, when ctx is done. Leaving the loop loses nothing: the next loop goes on behind the last event that was yielded.
+
+Errors: [ErrInvalid] with an event whose payload the codec cannot read: the loop goes on if it is not left.";
+
 /// How it takes many at once.
 const BATCHES: &str = "is as Events, and yields all that is at hand at once, at most max: the fast way for many. A batch is never empty, \
 and the caller's: all of it counts as given. What the codec says is in the items' Err.
@@ -69,7 +81,7 @@ pub(super) fn objects(out: &mut String, surface: &Surface) -> Result<(), String>
         }
         if let Some((Some(by), opening)) = opening {
             opener(out, &mut openers, object, (by, opening));
-            options.insert(option(opening));
+            options.extend(opening.options.is_some().then(|| option(opening)));
         }
     }
     let options = options.into_iter().collect::<Vec<_>>().join("\n");
@@ -81,7 +93,7 @@ pub(super) fn objects(out: &mut String, surface: &Surface) -> Result<(), String>
     surface.functions.iter().filter(|it| it.public).for_each(|operation| begin(out, operation));
     merge(out, surface)?;
     FEEDS.iter().try_for_each(|feed| {
-        self::feed(out, surface.object(feed.object)?, feed);
+        self::feed(out, surface, surface.object(feed.object)?, feed);
         Ok(())
     })
 }
@@ -102,7 +114,7 @@ fn structure(out: &mut String, object: &Object, opening: Option<(Option<&Object>
     }
     let docs = documentation(&format!("{name} is"), &docs);
     let _ = match name.as_str() {
-        "Ring" => writeln!(out, "\n{docs}type {name} struct{{ *handle }}"),
+        name if UNCODED.contains(&name) => writeln!(out, "\n{docs}type {name} struct{{ *handle }}"),
         name if HANDLED.contains(&name) => writeln!(out, "\n{docs}type {name} struct{{ *handling }}"),
         _ => writeln!(out, "\n{docs}type {name}[T any] struct{{ coded[T] }}"),
     };
@@ -116,7 +128,7 @@ fn structure(out: &mut String, object: &Object, opening: Option<(Option<&Object>
 
 /// The type of the options of an operation.
 fn option(operation: &Operation) -> String {
-    operation.options.as_deref().unwrap_or_default().trim_end_matches('s').to_owned()
+    operation.options.as_deref().unwrap_or("CodecOptions").trim_end_matches('s').to_owned()
 }
 
 /// What opens an object by name, and what the object says of that.
@@ -217,15 +229,19 @@ fn merge(out: &mut String, surface: &Surface) -> Result<(), String> {
     Ok(())
 }
 
-fn feed(out: &mut String, object: &Object, Feed { item, close, read, .. }: &Feed) {
+fn feed(out: &mut String, surface: &Surface, object: &Object, Feed { item, close, read, .. }: &Feed) {
     let (name, word) = (&object.name, &object.word);
     let on = &word[..1];
     let receiver = format!("{on} *{name}[T]");
+    let (loops, batches, items) = match surface.tagged.contains_key(item.trim_end_matches("[T]")) {
+        true => (RECORD_LOOPS, "batches", format!("all({on}.item)")),
+        false => (LOOPS, "feed", format!("{on}.item")),
+    };
     let _ = writeln!(
         out,
         "\n{}func ({receiver}) Events(ctx context.Context) iter.Seq2[{item}, error] {{\nreturn each({on}.Batches(ctx, 1))\n}}\n\n\
          func ({receiver}) item(a *answer) {item} {{\n{read}\n}}",
-        documentation("Events", LOOPS)
+        documentation("Events", loops)
     );
     for Operation { function, id, arguments, docs, public, .. } in &object.operations {
         let untold = arguments.iter().any(|(name, _)| name == "untold");
@@ -233,7 +249,7 @@ fn feed(out: &mut String, object: &Object, Feed { item, close, read, .. }: &Feed
             let _ = writeln!(
                 out,
                 "\n{}func ({receiver}) Batches(ctx context.Context, max int) iter.Seq2[[]{item}, error] {{\n\
-                 return feed(ctx, {on}.handle, {id:?}, max, {on}.item)\n}}",
+                 return {batches}(ctx, {on}.handle, {id:?}, max, {items})\n}}",
                 documentation("Batches", BATCHES)
             );
         } else if untold {

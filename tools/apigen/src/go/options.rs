@@ -67,6 +67,14 @@ pub(crate) const STRUCTS: &[&str] = &[
     "RedriveOptions",
     "ScanOptions",
     "WhyOptions",
+    "DefineOptions",
+    "ApplyOptions",
+    "KeepOptions",
+    "LimiterOptions",
+    "AlsoOptions",
+    "TakeOptions",
+    "WaitOptions",
+    "SubscribeOptions",
 ];
 
 /// Types whose name is another than that of their set.
@@ -361,7 +369,9 @@ fn structure(out: &mut String, name: &str, docs: &str, has: &str, fields: &[&Fie
             _ if kind.is_one("Timestamp") => {
                 ("time.Time", format!("unless(o.{field}.UnixMilli(), time.Time{{}}.UnixMilli())"))
             }
-            word @ ("TaskState" | "EventID") => (word, format!("unless(string(o.{field}), \"\")")),
+            word @ ("EventID" | "Mode" | "TaskState" | "WhenDown") => {
+                (word, format!("unless(string(o.{field}), \"\")"))
+            }
             // Zero takes these from a group.
             "int" if name == "max_deliver" => ("*int", format!("pointee(o.{field})")),
             "string" if name == "dead_letter" => ("*string", format!("pointee(o.{field})")),

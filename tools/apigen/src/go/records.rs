@@ -48,6 +48,7 @@ const CHOICES: &[(&str, &str, &str, bool)] = &[
     ("ClientStatus", "ClientStatus", "Client", false),
     ("ErrorKind", "ErrorKind", "Err", false),
     ("EventKind", "EventKind", "Event", true),
+    ("Mode", "Mode", "Mode", false),
     ("Moves", "Moves", "Moves", false),
     ("ObjectKind", "ObjectKind", "Object", false),
     ("Ordering", "Order", "Order", false),
@@ -62,6 +63,7 @@ const CHOICES: &[(&str, &str, &str, bool)] = &[
     ("TaskState", "TaskState", "Task", false),
     ("WaitCause", "WaitCause", "Cause", false),
     ("WhenBehind", "Behind", "Behind", false),
+    ("WhenDown", "WhenDown", "Down", false),
 ];
 
 /// The type of a choice, if Go has one.
@@ -87,9 +89,73 @@ pub(crate) fn records(surface: &Surface) -> Result<String, String> {
     item(&mut out, surface)?;
     // What comes among events is one type with them.
     for (name, record) in surface.records.iter().filter(|(_, record)| record.kind.is_none()) {
-        structure(&mut out, name, record)?;
+        if is_coded(surface, name) {
+            coded(&mut out, (name, &record.docs), "", &record.fields, &reads(&record.fields))?;
+        } else {
+            structure(&mut out, name, record)?;
+        }
+    }
+    for (name, union) in &surface.tagged {
+        tagged(&mut out, name, union)?;
     }
     through(Command::new("gofmt"), &out)
+}
+
+/// Whether a record has a field of the codec's type.
+pub(super) fn is_coded(surface: &Surface, name: &str) -> bool {
+    let has_value = |record: &Record| record.fields.0.iter().any(|field| field.kind == "Value");
+    surface.tagged.contains_key(name) || surface.records.get(name).is_some_and(has_value)
+}
+
+/// A record with several forms, as one struct with a kind and the fields of all.
+fn tagged(out: &mut String, name: &str, union: &Union) -> Result<(), String> {
+    let kinds = Choice {
+        docs: format!("The form of a [{name}]."),
+        words: union.variants.iter().map(|(variant, form)| (variant.clone(), form.docs.clone())).collect(),
+        ..Choice::default()
+    };
+    words(out, &kinds, &format!("{name}Kind"), name.trim_end_matches("Event"), false);
+    let cases: String = union
+        .forms(name)
+        .iter()
+        .map(|(kind, form)| format!("case {kind}:\n{}", reads(&form.fields)))
+        .collect();
+    let kind = format!("// Kind: its form. The fields of other forms are zero.\nKind {name}Kind\n");
+    let read = format!("switch r.Kind = word[{name}Kind](a); r.Kind {{\n{cases}}}\n");
+    coded(out, (name, &union.docs), &kind, &union.fields(), &read)?;
+    let _ = writeln!(out, "\nfunc (r {name}[T]) fault() error {{ return r.Err }}");
+    Ok(())
+}
+
+/// A struct with a field of the codec's type, and the method of a codec that reads it.
+fn coded(
+    out: &mut String,
+    (name, docs): (&str, &str),
+    first: &str,
+    fields: &Members,
+    read: &str,
+) -> Result<(), String> {
+    let _ = write!(out, "\n{}type {name}[T any] struct {{\n{first}", about(&format!("{name} is"), docs));
+    for Member { name: own, kind, docs } in &fields.0 {
+        let (kind, _) = field_of(kind).ok_or_else(|| format!("Go has no form for {kind} of {name}.{own}"))?;
+        let own = pascal(own);
+        let _ = writeln!(out, "{}{own} {kind}", about(&format!("{own}:"), docs));
+    }
+    let _ = writeln!(
+        out,
+        "// Err: why the codec cannot read it, of kind ErrInvalid.\nErr error\n}}\n\n\
+         func (c coder[T]) read{name}(a *answer) (r {name}[T]) {{\na.list()\n{read}return r\n}}"
+    );
+    Ok(())
+}
+
+/// The statements that read the fields of such a struct.
+fn reads(fields: &Members) -> String {
+    let statement = |Member { name, kind, .. }: &Member| match kind.as_str() {
+        "Value" => format!("r.{}, r.Err = c.Decode(readReply(a))\n", pascal(name)),
+        kind => format!("r.{} = {}\n", pascal(name), field_of(kind).unwrap_or_default().1),
+    };
+    fields.0.iter().map(statement).collect()
 }
 
 fn words(out: &mut String, choice: &Choice, name: &str, prefix: &str, is_numbered: bool) {

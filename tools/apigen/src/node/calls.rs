@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 
-use super::records::has_value;
 use super::{
     Node, comment, feeds, formatted, forms, generic, kinds, lower, middleware, named, words, written,
 };
 use crate::composites;
 use crate::docs::camel;
-use crate::surface::{Field, Object, Operation, Surface};
+use crate::surface::{Field, Object, Operation, Surface, UNCODED};
 use crate::types::{Type, inside};
 
 pub(super) const HEAD: &str = r#"// @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
@@ -19,11 +18,11 @@ import { checked, keyed } from "./checks.js";
 import { Client } from "./client.js";
 import type { Codec, Values } from "./codec.js";
 import { unpackEntries, unpackEvents } from "./event.js";
-import { Feed, LEFT, type Opening, opening } from "./feed.js";
-import { MergedReader, Reader, Sink, Watcher } from "./feeds.js";
-import type { Filter, Message, StreamStart, WatchOptions } from "./given.js";
+import { Feed, LEFT, type Opening, opening, waitThenTake } from "./feed.js";
+import { MergedReader, Reader, Sink, Subscription, Watcher } from "./feeds.js";
+import type { Filter, Message, StreamStart, Take, WatchOptions } from "./given.js";
 import * as give from "./given.js";
-import { callable, Handled, type Handler, type HandlerContext, type TaskHandler } from "./handling.js";
+import { callable, type CommandHandler, Handled, type Handler, type HandlerContext, type TaskHandler } from "./handling.js";
 import { ADD, type Handle, Held, Named, NATIVE, OPEN, PARTS, VALUES } from "./held.js";
 import { StreamEvent, type StreamItem, unpackItems } from "./item.js";
 import { PonosMap } from "./map.js";
@@ -33,6 +32,7 @@ import type * as Options from "./options.js";
 import type { Content } from "./packed.js";
 import { type CallOptions, call, loop, read } from "./queue.js";
 import * as records from "./records.js";
+import { Channel, Command, Limiter, PubSub } from "./applications.js";
 import { Ring } from "./rings.js";
 import type { Merged, TaskState } from "./records.js";
 import { Delivery, type SinkItem, tickets } from "./sink.js";
@@ -95,6 +95,17 @@ const CLASSES: &[Class] = &[
     Class { file: "calls", name: "Worker", of: "Worker", base: " extends Handled", has: "", extended: false },
     Class { file: "tasks", name: "Task", of: "Task", base: HELD, has: "", extended: false },
     Class { file: "tasks", name: "Job", of: "Job", base: HELD, has: "", extended: false },
+    Class { file: "applications", name: "Command", of: "Command", base: HELD, has: "", extended: false },
+    Class { file: "applications", name: "Channel", of: "Channel", base: NAMED, has: "", extended: false },
+    Class {
+        file: "applications",
+        name: "Limiter",
+        of: "Limiter",
+        base: " extends Held",
+        has: "",
+        extended: false,
+    },
+    Class { file: "applications", name: "PubSub", of: "PubSub", base: NAMED, has: "", extended: false },
     Class { file: "rings", name: "Ring", of: "Ring", base: OPENER, has: "", extended: false },
     Class { file: "rings", name: "Store", of: "Store", base: NAMED, has: "", extended: false },
     Class { file: "rings", name: "Multistore", of: "Multistore", base: NAMED, has: "", extended: false },
@@ -248,7 +259,8 @@ fn write(
         false => ("class", "", object.docs.clone()),
     };
     object.blocks.iter().for_each(|block| docs += &format!("\n\n{}", block.trim()));
-    let value = if ["Client", "Ring", "Scope", "Serving", "Worker"].contains(name) { "" } else { "<T>" };
+    let is_plain = UNCODED.contains(name) || ["Client", "Scope", "Serving", "Worker"].contains(name);
+    let value = if is_plain { "" } else { "<T>" };
     let _ = writeln!(
         out,
         "\n{}export {kind} {name}{suffix}{value}{base} {{\n{has}",
@@ -266,7 +278,7 @@ fn write(
             ("Client", true) | ("Scope", false) => {}
             (_, true) => opening(out, words, operation, root),
             ("Delivery", _) if !answers => {}
-            _ => method(out, words, surface, operation, root)
+            _ => method(out, words, surface, (object, operation), root)
                 .map_err(|wrong| format!("{}: {wrong}", operation.place))?,
         }
     }
@@ -297,7 +309,7 @@ fn composed(out: &mut String, words: &Node, object: &Object, root: &Path) {
     if object.has_pages() {
         out.push_str(PAGES);
     }
-    if object.has("receive") {
+    if object.has("message") {
         out.push_str(MESSAGES);
     }
     if object.has("work") {
@@ -325,7 +337,7 @@ fn example(of: &str, root: &Path) -> Option<String> {
 /// What opens something by name, whose type follows that of the codec.
 fn opening(out: &mut String, words: &Node, operation: &Operation, root: &Path) {
     let Operation { function, id, result, options, .. } = operation;
-    let options = options.clone().unwrap_or_default();
+    let options = options.as_deref().unwrap_or("CodecOptions");
     // JavaScript has a map of its own.
     let made = if result == "Map" { "PonosMap" } else { result };
     let _ = writeln!(
@@ -379,7 +391,7 @@ fn method(
     out: &mut String,
     words: &Node,
     surface: &Surface,
-    operation: &Operation,
+    (object, operation): (&Object, &Operation),
     root: &Path,
 ) -> Result<(), String> {
     let Operation { function, id, result, waits, .. } = operation;
@@ -394,7 +406,13 @@ fn method(
     let asked = if *waits {
         let (taken, crosses) = options(operation, &fields);
         takes.push(taken);
-        format!("await call(this[NATIVE], {id:?}, [{sends}], {crosses})")
+        match object.waits_then_takes(operation) {
+            true => format!("await waitThenTake(this[NATIVE], {:?}, {crosses})", object.word),
+            false => format!("await call(this[NATIVE], {id:?}, [{sends}], {crosses})"),
+        }
+    } else if operation.options.is_some() {
+        takes.push(options(operation, &fields).0);
+        format!("read(this[NATIVE], {id:?}, [{sends}, checked(options ?? {{}})])")
     } else if sends.is_empty() {
         format!("read(this[NATIVE], {id:?})")
     } else {
@@ -406,7 +424,8 @@ fn method(
     }
     let (returned, body) = answer(surface, result, &asked)
         .ok_or_else(|| format!("Node has no form for {result}: teach tools/apigen/src/node/calls.rs"))?;
-    let simple = ["T", "T | undefined", "boolean", "number", "bigint", "string"].contains(&returned.as_str());
+    let simple =
+        ["T", "T | undefined", "boolean", "number", "bigint", "string", "Date"].contains(&returned.as_str());
     let simple = simple || ["Headers", "Option<CancelLevel>", "Option<Duration>"].contains(&result.as_str());
     let is_property = !waits && takes.is_empty() && (simple || surface.choices.contains_key(result));
     let name = if result == "Option<Duration>" { name + "Ms" } else { name };
@@ -487,6 +506,7 @@ fn crossing(name: &str, kind: &Type) -> String {
         Type::Many(inner) if inner.is_value() => format!("this[VALUES].encodeAll({given})"),
         Type::Many(inner) if inner.is_one("String") => format!("[...{given}]"),
         Type::Many(inner) if inner.is_one("Message") => format!("give.messages({given}, this[VALUES])"),
+        Type::Many(inner) if inner.is_one("Take") => format!("give.takes({given})"),
         kind if kind.is_value() => format!("this[VALUES].encode({given})"),
         kind if kind.is_one("Asker") => format!("give.asked({given})"),
         kind if kind.is_one("Step") => format!("{given}[PARTS]"),
@@ -495,11 +515,11 @@ fn crossing(name: &str, kind: &Type) -> String {
     }
 }
 
-/// The type that a call gives, and how its answer is read; nothing for what Node has a form of its own for.
-fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String)> {
+/// The type of a result that is one or several records, and how it is read.
+fn records(surface: &Surface, result: &str, call: &str) -> Option<(String, String)> {
     let form = |name: &str| {
-        let record = surface.records.get(name)?;
-        let (kind, values) = if has_value(record) { ("<T>", ", this[VALUES]") } else { ("", "") };
+        let has_value = surface.tagged.contains_key(name) || surface.records.get(name)?.fields.has_value();
+        let (kind, values) = if has_value { ("<T>", ", this[VALUES]") } else { ("", "") };
         Some((format!("records.{name}{kind}"), format!("records.{}", lower(name)), values))
     };
     if let Some((kind, read, values)) = form(result) {
@@ -516,6 +536,14 @@ fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String
         let asked = call.replacen("(this", &format!("<records.{of}Fields[]>(this"), 1);
         let read = if values.is_empty() { read } else { format!("(each) => {read}(each{values})") };
         return Some((format!("{kind}[]"), format!("return ({asked}).map({read});")));
+    }
+    None
+}
+
+/// The type that a call gives, and how its answer is read; nothing for what Node has a form of its own for.
+fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String)> {
+    if let Some(found) = records(surface, result, call) {
+        return Some(found);
     }
     if surface.choices.contains_key(result) {
         return Some((format!("records.{result}"), format!("return {call};")));
@@ -540,6 +568,8 @@ fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String
         "i64" | "u64" => ("bigint", format!("return {call};")),
         "usize" => ("number", format!("return {call};")),
         "String" => ("string", format!("return {call};")),
+        "Timestamp" => ("Date", format!("return {call};")),
+        object if UNCODED.contains(&object) => (object, format!("return new {object}({call});")),
         "Object" => ("Snapshot<T>", format!("return new Snapshot({call}, this[VALUES]);")),
         "Task" => ("Task<T>", format!("return new Task({call}, this[VALUES]);")),
         "Option<Value>" => {

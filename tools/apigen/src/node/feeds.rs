@@ -18,6 +18,7 @@ const ITEMS: &[(&str, &str, &str)] = &[
         "unpackItems(data, (head) => new StreamEvent(head, values[head.count] as Values<T>))",
     ),
     ("Sink", "SinkItem<T>", "unpackItems(data, (head) => new Delivery(head, values, native))"),
+    ("Subscription", "records.TopicEvent<T>", "data.map((each) => records.topicEvent(each, values))"),
 ];
 
 /// How a program goes through them.
@@ -31,11 +32,14 @@ pub(super) fn feeds(words: &Node, surface: &Surface, root: &Path) -> String {
         let Ok(object) = surface.object(name) else { continue };
         // Several streams have a codec each.
         let values = if *name == "MergedReader" { "Values<T>[]" } else { "Values<T>" };
+        let record = item.trim_end_matches("<T>");
+        let is_listed = surface.tagged.contains_key(record.trim_start_matches("records."));
+        let data = if is_listed { format!("{record}Fields[]") } else { "Uint8Array".to_owned() };
         let _ = writeln!(
             out,
             "\n{}export class {name}<T> extends Feed<{item}> {{\n  /** @internal */\n  \
              constructor(native: Handle, values: {values}, signal?: AbortSignal) {{\n\
-             super(native, {{ kind: {:?}, unpack: (data) => {unpack}, signal }});\n}}",
+             super(native, {{ kind: {:?}, unpack: (data: {data}) => {unpack}, signal }});\n}}",
             comment(words, "", &format!("{}\n\n{LOOPS}", object.docs), None),
             object.word
         );

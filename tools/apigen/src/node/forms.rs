@@ -35,7 +35,7 @@ pub(super) fn written(
     match result.as_str() {
         _ if id == "map.contains" => direct(out, docs),
         _ if id == "map.entries" => entries(out, operation, docs),
-        "Reader" | "Sink" => feed(out, operation, docs, takes, sends),
+        "Reader" | "Sink" | "Subscription" => feed(out, operation, docs, takes, sends),
         "Serving" | "Worker" => handled(out, operation, docs),
         "Watcher" => watch(out, operation, docs),
         "Counted<Sum>" | "Sum" => sum(out, operation, docs),
@@ -70,7 +70,11 @@ fn entries(out: &mut String, Operation { function, id, .. }: &Operation, docs: &
 /// What gives the events of a stream.
 fn feed(out: &mut String, operation: &Operation, docs: &str, takes: &[String], sends: &str) {
     let Operation { function, id, result, options, .. } = operation;
-    let items = if result == "Sink" { "SinkItem" } else { "StreamItem" };
+    let items = match result.as_str() {
+        "Sink" => "SinkItem",
+        "Subscription" => "records.TopicEvent",
+        _ => "StreamItem",
+    };
     let options = format!("options: Options.{} = {{}}", options.as_deref().unwrap_or_default());
     let takes: Vec<&str> = takes.iter().map(String::as_str).chain([options.as_str()]).collect();
     let _ = writeln!(
@@ -86,16 +90,20 @@ fn handled(out: &mut String, operation: &Operation, docs: &str) {
     let Operation { function, id, result, .. } = operation;
     let (takes, handlers, sends) = match result.as_str() {
         "Serving" => ("group: string, handler: Handler<T>", "{ event: handler }", "group"),
+        _ if operation.defines_commands() => {
+            ("handlers: Record<string, CommandHandler<T>>", "handlers", "Object.keys(handlers)")
+        }
         _ => ("handlers: Record<string, TaskHandler<T>>", "handlers", "Object.keys(handlers)"),
     };
     let options = operation.options.as_deref().unwrap_or_default();
+    let view = if operation.defines_commands() { ", Command" } else { "" };
     let through = if function == "work" { "handleThrough(this[VALUES], known)" } else { "known" };
     let _ = writeln!(
         out,
         "\n{docs}  async {function}({takes}, options: Options.{options}<T> = {{}}): Promise<{result}> {{\n\
          const {{ onError, ...given }} = options;\nconst known = callable({handlers});\n\
          const native = await call<Handle>(this[NATIVE], {id:?}, [{sends}], given);\n\
-         return new {result}(native, this[VALUES], {:?}, {through}, options);\n}}",
+         return new {result}(native, this[VALUES], {:?}, {through}, options{view});\n}}",
         result.to_lowercase()
     );
 }

@@ -10,10 +10,11 @@ use crate::types::Type;
 
 const HEAD: &str = r#"// @generated from bindings-core/src/api by `make generate`: what can be said besides the arguments of a call.
 
+import type { Command } from "./applications.js";
 import type { Codec } from "./codec.js";
 import type { EventHeaders, StreamStart } from "./given.js";
 import type { CallOptions } from "./queue.js";
-import type { CatchUp, Consistency, Moves, Ordering, Overlap, TaskState, WhenBehind } from "./records.js";
+import type { CatchUp, Consistency, Mode, Moves, Ordering, Overlap, TaskState, WhenBehind, WhenDown } from "./records.js";
 import type { Delivery } from "./sink.js";
 import type { Job } from "./tasks.js";
 "#;
@@ -22,6 +23,7 @@ import type { Job } from "./tasks.js";
 const HANDLED: &[(&str, &str)] = &[
     ("ServeOptions", "event: Delivery<T>"),
     ("WorkOptions", "job: Job<T>"),
+    ("DefineOptions", "command: Command<T>"),
     ("RegisterOptions", "job: Job<T>"),
 ];
 
@@ -54,6 +56,9 @@ pub(crate) fn options(surface: &Surface, root: &Path) -> Result<String, String> 
         let options = surface.options.get(name).ok_or_else(|| format!("there are no {name}"))?;
         interface(&mut out, surface, words, name, options, false);
     }
+    let docs = "Options for opening an object that has only a codec to choose.".to_owned();
+    let bare = Options { docs, fields: Vec::new(), hidden: Vec::new() };
+    interface(&mut out, surface, words, "CodecOptions", &bare, true);
     condition(&mut out, surface, words);
     formatted(&out, "options", root)
 }
@@ -95,7 +100,9 @@ fn interface(
         None => generic(&surface.each(&options.fields)),
     };
     let docs = comment(words, "", &options.docs, None);
-    let extends = if name == KIND { String::new() } else { format!(" extends {extends}") };
+    // A call that never waits has no signal.
+    let is_local = surface.operations().any(|(_, it)| it.local && it.options.as_deref() == Some(name));
+    let extends = if name == KIND || is_local { String::new() } else { format!(" extends {extends}") };
     let _ = writeln!(out, "\n{docs}export interface {name}{value}{extends} {{");
     if has_codec {
         out.push_str("  /** How values are written and read. Default: {@link bytes}. */\n");

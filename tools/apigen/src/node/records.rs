@@ -11,7 +11,7 @@ use crate::types::inside;
 const HEAD: &str = r#"// @generated from bindings-core/src/api by `make generate`: what operations give.
 
 import type { Values } from "./codec.js";
-import { data, later } from "./data.js";
+import { attempted, data, later } from "./data.js";
 import { formerly } from "./deprecated.js";
 import type { StreamItem } from "./item.js";
 import type { Content } from "./packed.js";
@@ -42,6 +42,9 @@ pub(crate) fn records(surface: &Surface, root: &Path) -> Result<String, String> 
     }
     for (name, of) in surface.records.iter().filter(|(name, _)| !BY_HAND.contains(&name.as_str())) {
         record(&mut out, words, surface, name, of)?;
+    }
+    for (name, union) in &surface.tagged {
+        tagged(&mut out, words, surface, name, union)?;
     }
     merged(&mut out, words, &surface.merged);
     formatted(&out, "records", root)
@@ -118,9 +121,34 @@ fn events(
     Ok(())
 }
 
-/// Whether something in it is read by the codec.
-pub(super) fn has_value(record: &Record) -> bool {
-    record.fields.0.iter().any(|field| record.fields.shape_of(field).is_some())
+/// A record with several forms: a type for each, their union, and the function that reads one.
+fn tagged(
+    out: &mut String,
+    words: &Node,
+    surface: &Surface,
+    name: &str,
+    union: &Union,
+) -> Result<(), String> {
+    let (mut types, mut lists, mut cases) = (Vec::new(), Vec::new(), String::new());
+    for (called, form) in union.forms(name) {
+        record(out, words, surface, &called, form)?;
+        let (generic, values) = if form.fields.has_value() { ("<T>", ", values") } else { ("", "") };
+        let kind = form.kind.as_deref().unwrap_or_default();
+        let _ = writeln!(cases, "case {kind:?}: return {}(fields{values});", lower(&called));
+        types.push(format!("{called}{generic}"));
+        lists.push(format!("{called}Fields"));
+    }
+    let _ = writeln!(
+        out,
+        "\n{}export type {name}<T> = {};\n\n/** @internal As it crosses the border. */\nexport type {name}Fields = {};\n\n\
+         /** @internal */\nexport function {}<T>(fields: {name}Fields, values: Values<T>): {name}<T> {{\n\
+         switch (fields[0]) {{\n{cases}}}\n}}",
+        comment(words, "", &union.docs, None),
+        types.join(" | "),
+        lists.join(" | "),
+        lower(name)
+    );
+    Ok(())
 }
 
 /// A field of a record: its name and type here, its type as it crosses, and how it is read.
@@ -131,6 +159,14 @@ struct Fielded {
     read: String,
 }
 
+impl Fielded {
+    /// Whether it is the id of an event, whose number is a field too.
+    fn has_seq(&self) -> bool {
+        self.name == "id" && self.kind == "string | undefined"
+    }
+}
+
+/// The type of a record, and the function that reads it.
 fn record(
     out: &mut String,
     words: &Node,
@@ -138,7 +174,7 @@ fn record(
     name: &str,
     record: &Record,
 ) -> Result<(), String> {
-    let generic = match (&record.any, has_value(record)) {
+    let generic = match (&record.any, record.fields.has_value()) {
         (Some(any), _) => format!("<{any}>"),
         (None, true) => "<T>".to_owned(),
         (None, false) => String::new(),
@@ -147,22 +183,42 @@ fn record(
     if let Some(kind) = &record.kind {
         let _ = writeln!(out, "  readonly kind: {kind:?};");
     }
-    let (mut names, mut taken, mut made) = (Vec::new(), Vec::new(), Vec::new());
-    let renamed = RENAMED.iter().find(|(record, ..)| *record == name);
-    let (mut late, mut later) = (String::new(), String::new());
-    for field in record.fields.shown() {
-        let value = record.fields.shape_of(field).is_some();
-        let of = field_of(surface, field, value)
-            .ok_or_else(|| format!("Node has no form for {} of {name}.{}", field.kind, field.name))?;
-        let Fielded { name: field, kind, crosses, read } = of;
-        let docs = &record.fields.0.iter().find(|known| camel(&known.name) == field.trim_end_matches("Ms"));
-        let docs = docs.map(|field| field.docs.as_str()).unwrap_or_default();
-        let _ = writeln!(out, "{}  readonly {field}: {kind};", comment(words, "  ", docs, None));
-        if let Some((.., former)) = renamed.filter(|(_, known, _)| *known == field) {
+    let mut fields = Vec::new();
+    for member in record.fields.shown() {
+        let of = field_of(surface, member, record.fields.is_value(member))
+            .ok_or_else(|| format!("Node has no form for {} of {name}.{}", member.kind, member.name))?;
+        let Fielded { name: field, kind, .. } = &of;
+        let _ = writeln!(out, "{}  readonly {field}: {kind};", comment(words, "  ", &member.docs, None));
+        if let Some((.., former)) =
+            RENAMED.iter().find(|(record, known, _)| *record == name && known == field)
+        {
             let _ = writeln!(out, "  /** @deprecated Use `{field}`. */\n  readonly {former}: {kind};");
         }
+        if of.has_seq() {
+            out.push_str("  /** Its number in this life of the stream, as `expectLast` takes it. */\n  readonly seq: bigint | undefined;\n");
+        }
+        fields.push(of);
+    }
+    out.push_str("}\n");
+    // Of what comes among the events of a stream, their reader knows the form.
+    if record.kind.is_none() || !surface.records.contains_key(name) {
+        reader(out, name, &generic, record, &fields);
+    }
+    Ok(())
+}
+
+fn reader(out: &mut String, name: &str, generic: &str, record: &Record, fields: &[Fielded]) {
+    let mut taken: Vec<String> = record.kind.iter().map(|kind| format!("kind: {kind:?}")).collect();
+    let mut names = vec!["kind".to_owned(); taken.len()];
+    let mut made = names.clone();
+    let renamed = RENAMED.iter().find(|(record, ..)| *record == name);
+    let (mut late, mut later) = (String::new(), String::new());
+    for (member, of) in record.fields.shown().zip(fields) {
+        let Fielded { name: field, kind, crosses, read } = of;
         taken.push(format!("{field}: {crosses}"));
-        if value && kind.contains("undefined") {
+        if member.kind == "Value" {
+            let _ = writeln!(later, "attempted(record, {field:?}, () => {read});");
+        } else if record.fields.is_value(member) && kind.contains("undefined") {
             // A value that the codec cannot read must not make a write that is done look failed.
             let all = made.join(", ");
             let _ = writeln!(late, "if ({field} === undefined) return data({{ {all}, {field} }});");
@@ -170,36 +226,30 @@ fn record(
         } else {
             made.push(if read == field { field.clone() } else { format!("{field}: {read}") });
         }
-        if field == "id" && kind == "string | undefined" {
-            out.push_str("  /** Its number in this life of the stream, as `expectLast` takes it. */\n  readonly seq: bigint | undefined;\n");
+        if of.has_seq() {
             made.push("seq: id === undefined ? id : BigInt(id.slice(id.indexOf(\"-\") + 1))".to_owned());
         }
-        names.push(field);
+        names.push(field.clone());
     }
-    out.push_str("}\n");
-    // Of what comes among events, the reader of events knows the form.
-    if record.kind.is_some() {
-        return Ok(());
-    }
+    let lazy = if late.is_empty() { "" } else { ", true" };
     let (taken, made, names, reads) = (taken.join(", "), made.join(", "), names.join(", "), lower(name));
     let crossing = if record.any.is_some() { "<N>" } else { "" };
     let _ = writeln!(
         out,
         "\n/** @internal As it crosses the border. */\nexport type {name}Fields{crossing} = [{taken}];\n\n/** @internal */"
     );
-    let values = if has_value(record) { ", values: Values<T>" } else { "" };
+    let values = if record.fields.has_value() { ", values: Values<T>" } else { "" };
     let head = format!(
         "export const {reads} = {generic}([{names}]: {name}Fields{crossing}{values}): {name}{generic} =>"
     );
-    let _ = match (late.is_empty(), renamed) {
+    let _ = match (later.is_empty(), renamed) {
         (true, None) => writeln!(out, "{head} data({{ {made} }});"),
         (true, Some((_, now, was))) => writeln!(out, "{head} formerly(data({{ {made} }}), {was:?}, {now});"),
         (false, _) => writeln!(
             out,
-            "{head} {{\n  {late}  const record = {{ {made} }} as {name}{generic};\n  {later}  return data(record, true);\n}};"
+            "{head} {{\n  {late}  const record = {{ {made} }} as {name}{generic};\n  {later}  return data(record{lazy});\n}};"
         ),
     };
-    Ok(())
 }
 
 fn field_of(surface: &Surface, field: &Member, is_value: bool) -> Option<Fielded> {

@@ -8,7 +8,7 @@ use super::records::made;
 use super::{annotation, default, docstring, formatted, inside, listed, literal, named, sent, text};
 use crate::composites;
 use crate::docs::ACK;
-use crate::surface::{Object, Operation, Surface};
+use crate::surface::{Object, Operation, Surface, UNCODED, snake};
 use crate::types::Type;
 
 const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate`: the calls that only pass on what they are given."""
@@ -25,8 +25,9 @@ from types import EllipsisType as NotGiven
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
 
 from ._ponos import Delivery, Handle, StreamEvent
-from .encode import Headers, Topics, encode_all, given, packed
-from .feeds import Reader, Sink
+from .encode import Headers, Topics, encode_all, given, packed, with_handles
+from .feeds import Reader, Sink, Subscription
+from .handling import taking
 from .codec import Held, known, raw
 from .deprecated import deprecated
 from .errors import ClosedError
@@ -62,7 +63,7 @@ const BY_HAND: &[&str] = &[
 ];
 
 /// What stays open until the program closes it.
-const OPENED: &[&str] = &["Reader", "Serving", "Sink", "Worker"];
+const OPENED: &[&str] = &["Reader", "Serving", "Sink", "Subscription", "Worker"];
 
 /// What every call that opens something by name takes besides.
 const CODEC: &str =
@@ -97,9 +98,15 @@ const LOOPS: &str = " Use it with `async with` or `async for`, or `await` it.";
 const HANDLERS: &str = "\n\n`async def` handlers run on this event loop, `def` handlers in threads. There, the calls of \
                         what a handler is given wait for their answers.";
 
+/// Where the handlers of commands with state run.
+const COMMANDS: &str =
+    "\n\nHandlers are plain functions or coroutine functions. All run on one thread, so they must not block.";
+
 /// The whole file.
 pub(crate) fn calls(surface: &Surface, root: &Path) -> Result<String, String> {
-    let records: Vec<&str> = surface.records.keys().map(String::as_str).chain(["Message"]).collect();
+    let tagged = surface.tagged.keys().flat_map(|name| [name.clone(), snake(name)]);
+    let records: Vec<String> =
+        surface.records.keys().cloned().chain(tagged).chain(["Message".to_owned()]).collect();
     let mut out = HEAD.replace("RECORDS", &records.join(", "));
     for class in CLASSES {
         write(&mut out, surface, class, root)?;
@@ -112,6 +119,7 @@ fn write(out: &mut String, surface: &Surface, class: &Class, root: &Path) -> Res
     let (name, object) = (class.name, surface.object(class.of)?);
     let base = if class.base.is_empty() { String::new() } else { format!("({})", class.base) };
     let (calls, about) = match class.about {
+        "" if class.is_whole => ("", object.docs.clone()),
         "" => ("Calls", format!("The calls of a `{name}`.")),
         about => ("", about.to_owned()),
     };
@@ -185,7 +193,7 @@ fn life(out: &mut String, surface: &Surface, object: &Object, class: &Class) {
     if object.has_pages() {
         out.push_str(PAGES);
     }
-    if object.has("receive") {
+    if object.has("message") {
         out.push_str(MESSAGES);
     }
     for composite in composites::of(object) {
@@ -202,6 +210,8 @@ fn life(out: &mut String, surface: &Surface, object: &Object, class: &Class) {
     }
     if object.has("kind") {
         shown.push_str(" {self.kind!r}");
+    } else if object.has("key") {
+        shown.push_str(" {self.name!r} {self.key!r}");
     }
     if object.has("id") {
         shown.push_str(" {self.id}");
@@ -209,7 +219,7 @@ fn life(out: &mut String, surface: &Surface, object: &Object, class: &Class) {
     if object.has("address") {
         shown.push_str(" {self.address}");
     }
-    if class.base.starts_with("Held[") && !class.about.is_empty() {
+    if class.base.starts_with("Held[") && class.is_whole && !shown.is_empty() {
         let _ = writeln!(out, "\n    def __repr__(self) -> str:\n        return f\"<ponos.{name}{shown}>\"");
     }
     let closes = object.operations.iter().any(|operation| operation.function == "close" && operation.waits);
@@ -275,7 +285,10 @@ fn passes(surface: &Surface, operation: &Operation) -> (Vec<String>, Vec<String>
     let (mut takes, mut sends) = (Vec::new(), Vec::new());
     if operation.result == "Worker" {
         // The kinds are those that there are handlers for.
-        let takes = "handlers: Mapping[str, Callable[[Job[V]], object] | Callable[[SyncJob[V]], object]]";
+        let takes = match operation.defines_commands() {
+            true => "handlers: Mapping[str, Callable[[Command[V]], object]]",
+            false => "handlers: Mapping[str, Callable[[Job[V]], object] | Callable[[SyncJob[V]], object]]",
+        };
         return (vec![takes.to_owned()], vec!["list(handlers)".to_owned()]);
     }
     for (name, kind) in operation.arguments.iter().filter(|(_, kind)| !is_ticket(kind)) {
@@ -327,13 +340,7 @@ fn method(
         stays(out, operation, &takes, &sends, docs);
         return Ok(());
     }
-    let call = match (operation.waits, class.base) {
-        (true, HANDLED) => format!("await self._until({sends})"),
-        (true, _) => format!("await do(self._ask, {sends})"),
-        (false, _) => format!("self._ask({sends})"),
-    };
-    let (returned, read) = answer(surface, result, &call)
-        .ok_or_else(|| format!("Python has no form for {result}: teach tools/apigen/src/python/calls.rs"))?;
+    let (returned, read) = body(surface, operation, class, &sends)?;
     if function == "status" && !operation.waits {
         let closed = if surface.records.contains_key(result) {
             format!("{result}(\"closed\")")
@@ -351,7 +358,8 @@ fn method(
     let is_property = !operation.waits
         && operation.arguments.is_empty()
         && (["bool", "int", "str", "V", "V | None"].contains(&&*returned)
-            || ["Headers", "Option<CancelLevel>", "Option<Duration>"].contains(&result.as_str()));
+            || ["Headers", "Option<CancelLevel>", "Option<Duration>", "Timestamp"]
+                .contains(&result.as_str()));
     if let Some(note) = &operation.deprecated {
         let _ = write!(out, "\n    @deprecated(\"{function} is deprecated: {}\")", note.replace('`', ""));
     }
@@ -363,9 +371,44 @@ fn method(
             (_, true) => "@property\n    ",
             _ => "",
         },
-        docs(if ["Duration", "Option<Duration>"].contains(&result.as_str()) { " In seconds." } else { "" })
+        docs(unit(result))
     );
     Ok(())
+}
+
+/// The sentence that names the unit of a result.
+fn unit(result: &str) -> &'static str {
+    match result {
+        "Duration" | "Option<Duration>" => " In seconds.",
+        "Timestamp" => " In seconds since 1970.",
+        _ => "",
+    }
+}
+
+/// The type that a method returns, and its code.
+fn body(
+    surface: &Surface,
+    operation: &Operation,
+    class: &Class,
+    sends: &str,
+) -> Result<(String, String), String> {
+    let (object, result) = (surface.object(class.of)?, &operation.result);
+    let (word, mut before) = (&object.word, String::new());
+    let call = match (operation.waits, class.base) {
+        _ if object.waits_then_takes(operation) => {
+            before = format!(
+                "taken: list[Any] = []\n        while not taken:\n            await do(self._ask, \"{word}.wait\")\n            \
+                 taken = self._ask(\"{word}.take\")\n        "
+            );
+            "taken".to_owned()
+        }
+        (true, HANDLED) => format!("await self._until({sends})"),
+        (true, _) => format!("await do(self._ask, {sends})"),
+        (false, _) => format!("self._ask({sends})"),
+    };
+    let (returned, read) = answer(surface, result, &call)
+        .ok_or_else(|| format!("Python has no form for {result}: teach tools/apigen/src/python/calls.rs"))?;
+    Ok((returned, before + &read))
 }
 
 /// What opens something that stays open until the program closes it.
@@ -374,6 +417,10 @@ fn stays(out: &mut String, operation: &Operation, takes: &str, sends: &str, docs
     let (made, uses) = match result.as_str() {
         "Serving" => {
             ("lambda handle: Serving(handle, {\"event\": handler})".to_owned(), [USES, HANDLERS].concat())
+        }
+        "Worker" if operation.defines_commands() => {
+            let made = "lambda handle: Worker(handle, taking(Command, handlers), self._codec)";
+            (made.to_owned(), [USES, COMMANDS].concat())
         }
         "Worker" => {
             ("lambda handle: Worker(handle, handlers, self._codec)".to_owned(), [USES, HANDLERS].concat())
@@ -502,9 +549,8 @@ fn part(out: &mut String, surface: &Surface, branch: &str, part: &Operation, roo
 /// The type that a call gives, and how its answer is read; nothing for what Python has a form of its own for.
 fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String)> {
     let has_value = |name: &str| {
-        let record = surface.records.get(name);
-        record
-            .is_some_and(|record| record.fields.0.iter().any(|field| record.fields.shape_of(field).is_some()))
+        surface.tagged.contains_key(name)
+            || surface.records.get(name).is_some_and(|record| record.fields.has_value())
     };
     let typed = |name: &str| if has_value(name) { format!("{name}[V]") } else { name.to_owned() };
     if surface.records.contains_key(result) {
@@ -517,7 +563,7 @@ fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String
         );
         return Some((format!("{} | None", typed(of)), read));
     }
-    if let Some(of) = inside(result, "Vec").filter(|of| surface.records.contains_key(*of)) {
+    if let Some(of) = inside(result, "Vec").filter(|of| surface.records.contains_key(*of) || has_value(of)) {
         return Some((
             format!("list[{}]", typed(of)),
             format!("return [{} for each in {call}]", made(surface, of, "each")),
@@ -539,6 +585,8 @@ fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String
         "bool" => ("bool", format!("return {call}")),
         "i64" | "u64" | "usize" | "Sum" => ("int", format!("return {call}")),
         "Duration" => ("float", format!("return {call} / 1e6")),
+        "Timestamp" => ("float", format!("return {call}")),
+        object if UNCODED.contains(&object) => (object, format!("return {object}({call})")),
         "String" => ("str", format!("return {call}")),
         "Task" => ("Task[V]", format!("return Task({call}, self._codec)")),
         "Value" => ("V", format!("return ({call}).decoded()")),

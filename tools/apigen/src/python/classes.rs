@@ -8,7 +8,9 @@ pub(super) struct Class {
     pub(super) base: &'static str,
     /// What its calls go through besides, for type checkers.
     pub(super) has: &'static [&'static str],
-    /// What the class is, if nothing of it is written by hand: else one of another name inherits its calls.
+    /// Whether nothing of it is written by hand: else a class of another name inherits its calls.
+    pub(super) is_whole: bool,
+    /// Its documentation, if that is not the description's.
     pub(super) about: &'static str,
 }
 
@@ -83,12 +85,12 @@ const fn part(
     base: &'static str,
     has: &'static [&'static str],
 ) -> Class {
-    Class { name, of, base, has, about: "" }
+    Class { name, of, base, has, is_whole: false, about: "" }
 }
 
 /// One of which nothing is written by hand.
 const fn whole(name: &'static str, base: &'static str, about: &'static str) -> Class {
-    Class { name, of: name, base, has: &[], about }
+    Class { name, of: name, base, has: &[], is_whole: true, about }
 }
 
 pub(super) const CLASSES: &[Class] = &[
@@ -103,6 +105,10 @@ pub(super) const CLASSES: &[Class] = &[
     whole("Task", HELD, TASK),
     whole("Job", HELD, JOB),
     whole("Worker", HANDLED, WORKER),
+    whole("Command", HELD, ""),
+    whole("Channel", HELD, ""),
+    whole("Limiter", "Held[Any]", ""),
+    whole("PubSub", HELD, ""),
     whole("Store", HELD, STORE),
     whole("Multistore", HELD, MULTISTORE),
     whole("Ring", "Held[Any]", RING),

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use super::{docstring, formatted, inside, text};
-use crate::surface::{Object, Operation, Surface};
+use crate::surface::{Object, Operation, Surface, snake};
 
 const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate`: what gives things one after the other."""
 
@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, TypeVar
 
 from ._ponos import Delivery, Event, Merged, StreamEvent
 from .feed import Feed
-from .records import NEWS, Deleted, Gap
+from .records import NEWS, Deleted, Gap, TAGGED
 from .runtime import do
 
 if TYPE_CHECKING:
@@ -40,7 +40,8 @@ const ENDS: &str = "Ends it, also for a loop that is waiting for an item. A seco
 
 /// The whole file.
 pub(crate) fn feeds(surface: &Surface, root: &Path) -> Result<String, String> {
-    let mut out = HEAD.to_owned();
+    let tagged: Vec<String> = surface.tagged.keys().flat_map(|name| [name.clone(), snake(name)]).collect();
+    let mut out = HEAD.replace("TAGGED", &tagged.join(", "));
     let mut names = vec!["MapEvent"];
     for object in &surface.objects {
         let find = |name: &str| object.operations.iter().find(|operation| operation.function == name);
@@ -77,13 +78,16 @@ fn items(surface: &Surface, take: &Operation) -> String {
 fn feed(out: &mut String, surface: &Surface, object: &Object, items: &str, close: &Operation, root: &Path) {
     let Object { name, word, .. } = object;
     // What has to be answered is not to lie here: its time begins when it is taken.
-    let ahead = if close.waits { "\n    _ahead = 1" } else { "" };
+    let ahead = if object.has("ack") { "\n    _ahead = 1" } else { "" };
     let docs = docstring(&format!("{}{LOOPS}", object.docs), &[], None, "    ");
     let _ = writeln!(
         out,
         "\n\nclass {name}(Feed[{items}]):\n    {docs}\n\n    __slots__ = ()\n\n    \
          _take, _wait, _close = \"{word}.take\", \"{word}.wait\", \"{word}.close\"{ahead}"
     );
+    if let Some(item) = items.strip_suffix("[V]").filter(|item| surface.tagged.contains_key(*item)) {
+        let _ = writeln!(out, "    _read = staticmethod({})", snake(item));
+    }
     for operation in object.operations.iter().filter(|operation| operation.public) {
         let Operation { function, id, arguments, waits, .. } = operation;
         let docs = text(operation, "", &[], root, "        ");
@@ -100,9 +104,10 @@ fn feed(out: &mut String, surface: &Surface, object: &Object, items: &str, close
                 "\n    async def {function}(self, events: Iterable[{items}]) -> None:\n        {docs}\n        \
                  await do(self._handle._ask, {id:?}, [each for each in events if not isinstance(each, NEWS)])"
             ),
-            None if *waits => writeln!(
+            None if operation.id == close.id && *waits => writeln!(
                 out,
-                "\n    async def {function}(self) -> None:\n        {docs}\n        await do(self._handle._ask, {id:?})"
+                "\n    async def {function}(self) -> None:\n        {docs}\n        self._buffer.clear()\n        \
+                 await do(self._handle._ask, {id:?})"
             ),
             None if operation.id == close.id => writeln!(
                 out,

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use super::{default, docstring, field_of, formatted, inside, named, sent, spelled};
-use crate::surface::{Field, Member, Record, Surface};
+use crate::surface::{Field, Member, Record, Surface, Union, snake};
 
 const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate`: what operations give."""
 
@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeAlias, TypeVar
 
 from .deprecated import Unpackable
 from .encode import Headers
@@ -52,11 +52,10 @@ pub(crate) fn records(surface: &Surface, root: &Path) -> Result<String, String> 
     let shown = || surface.records.iter().filter(|(name, _)| !TEXT.contains(&name.as_str()));
     // What is named in another comes first: a class is made when it is met.
     for (name, record) in shown() {
-        if record.fields.0.iter().any(|field| record.fields.shape_of(field).is_some()) {
-            lazy(&mut out, surface, name, record)?;
-        } else {
-            plain(&mut out, surface, name, record)?;
-        }
+        class(&mut out, surface, name, record)?;
+    }
+    for (name, union) in &surface.tagged {
+        tagged(&mut out, surface, name, union)?;
     }
     message(&mut out, surface)?;
     let news: Vec<&str> =
@@ -66,9 +65,39 @@ pub(crate) fn records(surface: &Surface, root: &Path) -> Result<String, String> 
         "\n\n#: What a stream gives beside events, for the native half.\nNEWS = ({})",
         news.join(", ")
     );
-    let names: Vec<&String> = shown().map(|(name, _)| name).collect();
+    let names = shown().map(|(name, _)| name).chain(surface.tagged.keys()).cloned();
+    let names: Vec<String> = names.chain(surface.forms().map(|(name, _)| name)).collect();
     let _ = writeln!(out, "\n__all__ = {names:?}\n__all__ += [\"Message\"]");
     formatted(&out, "records.py", root)
+}
+
+fn class(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Result<(), String> {
+    if record.fields.has_value() {
+        lazy(out, surface, name, record)
+    } else {
+        plain(out, surface, name, record)
+    }
+}
+
+/// A record with several forms: a class for each, their union, and the function that reads one.
+fn tagged(out: &mut String, surface: &Surface, name: &str, union: &Union) -> Result<(), String> {
+    let (mut types, mut cases) = (Vec::new(), String::new());
+    for (called, form) in union.forms(name) {
+        class(out, surface, &called, form)?;
+        let kind = form.kind.as_deref().unwrap_or_default();
+        let _ = write!(cases, "{kind:?}: {called}, ");
+        types.push(if form.fields.has_value() { format!("{called}[V]") } else { called });
+    }
+    let (function, docs) = (snake(name), docstring(&union.docs, &[], None, ""));
+    let table = format!("_{}S", function.to_uppercase());
+    let _ = writeln!(
+        out,
+        "\n\n{name}: TypeAlias = {}\n{docs}\n\n{table}: dict[str, Callable[..., {name}[Any]]] = {{{cases}}}\n\n\n\
+         def {function}(found: Any) -> {name}[Any]:\n    \"\"\"Reads one as the core sends it.\"\"\"\n    \
+         return {table}[found[0]](*found[1:])",
+        types.join(" | ")
+    );
+    Ok(())
 }
 
 /// Whether the fields of a record cross as they are.
@@ -89,6 +118,7 @@ fn listed(kind: &str) -> Option<&str> {
 pub(super) fn made(surface: &Surface, name: &str, found: &str) -> String {
     match surface.records.get(name) {
         Some(record) if !is_direct(record) => format!("{name}._of({found})"),
+        None if surface.tagged.contains_key(name) => format!("{}({found})", snake(name)),
         _ => format!("{name}(*{found})"),
     }
 }
@@ -138,6 +168,10 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
              return None if self.id is None else int(self.id.rpartition(\"-\")[2])\n",
         );
     }
+    // Without this, `if await limiter.take(key)` would let everything through.
+    if fields.iter().any(|field| field.name == "allowed") {
+        out.push_str("\n    def __bool__(self) -> bool:\n        return self.allowed\n");
+    }
     if !is_direct(record) {
         let read = read.join(", ");
         let _ = writeln!(
@@ -153,11 +187,16 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
 fn lazy(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Result<(), String> {
     let docs = docstring(&record.docs, &[], None, "    ");
     let _ = writeln!(out, "\n\nclass {name}(Data, Generic[V]):\n    {docs}\n");
+    if let Some(kind) = &record.kind {
+        let names: String = record.fields.shown().map(|field| format!("{:?}, ", field.name)).collect();
+        let _ =
+            writeln!(out, "    kind: ClassVar[Literal[{kind:?}]] = {kind:?}\n    __match_args__ = ({names})");
+    }
     let (mut slots, mut takes, mut fields, mut values) =
         (Vec::new(), String::new(), Vec::new(), String::new());
     for field in record.fields.shown() {
         let (name, kind) = (spelled(&field.name), field_of(surface, &record.fields, field)?);
-        if record.fields.shape_of(field).is_none() {
+        if !record.fields.is_value(field) {
             let docs = docstring(&field.docs, &[], None, "        ");
             slots.push(format!("        {name:?}: {docs},\n"));
             let _ = write!(takes, ", {name}: {kind}");
@@ -171,7 +210,11 @@ fn lazy(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Res
         };
         slots.push(format!("        \"_{name}\": \"\",\n"));
         let _ = write!(takes, ", {name}: Value[V]{maybe}");
-        let docs = if name == "value" { VALUE.to_owned() } else { format!("{} {LATER}", field.docs) };
+        let docs = if name == "value" && field.kind != "Value" {
+            VALUE.to_owned()
+        } else {
+            format!("{} {LATER}", field.docs)
+        };
         let docs = docstring(&docs, &[], None, "        ");
         let _ = writeln!(
             values,
