@@ -13,6 +13,7 @@
 # our own runs for as long as the demo does. Fails unless the totals are exactly those of the file.
 # With --ring it is the other demo: four peers in four languages write the same flights to a ring, without a server.
 # The fourth joins late, and each is killed and started again. Fails if a flight is missing whose write was acknowledged.
+# They share a rate limiter, count long delays by a command with state, and publish the counts. Fails unless the board of each is exact.
 # With --pool the flights are counted by the tasks of a worker pool, in one language after the other: on --url, or without it
 # embedded and then on a redis-server of our own. Fails unless the totals are those of the file.
 # With --dashboard [ADDRESS] the flights go through a stream, a map, a pool and a ring until Ctrl-C, and the dashboard shows them.

@@ -2,6 +2,9 @@
 // of them, once, and says which was acknowledged last. One that was killed is started again behind that flight, so nobody
 // repeats a write that the ring has lost. At the end each peer counts the flights of every airport, and compares with the file.
 //
+// A rate limiter paces all peers together. A command with state counts the long delays of each airport, and each new count is published.
+// Every peer keeps a board of them from its subscription, and that has to agree with the file too.
+//
 //	ring --peer 0|1|2|3 [--after FLIGHT] [--data DIR]
 package main
 
@@ -23,17 +26,22 @@ import (
 
 var peers = []string{"127.0.0.1:7411", "127.0.0.1:7412", "127.0.0.1:7413", "127.0.0.1:7414"}
 
-// pause is the time between two writes: so there is time to kill peers while flights are written.
-const pause = 3 * time.Millisecond
+// Flights a second, of all peers together: so there is time to kill peers while flights are written.
+const rate, burst = 1200, 20
+
+type flight struct {
+	origin string
+	delay  int
+}
 
 func main() {
 	number := flag.Int("peer", 0, "which of the four it is")
 	after := flag.Int("after", 0, "the last flight that it has written before it was killed")
 	data := flag.String("data", "examples/data", "where the flights are")
 	flag.Parse()
-	origins, err := readOrigins(*data)
+	rows, err := readFlights(*data)
 	if err == nil {
-		err = run(context.Background(), *number, *after, origins)
+		err = run(context.Background(), *number, *after, rows)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "ring:", err)
@@ -41,12 +49,16 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, number, after int, origins []string) (err error) {
+func run(ctx context.Context, number, after int, rows []flight) (err error) {
 	ring, err := ponos.JoinRing(ctx, fmt.Sprintf("ring://%s/departures?peers=%s", peers[number], strings.Join(peers, ",")))
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, ring.Close()) }()
+	delays, err := openDelays(ctx, ring)
+	if err != nil {
+		return err
+	}
 	err = until(func() (bool, error) {
 		status, err := ring.Status(ctx)
 		return status.Ready, err
@@ -59,20 +71,36 @@ func run(ctx context.Context, number, after int, origins []string) (err error) {
 	if err != nil {
 		return err
 	}
-	for flight := after + 1; flight <= len(origins); flight++ {
-		if flight%len(peers) != number {
+	pace, err := ring.Limiter(ctx, "pace", rate, time.Second, ponos.LimiterOptions{Burst: burst})
+	if err != nil {
+		return err
+	}
+	board := make(chan error, 1)
+	go func() { board <- delays.follow(ctx, longDelays(rows)) }()
+	for at := after + 1; at <= len(rows); at++ {
+		if at%len(peers) != number {
 			continue
 		}
-		if _, err := flights.Set(ctx, strconv.Itoa(flight), origins[flight-1]); err != nil {
+		if at/len(peers)%burst == 0 { // one call pays for a burst of flights
+			if _, err := pace.Wait(ctx, "flights", ponos.WaitOptions{Cost: burst}); err != nil {
+				return err
+			}
+		}
+		if _, err := flights.Set(ctx, strconv.Itoa(at), rows[at-1].origin); err != nil {
 			return err
 		}
-		fmt.Println("wrote", flight)
-		time.Sleep(pause)
+		if err := delays.report(ctx, at, rows[at-1]); err != nil {
+			return err
+		}
+		fmt.Println("wrote", at)
+	}
+	if err := <-board; err != nil {
+		return err
 	}
 	if err := waitForOthers(ctx, ring, number); err != nil {
 		return err
 	}
-	if err := compare(ctx, flights, origins); err != nil {
+	if err := compare(ctx, flights, delays, rows); err != nil {
 		return err
 	}
 	return ring.Leave(ctx)
@@ -93,11 +121,11 @@ func waitForOthers(ctx context.Context, ring *ponos.Ring, number int) error {
 	})
 }
 
-// compare checks that the ring has as many flights of each airport as the file.
-func compare(ctx context.Context, flights *ponos.Store[string], origins []string) error {
+// compare checks that the ring has as many flights and long delays of each airport as the file.
+func compare(ctx context.Context, flights *ponos.Store[string], delays delays, rows []flight) error {
 	wanted, kept, sum := map[string]int{}, map[string]int{}, 0
-	for _, origin := range origins {
-		wanted[origin]++
+	for _, row := range rows {
+		wanted[row.origin]++
 	}
 	for entry, err := range flights.All(ctx) {
 		if err != nil {
@@ -106,10 +134,19 @@ func compare(ctx context.Context, flights *ponos.Store[string], origins []string
 		kept[string(entry.Value)]++
 		sum++
 	}
-	if !maps.Equal(kept, wanted) {
-		return fmt.Errorf("the totals differ from the file; the ring has %d of %d flights", sum, len(origins))
+	counted, err := delays.stored(ctx)
+	if err != nil {
+		return err
 	}
-	fmt.Printf("Exact: %d flights from %d airports\n", sum, len(kept))
+	long := 0
+	for _, count := range counted {
+		long += count
+	}
+	found := fmt.Sprintf("%d flights from %d airports, %d long delays", sum, len(kept), long)
+	if !maps.Equal(kept, wanted) || !maps.Equal(counted, longDelays(rows)) {
+		return fmt.Errorf("the totals differ from the file; the ring has %s", found)
+	}
+	fmt.Println("Exact:", found)
 	return nil
 }
 
@@ -122,8 +159,7 @@ func until(holds func() (bool, error)) error {
 	}
 }
 
-// readOrigins returns the airport that each flight has left.
-func readOrigins(folder string) ([]string, error) {
+func readFlights(folder string) ([]flight, error) {
 	file, err := os.Open(filepath.Join(folder, "flights-2001q1.csv"))
 	if err != nil {
 		return nil, err
@@ -133,9 +169,13 @@ func readOrigins(folder string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	var origins []string
+	var flights []flight
 	for _, row := range rows[1:] {
-		origins = append(origins, row[3])
+		delay, err := strconv.Atoi(row[1])
+		if err != nil {
+			return nil, err
+		}
+		flights = append(flights, flight{row[3], delay})
 	}
-	return origins, nil
+	return flights, nil
 }

@@ -2,10 +2,14 @@
 //! of them, once, and says which was acknowledged last. One that was killed is started again behind that flight, so nobody
 //! repeats a write that the ring has lost. At the end each peer counts the flights of every airport, and compares with the file.
 //!
+//! A rate limiter paces all peers together. A command with state counts the long delays of each airport, and each new count is published.
+//! Every peer keeps a board of them from its subscription, and that has to agree with the file too.
+//!
 //! `ponos-example-ring --peer 0|1|2|3 [--after FLIGHT] [--data DIR]`. Without `--peer` all four are in this process, and one loader
-//! writes through them in turn while the fourth joins and each is killed and restarted.
+//! writes through them in turn while the fourth joins and each is killed and restarted; there is no board then.
 #![allow(clippy::disallowed_methods, clippy::print_stdout, reason = "a program with a clock that prints")]
 
+mod delays;
 mod flights;
 
 use std::collections::BTreeMap;
@@ -15,6 +19,7 @@ use std::time::Duration;
 
 use ponos::ErrorKind;
 use ponos::ring::Ring;
+use ponos_apps::{Limit, Limiter, LimiterOptions, PubSub};
 use tokio::sync::watch;
 use tokio::time::sleep;
 
@@ -23,8 +28,9 @@ use self::flights::Flight;
 /// Where the peers are.
 const PEERS: [&str; 4] = ["127.0.0.1:7411", "127.0.0.1:7412", "127.0.0.1:7413", "127.0.0.1:7414"];
 
-/// The time between two writes of a peer: so there is time to kill peers while flights are written.
-const PAUSE: Duration = Duration::from_millis(3);
+/// Flights a second, of all peers together: so there is time to kill peers while flights are written.
+const RATE: u64 = 1_200;
+const BURST: u64 = 20;
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
@@ -46,45 +52,74 @@ async fn main() -> Result<(), Box<dyn Error>> {
     }
 }
 
+/// A peer with its applications.
+#[derive(Clone)]
+struct Peer {
+    ring: Ring,
+    pace: Limiter,
+    news: PubSub,
+}
+
+impl Peer {
+    /// Writes a flight. A repeat does no harm.
+    async fn write(&self, number: usize, flight: &Flight) -> ponos::Result<()> {
+        // One call pays for a burst of flights.
+        if (number / PEERS.len()).is_multiple_of(BURST as usize) {
+            self.pace.wait("flights", BURST, None).await?;
+        }
+        self.ring.store("flights")?.set(&number.to_string(), flight.origin.clone()).await?;
+        delays::report(&self.ring, &self.news, number, flight).await
+    }
+}
+
 /// Returns when the peer has its data. Only then may the next one be killed.
-async fn join(number: usize) -> ponos::Result<Ring> {
+async fn join(number: usize) -> ponos::Result<Peer> {
     let ring = Ring::join(&format!("ring://{}/departures?peers={}", PEERS[number], PEERS.join(","))).await?;
+    ponos_apps::install(&ring)?;
+    delays::define(&ring)?;
     while !ring.status().await?.ready {
         sleep(Duration::from_millis(20)).await;
     }
     println!("peer {number} joins");
-    Ok(ring)
+    let limit = Limit::new(RATE, Duration::from_secs(1)).with_burst(BURST);
+    let pace = Limiter::new(&ring, "pace", &[limit], LimiterOptions::default())?;
+    Ok(Peer { pace, news: PubSub::open(&ring, "news").await?, ring })
 }
 
-/// Checks that the ring has as many flights of each airport as the file.
+/// Checks that the ring has as many flights and long delays of each airport as the file.
 async fn compare(ring: &Ring, flights: &[Flight]) -> Result<(), Box<dyn Error>> {
     let (mut entries, mut kept) = (ring.store("flights")?.entries(), BTreeMap::<String, i64>::new());
     while let Some((_, found)) = entries.next().await? {
         *kept.entry(String::from_utf8(found.value.unwrap_or_default().into())?).or_default() += 1;
     }
     let wanted = flights::totals(flights).into_iter().map(|(airport, counts)| (airport, counts.flights));
-    let (sum, all) = (kept.values().sum::<i64>(), flights.len());
-    if kept != wanted.collect() {
-        return Err(format!("the totals differ from the file; the ring has {sum} of {all} flights").into());
+    let counted = delays::stored(ring).await?;
+    let (sum, long) = (kept.values().sum::<i64>(), counted.values().sum::<u64>());
+    let found = format!("{sum} flights from {} airports, {long} long delays", kept.len());
+    if kept != wanted.collect() || counted != delays::of(flights) {
+        return Err(format!("the totals differ from the file; the ring has {found}").into());
     }
-    println!("Exact: {sum} flights from {} airports", kept.len());
+    println!("Exact: {found}");
     Ok(())
 }
 
 /// Runs one peer, which writes its quarter of the flights.
 async fn one(number: usize, after: usize, flights: &[Flight]) -> Result<(), Box<dyn Error>> {
-    let ring = join(number).await?;
-    let (store, done) = (ring.store("flights")?, ring.store("done")?);
-    for (at, flight) in (1..).zip(flights).skip(after).filter(|(at, _)| at % PEERS.len() == number) {
-        store.set(&at.to_string(), flight.origin.clone()).await?;
-        println!("wrote {at}");
-        sleep(PAUSE).await;
-    }
+    let peer = join(number).await?;
+    let (ring, done) = (&peer.ring, peer.ring.store("done")?);
+    let quarter = async {
+        for (at, flight) in (1..).zip(flights).skip(after).filter(|(at, _)| at % PEERS.len() == number) {
+            peer.write(at, flight).await?;
+            println!("wrote {at}");
+        }
+        Ok(())
+    };
+    tokio::try_join!(quarter, delays::follow(ring, &peer.news, delays::of(flights)))?;
     done.set(&number.to_string(), "yes").await?;
     while done.count().await? < PEERS.len() {
         sleep(Duration::from_millis(100)).await; // another peer still writes
     }
-    compare(&ring, flights).await?;
+    compare(ring, flights).await?;
     Ok(ring.leave().await?)
 }
 
@@ -93,27 +128,20 @@ async fn all(flights: &[Flight]) -> Result<(), Box<dyn Error>> {
     let (first, second, third) = tokio::try_join!(join(0), join(1), join(2))?;
     let peers = watch::Sender::new(vec![first, second, third]);
     tokio::try_join!(load(&peers, flights), disturb(&peers))?;
-    let ring = peers.borrow()[0].clone();
+    let ring = peers.borrow()[0].ring.clone();
     compare(&ring, flights).await
 }
 
 /// Writes each flight through the next peer. Only a write that was not acknowledged is repeated.
-async fn load(peers: &watch::Sender<Vec<Ring>>, flights: &[Flight]) -> ponos::Result<()> {
+async fn load(peers: &watch::Sender<Vec<Peer>>, flights: &[Flight]) -> ponos::Result<()> {
     for (at, flight) in (1..).zip(flights) {
         for turn in at.. {
             let running = peers.borrow().clone();
-            match running[turn % running.len()]
-                .store("flights")?
-                .set(&at.to_string(), flight.origin.clone())
-                .await
-            {
-                Ok(_) => break,
+            match running[turn % running.len()].write(at, flight).await {
+                Ok(()) => break,
                 Err(error) if error.kind() == ErrorKind::Closed => {}
                 Err(error) => return Err(error),
             }
-        }
-        if at % PEERS.len() == 0 {
-            sleep(PAUSE).await;
         }
     }
     println!("all flights are written");
@@ -121,11 +149,11 @@ async fn load(peers: &watch::Sender<Vec<Ring>>, flights: &[Flight]) -> ponos::Re
 }
 
 /// Has the fourth peer join, then kills and restarts each peer.
-async fn disturb(peers: &watch::Sender<Vec<Ring>>) -> ponos::Result<()> {
+async fn disturb(peers: &watch::Sender<Vec<Peer>>) -> ponos::Result<()> {
     let fourth = join(3).await?;
     peers.send_modify(|peers| peers.push(fourth));
     for number in 0..PEERS.len() {
-        let killed = peers.borrow()[number].clone();
+        let killed = peers.borrow()[number].ring.clone();
         killed.close().await;
         println!("peer {number} is killed");
         let restarted = join(number).await?;
