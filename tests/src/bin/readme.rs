@@ -9,8 +9,8 @@ use std::process::{Command, ExitCode};
 
 use ponos_tests::report::Report;
 
-/// Its blocks are files for frameworks, which `tools/runtimes.sh` installs and runs.
-const FRAMEWORKS: &str = "docs/frameworks.md";
+/// Their blocks are files for frameworks, which `tools/runtimes.sh` and `tests/rings` run.
+const FRAMEWORKS: [&str; 2] = ["docs/frameworks.md", "docs/limiter-recipes.md"];
 /// Its programs are the README's in the other languages, and print the same.
 const LANGUAGES: &str = "docs/languages.md";
 /// The kinds of blocks that are no programs. Any other kind is run, so a misspelt one fails.
@@ -38,7 +38,7 @@ fn main() -> ExitCode {
     let mut all = Vec::new();
     for page in if named.is_empty() { pages() } else { named } {
         report.add(&format!("links of {page}"), links(&page));
-        if page != FRAMEWORKS && !page.starts_with("docs/internals/") {
+        if !FRAMEWORKS.contains(&page.as_str()) && !page.starts_with("docs/internals/") {
             all.extend(programs(&page));
         }
     }
