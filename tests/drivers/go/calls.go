@@ -87,10 +87,8 @@ func read(given json.RawMessage, kind reflect.Type) reflect.Value {
 		for name, field := range fields {
 			made.Elem().SetMapIndex(reflect.ValueOf(name), read(field, kind.Elem()))
 		}
-	default:
-		if err := json.Unmarshal(given, made.Interface()); err != nil {
-			panic(err)
-		}
+	case json.Unmarshal(given, made.Interface()) != nil:
+		panic(string(given) + " is no " + kind.String())
 	}
 	return made.Elem()
 }

@@ -61,8 +61,7 @@ func (r *request) run() (any, error) {
 func (r *request) next() (any, error) {
 	late, stop := context.WithTimeout(ctx, r.Within*time.Millisecond)
 	defer stop()
-	events := r.on().MethodByName("Events").Call([]reflect.Value{reflect.ValueOf(late)})[0]
-	for item, err := range events.Seq2() {
+	for item, err := range r.on().MethodByName("Events").Call([]reflect.Value{reflect.ValueOf(late)})[0].Seq2() {
 		if late.Err() != nil {
 			return nil, &ponos.Error{Kind: ponos.ErrTimeout, Message: "nothing came in time"}
 		}

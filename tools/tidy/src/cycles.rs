@@ -7,7 +7,7 @@ use crate::scrub::{is_word, scrub, without_tests};
 use crate::tree::{self, Source};
 
 /// The crates whose modules are looked at.
-const CRATES: [&str; 8] = [
+const CRATES: [&str; 9] = [
     "apps/src/",
     "cli/src/",
     "core/src/",
