@@ -231,7 +231,7 @@ pools() {
 # Waits until all have ended, and shows the last word of each.
 last_words() {
     local language name
-    for language in "${languages[@]}"; do ended "$language-2" 120; done
+    for language in "${languages[@]}"; do ended "$language-2" 300; done
     for name in "${languages[@]/%/-1}" "${languages[@]/%/-2}"; do
         echo "$name: $(tail -n 1 "$logs/$name")"
     done | sort
