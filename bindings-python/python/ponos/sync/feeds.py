@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
 from .._ponos import Event, Merged, StreamEvent
 from ..records import NEWS, Deleted, Gap, TopicEvent, topic_event
@@ -61,7 +61,7 @@ class Subscription(Feed[TopicEvent[V]]):
     __slots__ = ()
 
     _take, _wait, _close = "subscription.take", "subscription.wait", "subscription.close"
-    _read = staticmethod(topic_event)
+    _read: ClassVar[Any] = staticmethod(topic_event)
 
     def close(self) -> None:
         """Unsubscribes. Unread messages go to the other members of its queue group, or are dropped. A second call does

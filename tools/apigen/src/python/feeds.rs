@@ -14,7 +14,7 @@ const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
 from ._ponos import Delivery, Event, Merged, StreamEvent
 from .feed import Feed
@@ -86,7 +86,7 @@ fn feed(out: &mut String, surface: &Surface, object: &Object, items: &str, close
          _take, _wait, _close = \"{word}.take\", \"{word}.wait\", \"{word}.close\"{ahead}"
     );
     if let Some(item) = items.strip_suffix("[V]").filter(|item| surface.tagged.contains_key(*item)) {
-        let _ = writeln!(out, "    _read = staticmethod({})", snake(item));
+        let _ = writeln!(out, "    _read: ClassVar[Any] = staticmethod({})", snake(item));
     }
     for operation in object.operations.iter().filter(|operation| operation.public) {
         let Operation { function, id, arguments, waits, .. } = operation;
