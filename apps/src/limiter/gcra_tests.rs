@@ -1,3 +1,5 @@
+//! The step of the limiter and its leases, with time passed in.
+
 use proptest::prelude::*;
 
 use super::*;

@@ -82,7 +82,7 @@ impl Broker {
         match event {
             // A slice would keep its whole frame in memory, which no buffer counts.
             ChannelEvent::Message { payload, .. } if payload != GAP => {
-                self.receive(Bytes::copy_from_slice(&payload))
+                self.receive(Bytes::copy_from_slice(&payload));
             }
             ChannelEvent::Message { .. } | ChannelEvent::Gap { .. } => self.report_gap(0),
             ChannelEvent::Announced { peer, name, value } => {
@@ -92,7 +92,7 @@ impl Broker {
                 }
             }
             ChannelEvent::Withdrawn { peer, name } => {
-                name.parse().into_iter().for_each(|number| self.routes.remove((peer, number)))
+                name.parse().into_iter().for_each(|number| self.routes.remove((peer, number)));
             }
             ChannelEvent::Up { peer } => {
                 self.look_at_peers()?;

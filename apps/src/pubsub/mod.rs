@@ -8,6 +8,7 @@ mod index;
 mod routes;
 mod wire;
 
+use std::collections::hash_map::Entry;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -202,12 +203,9 @@ impl Subscription {
         if self.buffer.is_closed() {
             return Err(Error::closed("the subscription is closed; subscribe again"));
         }
-        if !numbers.contains_key(&filter) {
-            let interest = Interest { filter: filter.clone(), group: self.group.clone() };
-            numbers.insert(
-                filter,
-                self.pubsub.hub.with(|broker| broker.subscribe(interest, self.buffer.clone()))?,
-            );
+        if let Entry::Vacant(vacant) = numbers.entry(filter.clone()) {
+            let interest = Interest { filter, group: self.group.clone() };
+            vacant.insert(self.pubsub.hub.with(|broker| broker.subscribe(interest, self.buffer.clone()))?);
         }
         Ok(())
     }

@@ -357,14 +357,7 @@ impl frame::Message {
                 leaves: Box::new(pull.leaves.try_into().ok()?),
                 since: pull.since,
             }),
-            frame::Body::Records(page) => Body::Records(Page {
-                partition: partition(page.partition)?,
-                from: page.from,
-                next: page.next,
-                records: read_records(page.records)?,
-                since: page.since,
-                busy: page.busy,
-            }),
+            frame::Body::Records(page) => Body::Records(page.read()?),
             frame::Body::Offer(roots) => {
                 let offered = roots.partitions.into_iter().zip(roots.roots);
                 let offered = offered.map(|(id, root)| Some((partition(id)?, root)));
@@ -387,6 +380,20 @@ fn own(part: Bytes) -> Bytes {
 
 fn read_records(records: Vec<Asked>) -> Option<Vec<(Key, Record)>> {
     records.into_iter().map(|asked| Some((own(asked.key), asked.record?.read()?))).collect()
+}
+
+impl frame::Page {
+    fn read(self) -> Option<Page> {
+        let Self { from, next, since, busy, .. } = self;
+        Some(Page {
+            partition: partition(self.partition)?,
+            from,
+            next,
+            records: read_records(self.records)?,
+            since,
+            busy,
+        })
+    }
 }
 
 impl frame::Place {

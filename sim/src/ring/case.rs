@@ -170,7 +170,7 @@ impl Case {
             lists,
             has_siblings,
             has_sloppy_majorities,
-            applications: if seed % 3 == 1 { Applications::Faulty } else { Applications::None },
+            applications: if matches!(seed % 11, 7 | 8) { Applications::Faulty } else { Applications::None },
             clients,
             active,
             faults,

@@ -16,8 +16,8 @@ pub const SEEDS: u64 = 1_260;
 
 /// Rings in which wrong changes show that few others notice: those of tools/mutants.toml. If the simulation changes, others do.
 /// Every run of many seeds includes them.
-pub const REGRESSIONS: [u64; 16] =
-    [2, 3, 11, 13, 14, 24, 26, 53, 248, 615, 644, 860, 1_390, 14_771, 42_157, 50_227];
+pub const REGRESSIONS: [u64; 18] =
+    [2, 3, 8, 11, 13, 14, 19, 24, 26, 53, 248, 615, 644, 860, 1_390, 14_771, 42_157, 50_227];
 
 /// What the words of the command line say.
 #[derive(Default)]

@@ -145,3 +145,17 @@ fn a_use_of_a_higher_layer_is_found() {
     assert!(found[1].contains(":3: `crate::Thing`"), "{found:?}");
     assert!(found[2].contains(":2: `map` is below `client`"), "{found:?}");
 }
+
+#[test]
+fn applications_use_only_the_public_api() {
+    let mut offenders = Vec::new();
+    for source in tree::rust().filter(|source| source.path.starts_with("apps/")) {
+        let code = scrub(&source.text);
+        let hidden = paths(&code, "ponos")
+            .into_iter()
+            .filter(|(_, name)| ["model", "border", "engine"].contains(name));
+        offenders
+            .extend(hidden.map(|(at, name)| format!("{}: ponos::{name}", source.at(line_at(&code, at)))));
+    }
+    expect_none("the limiter and pub/sub can do no more than a user's program; mend the API:", &offenders);
+}

@@ -9,10 +9,12 @@ use bytes::Bytes;
 use smallvec::SmallVec;
 
 use super::AGAIN;
-use super::company::BEAT;
 
 /// How many bytes may be unacknowledged before senders wait.
 const WINDOW: usize = 2 << 20;
+
+/// After how many milliseconds without an acknowledgement a receiver counts as stalled.
+const STALLED: u64 = 500;
 
 /// How many bytes are kept for a receiver that has stalled. Beyond that the oldest messages are dropped.
 pub const BACKLOG: usize = 16 << 20;
@@ -103,7 +105,7 @@ impl Outbox {
     /// Whether a sender need not wait. Nobody waits for a receiver that has stalled.
     #[must_use]
     pub const fn has_room(&self, now: u64) -> bool {
-        self.bytes < WINDOW || now >= self.progressed + BEAT
+        self.bytes < WINDOW || now >= self.progressed + STALLED
     }
 
     fn end(&self) -> u64 {
@@ -219,8 +221,8 @@ mod tests {
     fn a_stalled_receiver_holds_nobody_up_and_learns_how_much_it_has_lost() {
         let (mut outbox, large) = (Outbox::new("c".into(), 1), Bytes::from(vec![0; BACKLOG / 4]));
         let last = (0..10).fold(Packet::default(), |_, _| outbox.push(large.clone(), 0));
-        assert_eq!([outbox.has_room(BEAT - 1), outbox.has_room(BEAT)], [false, true]);
-        let (ack, delivery) = Position::default().take(last, BEAT).unwrap();
-        assert_eq!((delivery.lost, outbox.ack(&ack, BEAT).len()), (Some(6), 4));
+        assert_eq!([outbox.has_room(STALLED - 1), outbox.has_room(STALLED)], [false, true]);
+        let (ack, delivery) = Position::default().take(last, STALLED).unwrap();
+        assert_eq!((delivery.lost, outbox.ack(&ack, STALLED).len()), (Some(6), 4));
     }
 }

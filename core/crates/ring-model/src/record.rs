@@ -166,7 +166,7 @@ impl Record {
         match self.more.as_deref_mut() {
             Some(More::Changes(changes)) => changes.next = Some(next),
             _ => {
-                self.more = Some(Box::new(More::Changes(Changes { next: Some(next), ..Changes::default() })))
+                self.more = Some(Box::new(More::Changes(Changes { next: Some(next), ..Changes::default() })));
             }
         }
         self

@@ -19,6 +19,12 @@ pub(super) struct Post {
     positions: BTreeMap<(PeerId, Bytes), Position>,
 }
 
+impl Post {
+    pub(super) fn is_unused(&self) -> bool {
+        self.outboxes.is_empty() && self.positions.is_empty()
+    }
+}
+
 impl Peer {
     /// Whether a message can be sent to a peer without waiting.
     #[must_use]

@@ -112,8 +112,13 @@ impl Peer {
         self.review_contacts();
     }
 
-    /// Says farewell, and returns whether the others have heard it.
+    /// Says farewell, and returns whether the others have heard it. Where nobody uses channels, a leave need not wait for that.
     pub(super) fn say_farewell(&mut self) -> bool {
+        if self.post.is_unused()
+            && self.roster.contacts.values().all(|contact| contact.replica.version() == 0)
+        {
+            return true;
+        }
         self.announce((FAREWELL, Some(Bytes::new())));
         self.is_announced(self.roster.own.version())
     }

@@ -1,0 +1,163 @@
+//! Moments of commands and channels that are too short for random faults to hit.
+
+use super::super::placement::Seat;
+use super::super::quorum::Level;
+use super::super::stateful::State;
+use super::super::tenure::GRACE;
+use super::*;
+
+const KEY: Key = Key::from_static(b"key");
+
+/// Three peers, named by their places, on a network without delay.
+struct Trio {
+    peers: Vec<Peer>,
+    now: u64,
+    paused: Option<PeerId>,
+    loses: fn(&Body) -> bool,
+    /// The outputs for the programs.
+    told: Vec<Output>,
+    calls: u64,
+}
+
+impl Trio {
+    fn new() -> Self {
+        let rules = Rules { min_members: 3, sizes: Sizes { partitions: 4, copies: 3 }, ..Rules::default() };
+        let peers =
+            (0..3).map(|id| Peer::new(Member { id, seat: Seat { name: id, weight: 1, zone: id } }, rules));
+        let mut trio = Self {
+            peers: peers.collect(),
+            now: 0,
+            paused: None,
+            loses: |_| false,
+            told: Vec::new(),
+            calls: 0,
+        };
+        (0..3).for_each(|id| trio.step(id, Input::Define("append".into(), Some(Mode::Fast))));
+        trio.pass(10_000);
+        trio
+    }
+
+    fn step(&mut self, id: PeerId, input: Input) {
+        let (mut inputs, now) =
+            (VecDeque::from([(id, input)]), Moment { here: self.now, wall: 1_000_000 + self.now });
+        while let Some((id, input)) = inputs.pop_front() {
+            if self.paused == Some(id)
+                || matches!(&input, Input::Message(_, message) if (self.loses)(&message.body))
+            {
+                continue;
+            }
+            for output in self.peers[id as usize].step(now, input) {
+                match output {
+                    Output::Send(to, message) | Output::SendSoon(to, message) => {
+                        inputs.push_back((to, Input::Message(id, message)))
+                    }
+                    Output::Announce(message) => inputs
+                        .extend([1, 2].map(|next| ((id + next) % 3, Input::Message(id, message.clone())))),
+                    Output::Step(Step { key, state, .. }) => {
+                        let value = Bytes::from([state.value.as_deref().unwrap_or_default(), b"x"].concat());
+                        inputs.push_back((
+                            id,
+                            Input::Stepped(
+                                key,
+                                Ok((value.clone(), State { value: Some(value), expires: None })),
+                            ),
+                        ));
+                    }
+                    output => self.told.push(output),
+                }
+            }
+        }
+    }
+
+    fn pass(&mut self, time: u64) {
+        for _ in 0..time / TICK {
+            self.now += TICK;
+            (0..3).for_each(|id| self.step(id, Input::Tick));
+        }
+    }
+
+    fn owners(&self) -> Vec<PeerId> {
+        self.peers[0].view().unwrap().oldest().owners(self.peers[0].partition_of(&KEY)).collect()
+    }
+
+    /// Calls the command through a peer. Returns the length of the state, and whether that peer had it before the answer.
+    fn append(&mut self, id: PeerId) -> (usize, bool) {
+        self.calls += 1;
+        self.told.clear();
+        self.step(
+            id,
+            Input::Apply(Apply {
+                call: self.calls,
+                command: "append".into(),
+                key: KEY,
+                patience: 5_000,
+                ..Apply::default()
+            }),
+        );
+        let result = self.told.iter().find_map(|output| {
+            if let Output::Applied(answer) = output { answer.ending.clone().ok() } else { None }
+        });
+        let had = self.peers[id as usize].held(&KEY).and_then(|record| record.value) == result;
+        (0..3).for_each(|id| self.step(id, Input::Flush));
+        (result.unwrap().len(), had)
+    }
+}
+
+#[test]
+fn a_runner_commits_at_the_beginning_and_at_the_end_of_its_tenure() {
+    let mut trio = Trio::new();
+    let [first, second, caller] = trio.owners()[..] else { unreachable!() };
+    assert_eq!(trio.append(caller), (1, false));
+    trio.paused = Some(first);
+    trio.pass(3 * BEAT);
+    assert_eq!(trio.append(caller), (2, true));
+    trio.pass(GRACE);
+    assert_eq!(trio.append(caller), (3, false));
+    trio.loses = |body| matches!(body, Body::Prepare(_));
+    trio.step(second, Input::Leave);
+    trio.pass(2 * GRACE);
+    assert_eq!(trio.append(caller), (4, true));
+}
+
+#[test]
+fn a_runner_reads_a_key_that_it_has_not_written() {
+    let mut trio = Trio::new();
+    let [runner, _, caller] = trio.owners()[..] else { unreachable!() };
+    trio.paused = Some(runner);
+    let options = Options { level: Level::Count(1), sloppy: false, patience: 1_000 };
+    trio.step(caller, Input::Call(1, KEY, Op::Put(Some("abc".into()), None), options));
+    trio.paused = None;
+    assert_eq!(trio.append(caller), (4, false));
+}
+
+#[test]
+fn the_announcements_of_a_peer_end_when_it_is_given_up_and_come_back_with_it() {
+    let mut trio = Trio::new();
+    let known =
+        |trio: &Trio| trio.peers[0].roster().map(|(_, _, replica)| replica.entries().len()).sum::<usize>();
+    trio.step(2, Input::Announce(("name".into(), Some("value".into()))));
+    assert!(known(&trio) == 1 && trio.peers[2].is_announced(1));
+    trio.paused = Some(2);
+    trio.pass(45_000);
+    assert_eq!(known(&trio), 0);
+    trio.paused = None;
+    trio.pass(4 * BEAT);
+    assert_eq!(known(&trio), 1);
+}
+
+#[test]
+fn a_leave_waits_for_the_last_message() {
+    let mut trio = Trio::new();
+    let has_left = |trio: &Trio| trio.told.iter().any(|output| matches!(output, Output::Left));
+    trio.loses = |body| matches!(body, Body::Mail(_));
+    trio.step(2, Input::Mail(0, "channel".into(), "last".into()));
+    trio.step(2, Input::Leave);
+    trio.pass(10_000);
+    assert!(!has_left(&trio));
+    trio.loses = |_| false;
+    trio.pass(2 * BEAT);
+    assert!(
+        has_left(&trio)
+            && trio.told.iter().any(|output| matches!(output, Output::Notice(2, Notice::Mail(..))))
+    );
+}
