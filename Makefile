@@ -59,6 +59,7 @@ soak: ## run the long randomised tests: [ARGS=…]
 	@PONOS_SPLIT=120 cargo test --release -p ponos --test ring faults:: -- --nocapture
 	@cargo test --release -p ponos --test ring tombstones_are_collected -- --ignored
 	@ulimit -n 20000; cargo test --release -p ponos --test ring a_hundred_peers -- --ignored --nocapture
+	@PONOS_FILTERS=100000 cargo test --release -p ponos-apps --test apps knows_all_filters
 	@PONOS_FUZZ=1000000 PONOS_SEED=$$(date +%s) cargo test -p ponos --lib wire::fuzz_tests::
 	@tools/sim.sh ring --seeds 66667 # nine minutes of faults each: 10,000 simulated hours
 	@cargo run --release -p ponos-tests --bin soak -- $(ARGS)

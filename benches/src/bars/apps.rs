@@ -42,6 +42,15 @@ pub(crate) const BARS: &[Bar] = &[
     beside("pub/sub: deliveries", "deliveries", "core NATS", 1.0),
     beside("pub/sub: deliveries", "deliveries", "Redis", 2.0),
     rate("pub/sub: deliveries", RUST, "deliveries", 1_000_000.0),
+    bar(
+        "pub/sub: deliveries while a fifth subscriber does not read",
+        (RUST, "beside_a_stalled_subscriber", RATE),
+        (RUST, "deliveries", RATE),
+        0.9,
+        true,
+    )
+    .called("without it")
+    .shown(),
     lone("core NATS", 1.0),
     lone("Redis", 0.7),
     python("limiter in Python: 10,000 keys", MANY, "gubernator"),

@@ -30,7 +30,9 @@ static PAYLOAD: Bytes = Bytes::from_static(&[b'v'; 100]);
 pub async fn serve(url: &str, echoed: &str) -> Result<()> {
     let ring = join(url).await?;
     let pubsub = PubSub::open(&ring, "bench").await?;
-    for (topic, every) in [("load", WINDOW); SUBSCRIBERS / 2].into_iter().chain([(echoed, 1)]) {
+    let _never_read = if echoed == "lone" { Some(pubsub.subscribe("slow").await?) } else { None };
+    let readers = [("load", WINDOW), ("slow", WINDOW)].repeat(SUBSCRIBERS / 2);
+    for (topic, every) in readers.into_iter().chain([(echoed, 1)]) {
         tokio::spawn(acknowledge(pubsub.clone(), pubsub.subscribe(topic).await?, every));
     }
     remote::answer_parent();
@@ -71,12 +73,14 @@ async fn start() -> Result<(Ring, [Remote; 2])> {
     Ok((ring, others))
 }
 
-/// Checks that are all allowed: refusals would be answered from a cache.
+/// Checks that are all allowed: a refusal writes nothing, and would cost less.
 ///
 /// # Errors
 /// Those of the calls.
 pub async fn limiter() -> Result<Vec<Sample>> {
     let (ring, _others) = start().await?;
+    // A new runner treats fast commands as exact ones for two seconds.
+    tokio::time::sleep(Duration::from_secs(3)).await;
     let open = |name, count, mode, lease| {
         let mut options = LimiterOptions::default();
         (options.mode, options.lease) = (mode, lease);
@@ -156,17 +160,23 @@ pub async fn pubsub() -> Result<Vec<Sample>> {
     let (ring, _others) = start().await?;
     let pubsub = PubSub::open(&ring, "bench").await?;
     let acks = pubsub.subscribe("acks").await?;
-    let both = async { Ok(vec![deliveries(&pubsub, &acks).await?, round_trips(&pubsub, &acks).await?]) };
-    let samples = tokio::time::timeout(Duration::from_secs(60), both).await;
+    let all = async {
+        Ok(vec![
+            deliveries(&pubsub, &acks, "load", "deliveries").await?,
+            deliveries(&pubsub, &acks, "slow", "beside_a_stalled_subscriber").await?,
+            round_trips(&pubsub, &acks).await?,
+        ])
+    };
+    let samples = tokio::time::timeout(Duration::from_secs(60), all).await;
     ring.close().await;
     samples.map_err(|_| lost())?
 }
 
-async fn deliveries(pubsub: &PubSub, acks: &Subscription) -> Result<Sample> {
+async fn deliveries(pubsub: &PubSub, acks: &Subscription, topic: &str, name: &'static str) -> Result<Sample> {
     let (start, mut windows) = (Instant::now(), 0);
     while start.elapsed() < TIME {
         for _ in 0..WINDOW {
-            pubsub.publish("load", PAYLOAD.clone()).await?;
+            pubsub.publish(topic, PAYLOAD.clone()).await?;
         }
         windows += 1;
         if windows > AHEAD {
@@ -175,7 +185,7 @@ async fn deliveries(pubsub: &PubSub, acks: &Subscription) -> Result<Sample> {
     }
     receive(acks, SUBSCRIBERS * windows.min(AHEAD)).await?;
     let ops_per_s = Some((windows * WINDOW * SUBSCRIBERS) as f64 / start.elapsed().as_secs_f64());
-    Ok(Sample { ops_per_s, ..Sample::new("deliveries", &[]) })
+    Ok(Sample { ops_per_s, ..Sample::new(name, &[]) })
 }
 
 async fn round_trips(pubsub: &PubSub, acks: &Subscription) -> Result<Sample> {
