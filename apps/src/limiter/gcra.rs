@@ -56,7 +56,12 @@ impl Limit {
         picos(self.per).div_ceil(self.count.into())
     }
 
-    /// Names its bucket. So a deploy that changes the count keeps the share that is used up.
+    /// How long an empty bucket takes to fill.
+    fn refill(&self) -> f64 {
+        self.period() as f64 * (self.burst as f64 / self.count as f64)
+    }
+
+    /// Names its bucket.
     const fn period(&self) -> u64 {
         self.per.as_nanos() as u64
     }
@@ -139,6 +144,7 @@ impl Request {
     /// Decides at this time, and returns the next state if it differs.
     pub(super) fn decide(&self, state: &[u8], now: Duration) -> (Grant, Next) {
         let (mut buckets, cost) = (Buckets::read(state, picos(now)), u128::from(self.cost));
+        let rescaled = self.limits.iter().filter(|limit| buckets.rescale(limit)).count();
         let tokens = self.limits.iter().map(|limit| buckets.tokens(limit)).min().unwrap_or(0);
         let takes = self.action == Action::Take && tokens >= self.cost;
         // Half of what is left stays for the other peers.
@@ -162,7 +168,8 @@ impl Request {
         let decision = self.limits.iter().map(decide).reduce(Decision::and).unwrap_or_default();
         let next = match self.action {
             Action::Reset => Some((Bytes::new(), Duration::ZERO)),
-            action => (takes || action == Action::Refund).then(|| buckets.write(picos(now))),
+            Action::Peek => None,
+            action => (takes || rescaled > 0 || action == Action::Refund).then(|| buckets.write(picos(now))),
         };
         (Grant { decision, leased }, next)
     }
@@ -209,33 +216,50 @@ impl Grant {
     }
 }
 
-/// For each period, its *debt*: the time until its bucket is full. Periods that a request does not name stay, for other versions of the program.
-struct Buckets(SmallVec<[(u64, u128); 2]>);
+/// For each period, its *debt*: the time until its bucket is full; and the [refill](Limit::refill) of its last limit.
+/// Periods that a request does not name stay, for other versions of the program.
+struct Buckets(SmallVec<[(u64, u128, f64); 2]>);
 
 impl Buckets {
     fn read(mut state: &[u8], now: u128) -> Self {
-        let next = || Some((state.try_get_u64().ok()?, state.try_get_u128().ok()?.saturating_sub(now)));
+        let next = || {
+            Some((
+                state.try_get_u64().ok()?,
+                state.try_get_u128().ok()?.saturating_sub(now),
+                state.try_get_f64().ok()?,
+            ))
+        };
         Self(std::iter::from_fn(next).collect())
     }
 
     fn write(&self, now: u128) -> (Bytes, Duration) {
-        let (mut out, mut ttl) = (Vec::with_capacity(24 * self.0.len()), Duration::ZERO);
-        for (period, debt) in self.0.iter().filter(|(_, debt)| *debt > 0) {
+        let (mut out, mut ttl) = (Vec::with_capacity(32 * self.0.len()), Duration::ZERO);
+        for (period, debt, refill) in self.0.iter().filter(|(_, debt, _)| *debt > 0) {
             out.put_u64(*period);
             out.put_u128(now + debt);
+            out.put_f64(*refill);
             // A time to live counts from the start of the millisecond.
             ttl = ttl.max(rounded_up(debt + MILLISECOND));
         }
         (out.into(), ttl)
     }
 
+    /// Keeps the share that is used up when a deploy has changed a limit. Returns whether it has.
+    fn rescale(&mut self, limit: &Limit) -> bool {
+        let changed = self
+            .0
+            .iter_mut()
+            .find(|(period, _, refill)| *period == limit.period() && *refill != limit.refill());
+        changed.map(|(_, debt, refill)| *debt = (*debt as f64 * limit.refill() / *refill) as u128).is_some()
+    }
+
     fn debt(&self, limit: &Limit) -> u128 {
-        self.0.iter().find(|(period, _)| *period == limit.period()).map_or(0, |(_, debt)| *debt)
+        self.0.iter().find(|(period, ..)| *period == limit.period()).map_or(0, |(_, debt, _)| *debt)
     }
 
     fn set_debt(&mut self, limit: &Limit, debt: u128) {
-        self.0.retain(|(period, _)| *period != limit.period());
-        self.0.push((limit.period(), debt));
+        self.0.retain(|(period, ..)| *period != limit.period());
+        self.0.push((limit.period(), debt, limit.refill()));
     }
 
     fn tokens(&self, limit: &Limit) -> u64 {

@@ -63,6 +63,10 @@ fn a_changed_count_keeps_the_share_that_is_used_up() {
     owner.take(5, &[Limit::new(10, SECOND)], SECOND);
     owner.take(1, &[Limit::new(1, SECOND * 60)], SECOND);
     assert_eq!(owner.take(1, &[Limit::new(100, SECOND)], SECOND).remaining, 49);
+    let [slow, quick] = [10, 1_000].map(|count| [Limit::new(count, SECOND * 3_600).with_burst(5)]);
+    owner.take(5, &slow, SECOND);
+    assert_eq!(owner.take(1, &quick, SECOND).retry_after_seconds, 4);
+    assert!(owner.take(1, &quick, SECOND * 5).allowed);
 }
 
 proptest! {

@@ -66,9 +66,14 @@ impl Broker {
 
     /// Handles the events that wait, and returns whether everything is sent.
     pub(super) fn catch_up(&mut self) -> Result<bool> {
-        for event in self.channel.try_receive()? {
-            self.handle(event)?;
+        let events = self.channel.try_receive()?;
+        // First, because the subscriptions of a peer are withdrawn just before it has left.
+        for event in &events {
+            if let ChannelEvent::Left { peer } = event {
+                self.report_abandoned_groups(*peer);
+            }
         }
+        events.into_iter().try_for_each(|event| self.handle(event))?;
         // A peer that is about to end can send no more, and still receives.
         while let Some(next) = self.unsent.front()
             && self.channel.try_send(std::slice::from_ref(next)).unwrap_or(true)
@@ -99,7 +104,7 @@ impl Broker {
                 if self.down.remove(&peer).is_some() && self.publishers.contains(&peer) {
                     self.report_gap(0);
                 }
-                if self.has_published && self.routes.has_subscribers(peer) {
+                if self.has_published && self.routes.interests_of(peer).next().is_some() {
                     self.unsent.push_back((peer, GAP.into()));
                 }
             }
@@ -134,6 +139,15 @@ impl Broker {
     fn report_gap(&self, from: u64) {
         let told = self.local.iter().filter(|(number, _)| **number >= from);
         told.for_each(|(_, (_, buffer))| buffer.push(Received::Gap { count: None }));
+    }
+
+    /// A peer has left with open subscriptions: their groups do not get the unread messages.
+    fn report_abandoned_groups(&self, peer: PeerId) {
+        let groups: HashSet<&Bytes> =
+            self.routes.interests_of(peer).map(|interest| &interest.group).collect();
+        let is_told = |group: &Bytes| self.is_live(peer) && !group.is_empty() && groups.contains(group);
+        let told = self.local.values().filter(|(interest, _)| is_told(&interest.group));
+        told.for_each(|(_, buffer)| buffer.push(Received::Gap { count: None }));
     }
 
     fn is_live(&self, peer: PeerId) -> bool {

@@ -58,8 +58,8 @@ impl Routes {
         });
     }
 
-    pub(super) fn has_subscribers(&self, peer: PeerId) -> bool {
-        self.interests.range((peer, 0)..=(peer, u64::MAX)).next().is_some()
+    pub(super) fn interests_of(&self, peer: PeerId) -> impl Iterator<Item = &Interest> {
+        self.interests.range((peer, 0)..=(peer, u64::MAX)).map(|(_, interest)| interest)
     }
 
     /// All filters of live peers, with the numbers of their subscriptions.

@@ -164,5 +164,12 @@ async fn a_queue_group_shares_messages_and_takes_over_those_of_a_member_that_clo
     got.sort_unstable();
     assert!(got.into_iter().eq((0..200).map(Ok)));
     assert_eq!((one.next().await?, apart.take(999).unwrap().len()), (None, 200));
+    let last = subscribe(&peers[0], "t", Some("g"), None).await;
+    peers[2].leave().await?;
+    assert_eq!(
+        (next(&last).await, apart.take(1)),
+        (Err(None), Some(Vec::new())),
+        "a member has left without closing"
+    );
     Ok(())
 }

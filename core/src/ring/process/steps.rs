@@ -96,10 +96,15 @@ impl Process {
             Function::Hosted(step, places) => (step.clone(), places.clone()),
         };
         let (handle, life) = (self.handle.clone(), self.peer.id());
-        let late = time::now() + Duration::from_millis(patience);
+        let [halfway, late] = [patience / 2, patience].map(|ms| time::now() + Duration::from_millis(ms));
         self.tasks.spawn(async move {
             let run = async {
-                let Ok(_place) = places.acquire().await else { return Ok(Err(Failure::Undefined)) };
+                // Under overload, a step that got its place at the last moment would be cut off, and so would all after it.
+                let _place = match time::within(halfway, "a place", places.acquire().map(Ok)).await {
+                    Ok(Ok(place)) => place,
+                    Ok(Err(_)) => return Ok(Err(Failure::Undefined)),
+                    Err(_) => return Ok(Err(Failure::Busy)),
+                };
                 let (returned, state) = step(state, payload).await;
                 Ok(checked(returned, state, most))
             };

@@ -2,7 +2,7 @@
 
 use super::super::placement::Seat;
 use super::super::quorum::Level;
-use super::super::stateful::State;
+use super::super::stateful::{Failure, State};
 use super::super::tenure::GRACE;
 use super::*;
 
@@ -17,6 +17,8 @@ struct Trio {
     /// The outputs for the programs.
     told: Vec<Output>,
     calls: u64,
+    /// Whether the test ends each step itself.
+    has_slow_steps: bool,
 }
 
 impl Trio {
@@ -31,6 +33,7 @@ impl Trio {
             loses: |_| false,
             told: Vec::new(),
             calls: 0,
+            has_slow_steps: false,
         };
         (0..3).for_each(|id| trio.step(id, Input::Define("append".into(), Some(Mode::Fast))));
         trio.pass(10_000);
@@ -53,7 +56,7 @@ impl Trio {
                     }
                     Output::Announce(message) => inputs
                         .extend([1, 2].map(|next| ((id + next) % 3, Input::Message(id, message.clone())))),
-                    Output::Step(Step { key, state, .. }) => {
+                    Output::Step(Step { key, state, .. }) if !self.has_slow_steps => {
                         let value = Bytes::from([state.value.as_deref().unwrap_or_default(), b"x"].concat());
                         inputs.push_back((
                             id,
@@ -159,5 +162,39 @@ fn a_leave_waits_for_the_last_message() {
     assert!(
         has_left(&trio)
             && trio.told.iter().any(|output| matches!(output, Output::Notice(2, Notice::Mail(..))))
+    );
+}
+
+#[test]
+fn an_overloaded_key_refuses_the_excess_and_serves_the_rest() {
+    let mut trio = Trio::new();
+    let runner = trio.owners()[0];
+    trio.has_slow_steps = true;
+    for tick in 0..200 {
+        for call in [2 * tick, 2 * tick + 1] {
+            trio.step(
+                runner,
+                Input::Apply(Apply {
+                    call,
+                    command: "append".into(),
+                    key: KEY,
+                    patience: 5_000,
+                    ..Apply::default()
+                }),
+            );
+        }
+        trio.pass(TICK);
+        let state = State { value: Some(tick.to_string().into()), expires: None };
+        trio.step(runner, Input::Stepped(KEY, Ok((Bytes::new(), state))));
+    }
+    let answers = trio
+        .told
+        .iter()
+        .filter_map(|output| if let Output::Applied(answer) = output { Some(answer) } else { None });
+    let (served, refused): (Vec<_>, Vec<_>) = answers.partition(|answer| answer.ending.is_ok());
+    assert_eq!(served.len(), 200);
+    assert!(
+        refused.len() > 150
+            && refused.iter().all(|answer| answer.ending == Err(Failure::Busy) && answer.is_final)
     );
 }

@@ -16,7 +16,7 @@ use super::super::stateful::{
     Applied, Apply, Commit, Ending, Failure, Mode, State, Step, Stepped, version_of,
 };
 use super::super::tenure::{GRACE, Since, Tenure, Tenures};
-use super::super::{PartitionId, PeerId};
+use super::super::{AGAIN, PartitionId, PeerId};
 use super::{Output, Peer};
 
 /// The numbers of the runner's own requests begin here. Those of the program are lower.
@@ -54,6 +54,26 @@ struct Queue {
     known: Option<Record>,
     /// When it was read.
     read: Option<u64>,
+    /// When the running step began, and how long the last two took.
+    started: u64,
+    durations: [u64; 2],
+}
+
+impl Queue {
+    /// How many milliseconds a step takes here. One slow step does not count.
+    fn pace(&self) -> u64 {
+        self.durations[0].min(self.durations[1])
+    }
+
+    /// Whether a new call can have its turn in time.
+    fn has_room(&self, call: &Waiting) -> bool {
+        self.waiting.len() < WAITING && self.waiting.len() as u64 * self.pace() <= call.apply.patience * 3 / 4
+    }
+
+    /// Whether a call has waited so long that its step would be cut off. Under overload that would happen to every call, and none would succeed.
+    fn is_too_late(&self, call: &Waiting, now: u64) -> bool {
+        call.end - now < (self.pace() + AGAIN).min(call.apply.patience / 2)
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -123,7 +143,7 @@ impl Peer {
         let end = self.now.here.saturating_add(apply.patience);
         let (call, keys) = (Waiting { from, apply, end, is_in_doubt: false }, self.runner.queues.len());
         match self.runner.queues.get_mut(&call.apply.key) {
-            Some(queue) if queue.waiting.len() < WAITING => queue.waiting.push_back(call),
+            Some(queue) if queue.has_room(&call) => queue.waiting.push_back(call),
             None if keys < WAITING => {
                 let (key, partition) = (call.apply.key.clone(), self.partition_of(&call.apply.key));
                 self.advance(Box::new(Queue { key, partition, waiting: [call].into(), ..Queue::default() }));
@@ -175,6 +195,8 @@ impl Peer {
                 queue.batch.done.push((call, ending));
             } else if !self.runner.steps.contains_key(&call.apply.command) {
                 self.refuse(&call, Failure::Undefined);
+            } else if queue.is_too_late(&call, here) {
+                self.refuse(&call, Failure::Busy);
             } else if self.must_read(&queue, &call) {
                 queue.waiting.push_front(call);
                 return self.request(queue, Op::Get);
@@ -184,7 +206,7 @@ impl Peer {
                     (call.apply.clone(), queue.batch.state.clone());
                 let patience = call.end - here;
                 self.out.push(Output::Step(Step { command, key, payload, state, now: now.ms(), patience }));
-                queue.running = Some(call);
+                (queue.running, queue.started) = (Some(call), here);
                 return drop(self.runner.queues.insert(queue.key.clone(), queue));
             }
         }
@@ -208,6 +230,7 @@ impl Peer {
         let Some(call) = queue.running.take() else {
             return drop(self.runner.queues.insert(key.clone(), queue));
         };
+        queue.durations = [self.now.here - queue.started, queue.durations[0]];
         let (ending, state) = match stepped {
             Ok((result, state)) => (Ok(result), Some(state).filter(|state| *state != queue.batch.state)),
             Err(failure @ Failure::Step(_)) => (Err(failure), None),
