@@ -168,18 +168,18 @@ impl Drop for Inbox {
 
 #[cfg(test)]
 mod tests {
+    use super::ChannelEvent::{Gap, Message, Reset, Up};
     use super::*;
 
     #[test]
     fn a_full_inbox_counts_lost_messages_and_replaces_changes_by_the_state() {
         let (mut inbox, peer, half) = (Inbox::default(), PeerId(1), Bytes::from(vec![0; BYTES / 2]));
-        let current = || vec![ChannelEvent::Up { peer }];
+        let current = || vec![Up { peer }];
         assert_eq!(inbox.take(current), current());
         for _ in 0..5 {
             inbox.add_mail(peer, Delivery { lost: Some(0), payloads: [half.clone()].into() });
             inbox.add_news(ChannelEvent::Announced { peer, name: "a".into(), value: half.clone() });
         }
-        use ChannelEvent::{Gap, Message, Reset, Up};
         assert!(matches!(
             inbox.take(current)[..],
             [Reset, Up { .. }, Message { .. }, Message { .. }, Gap { count: Some(3), .. }]
