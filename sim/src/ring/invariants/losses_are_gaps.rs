@@ -14,7 +14,7 @@ fn fault(mail: &Correspondence) -> Option<String> {
     for heard in &mail.heard {
         match *heard {
             Heard::Message(number) if number == next || (number > next && is_warned) => {
-                (next, is_warned) = (number + 1, false)
+                (next, is_warned) = (number + 1, false);
             }
             Heard::Message(number) => return Some(format!("message {number} came in place of {next}")),
             Heard::Gap(Some(count)) => next += count,
