@@ -106,7 +106,7 @@ async fn an_outage_is_an_error_or_a_marked_answer_as_chosen() -> Result<()> {
     let peers = ring(3).await;
     let [fail, allow, local] = [WhenDown::Fail, WhenDown::Allow, WhenDown::Local].map(|when_down| {
         open(&peers[0], "l", Limit::new(30, DAY), |options| {
-            (options.mode, options.when_down) = (Mode::Exact, when_down)
+            (options.mode, options.when_down) = (Mode::Exact, when_down);
         })
     });
     assert!(!local.take("1", 1).await?.degraded);
