@@ -52,7 +52,7 @@ impl Trio {
             for output in self.peers[id as usize].step(now, input) {
                 match output {
                     Output::Send(to, message) | Output::SendSoon(to, message) => {
-                        inputs.push_back((to, Input::Message(id, message)))
+                        inputs.push_back((to, Input::Message(id, message)));
                     }
                     Output::Announce(message) => inputs
                         .extend([1, 2].map(|next| ((id + next) % 3, Input::Message(id, message.clone())))),
