@@ -12,7 +12,7 @@ use smallvec::SmallVec;
 const MILLISECOND: u128 = 1_000_000_000;
 const YEAR: Duration = Duration::from_secs(366 * 86_400);
 
-/// So many tokens in a period.
+/// A rate limit: `count` tokens in each period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Limit {

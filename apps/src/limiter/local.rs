@@ -95,7 +95,7 @@ impl Leases {
 pub(super) struct Share(Table<Bytes>);
 
 impl Share {
-    /// Decides with the part of the limits that one of so many members has.
+    /// Decides with the limits divided by the number of `members`.
     pub(super) fn decide(
         &mut self,
         key: &str,

@@ -26,7 +26,7 @@ const STORE: &str = "ponos.limits";
 /// How many limits a limiter may have.
 const LIMITS: usize = 16;
 
-/// From so many limiters with a local part on, those without a handle are forgotten.
+/// The size of the registry at which limiters without a handle are evicted.
 const LOCALS: usize = 1_024;
 
 /// Lets this peer decide for all limiters of the ring. [`Limiter::new`] does that too. Call it in a Rust program that has no limiter itself:

@@ -185,7 +185,7 @@ impl Subscription {
         self.buffer.ready().await;
     }
 
-    /// Returns up to so many items that wait; nothing at the end.
+    /// Returns up to `most` buffered items; nothing at the end.
     #[must_use]
     pub fn take(&self, most: usize) -> Option<Vec<Received>> {
         self.buffer.take(most)

@@ -13,7 +13,7 @@ var payload = measure.Payload(0)
 
 // broker is one client of a server.
 type broker interface {
-	// publish sends so many messages in the fastest way of the client.
+	// publish sends a batch of messages in the fastest way of the client.
 	publish(topic string, count int) error
 	// subscribe returns when the server knows the subscription.
 	subscribe(topic string, receive func()) error

@@ -35,7 +35,7 @@ impl Drop for Sidecar {
     }
 }
 
-/// Measures one of so many sidecars.
+/// Measures one sidecar in a ring of `count`.
 ///
 /// # Errors
 /// If the ring does not start, or redis-benchmark gets an error.

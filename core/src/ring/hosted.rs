@@ -46,7 +46,7 @@ impl Store {
         self.host(names, most, add).map_err(|error| error.at("store.register", self.name()))
     }
 
-    /// As [`Store::define`], for steps that the caller runs. Those of so many keys run at once.
+    /// As [`Store::define`], for steps that the caller runs. `most` is the concurrency limit across keys.
     ///
     /// # Errors
     /// As [`Store::register_hosted`].

@@ -17,7 +17,7 @@ use super::reply::Reply;
 use super::session::Session;
 
 const READ_SIZE: usize = 8 << 10;
-/// No more commands run while so many bytes of replies wait.
+/// The high-water mark of the output buffer, in bytes: above it no more commands run.
 const OUTPUT_MARK: usize = 256 << 10;
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a client may read nothing while replies wait.

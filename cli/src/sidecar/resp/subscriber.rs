@@ -124,7 +124,7 @@ impl Subscriber {
     }
 }
 
-/// Begins a push with so many items behind its kind.
+/// Writes the header of a push message. The item count does not include its kind.
 fn push(kind: &str, items: usize, protocol: Protocol, out: &mut BytesMut) {
     header(if protocol == Protocol::Resp2 { b'*' } else { b'>' }, 1 + items, out);
     bulk(kind.as_bytes(), out);

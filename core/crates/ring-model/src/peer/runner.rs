@@ -25,7 +25,7 @@ pub(super) const OWN: u64 = 1 << 63;
 /// How many calls may wait for one key, and how many keys may have calls.
 const WAITING: usize = 65_536;
 
-/// A batch is committed when its results have so many bytes, or its steps have taken so many milliseconds.
+/// The limits at which a batch is committed: bytes of results, and milliseconds of steps.
 const BATCH: (usize, u64) = (64 << 10, 20);
 
 /// The commands that a peer runs.
