@@ -17,6 +17,7 @@ mod read;
 mod records;
 mod rust;
 mod surface;
+mod template;
 mod types;
 
 use std::path::Path;

@@ -9,6 +9,7 @@ use super::written;
 use crate::drivers;
 use crate::format::through;
 use crate::surface::{Field, Surface, snake};
+use crate::template::render;
 
 /// The whole file.
 pub(crate) fn driver(surface: &Surface) -> Result<String, String> {
@@ -29,12 +30,7 @@ pub(crate) fn driver(surface: &Surface) -> Result<String, String> {
         (format!("from {}", snake(name)), made)
     }));
     let rows: String = functions.iter().map(|(name, made)| format!("{name:?}: {made},\n")).collect();
-    let text = format!(
-        "// Code generated from bindings-core/src/api by make generate; DO NOT EDIT.\n\npackage main\n\n\
-         import (\n\"time\"\n\nponos \"github.com/ponos-dev/ponos-go\"\n)\n\n\
-         // options are the functions that make them, by their names and types in the description.\n\
-         var options = map[string]any{{\n{rows}}}\n"
-    );
+    let text = render!("go/driver.go#file", rows);
     through(Command::new("gofmt"), &text)
 }
 
