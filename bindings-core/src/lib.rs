@@ -22,6 +22,7 @@
 //!   [`waited`]: calls that block their thread. [`decoded`]: what codecs have made of the entries of a map.
 //! - C: [`handle`], [`deliver`]: handles as numbers and answers as bytes, for languages that speak C; [`c`] has
 //!   the functions that they call.
+#![allow(unexpected_cfgs, reason = "`apigen` is never set: only the generator reads the attributes in `api`")]
 
 pub mod api;
 pub mod args;

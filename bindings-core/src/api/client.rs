@@ -33,6 +33,7 @@ pub async fn open(url: String, options: OpenOptions) -> Result<Client> {
 /// Options for opening a client. Each has the same meaning as the part or the parameter of the URL with its
 /// name, and may not be given in both.
 #[derive(Default)]
+#[cfg_attr(apigen, verbatim)]
 pub struct OpenOptions {
     /// The ACL user.
     pub user: Option<String>,
@@ -78,6 +79,7 @@ impl OpenOptions {
 
 /// Options for deleting a map, a stream or a pool by its name.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "DestroyOption")]
 pub struct DestroyOptions {
     /// The scope that it was opened in. Default: it was opened by the client itself.
     pub in_scope: Option<String>,
@@ -103,6 +105,7 @@ pub async fn pause() -> Result<()> {
 
 /// A client of an engine. It opens maps and streams, which share its connections.
 #[doc(alias = "client")]
+#[cfg_attr(apigen, uncoded, scoped, extended, rust_name = "Ponos")]
 pub struct Client(pub Ponos);
 
 impl Client {
@@ -142,6 +145,7 @@ impl Client {
     }
 
     /// Returns whether the client reaches its engine, as far as it knows.
+    #[cfg_attr(apigen, reports_closed)]
     pub fn status(&self) -> Result<ClientStatus> {
         Ok(self.0.status())
     }

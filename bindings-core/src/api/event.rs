@@ -7,6 +7,7 @@ use crate::items::Kept;
 
 /// What happened to a map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(apigen, numbered, go_prefix = "Event")]
 pub enum EventKind {
     /// A key has a new value.
     Set,
@@ -42,6 +43,7 @@ impl EventKind {
 /// number, and `old` is the value before the first of them.
 #[doc(alias = "change")]
 #[derive(Clone, Debug)]
+#[cfg_attr(apigen, matched_by = "kind key value")]
 pub struct Event(pub ponos::Event);
 
 /// # Fields
@@ -105,6 +107,7 @@ impl Event {
 /// An event of a stream.
 #[doc(alias = "event")]
 #[derive(Clone, Debug)]
+#[cfg_attr(apigen, matched_by = "topic value")]
 pub struct StreamEvent(pub Kept);
 
 /// # Fields

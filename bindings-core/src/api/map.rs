@@ -16,6 +16,7 @@ use crate::source::SharedWatcher;
 
 /// A replicated map. Reads use the local copy and do not fail; writes are atomic operations at the engine.
 #[doc(alias = "map")]
+#[cfg_attr(apigen, extended, extends = "Reads", node_name = "PonosMap")]
 pub struct Map(pub ponos::Map);
 
 /// The state of a map's local copy.
@@ -33,6 +34,7 @@ pub enum State {
 
 /// Whether a map's local copy is up to date.
 #[derive(Clone, Copy, Debug)]
+#[cfg_attr(apigen, was_tuple, by_hand = "node")]
 pub struct Status {
     /// The state of the local copy.
     pub state: State,
@@ -54,6 +56,7 @@ impl From<ponos::Status> for Status {
 
 /// How a map is opened.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "MapOption")]
 pub struct MapOptions {
     /// Keeps the keys sorted in a second index. Then `prefix` and `range` do not have to search all keys, but
     /// each change takes about 3 µs longer.
@@ -67,21 +70,27 @@ pub struct MapOptions {
 
 /// When and for how long a key is set. Only one condition can be given.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "SetOption")]
 pub struct SetOptions {
     /// Only if the key is present.
+    #[cfg_attr(apigen, go_option = "Match")]
     pub if_present: bool,
     /// Only if this revision was the last to change the key.
     pub if_revision: Needed<u64>,
     /// Only if the key has exactly this value.
+    #[cfg_attr(apigen, go_option = "Match")]
     pub if_value: Option<Value>,
     /// Only if the key is absent.
+    #[cfg_attr(apigen, go_option = "Match")]
     pub if_absent: bool,
     /// How long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for ever.
+    #[cfg_attr(apigen, go_option = "Life", lifetime)]
     pub ttl: Option<Duration>,
 }
 
 /// When a key is removed. Only one condition can be given.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "Condition")]
 pub struct DeleteOptions {
     /// Only if the key is present.
     pub if_present: bool,
@@ -96,15 +105,19 @@ pub struct DeleteOptions {
 
 /// The limits of an integer counter.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "Bound")]
 pub struct IncrOptions {
     /// The smallest result that is allowed.
+    #[cfg_attr(apigen, go_name = "AtLeast", bound)]
     pub min: Option<i64>,
     /// The largest result that is allowed.
+    #[cfg_attr(apigen, go_name = "AtMost", bound)]
     pub max: Option<i64>,
 }
 
 /// The limits of a floating-point counter.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "Bound")]
 pub struct IncrFloatOptions {
     /// The smallest result that is allowed.
     pub min: Option<f64>,
@@ -114,6 +127,7 @@ pub struct IncrFloatOptions {
 
 /// A condition of a transaction on one key: exactly one of these.
 #[derive(Default)]
+#[cfg_attr(apigen, verbatim)]
 pub struct CompareOptions {
     /// The key is present.
     pub present: bool,
@@ -127,6 +141,7 @@ pub struct CompareOptions {
 
 /// Where a watcher starts.
 #[derive(Default)]
+#[cfg_attr(apigen, by_hand = "node go")]
 pub struct WatchOptions {
     /// `now` (the default), `snapshot` for an event for each entry first, or a position: then the changes
     /// after it.
@@ -284,6 +299,7 @@ impl Map {
     /// missed after this returns.
     ///
     /// *Consistency*: when an event arrives, the local copy already shows its change. *Cost*: no round trip.
+    #[cfg_attr(apigen, by_hand = "python go")]
     pub fn watch(&self, filter: ponos::Filter, options: WatchOptions) -> Result<Watcher> {
         let from = options.start.unwrap_or_default();
         let watcher = self.0.watch_with(ponos::WatchOptions { filter, from });
@@ -291,6 +307,7 @@ impl Map {
     }
 
     /// Returns whether the local copy is up to date.
+    #[cfg_attr(apigen, by_hand = "node", reports_closed)]
     pub fn status(&self) -> Result<Status> {
         Ok(self.0.status().into())
     }
@@ -333,6 +350,7 @@ impl IncrFloatOptions {
 
 /// The local copy of a map, or a snapshot of it.
 #[doc(alias = "map")]
+#[cfg_attr(apigen, extended)]
 pub struct Reads(pub Object);
 
 /// # Local
@@ -341,6 +359,7 @@ pub struct Reads(pub Object);
 impl Reads {
     /// Returns the map as it is now; the snapshot never changes. *Cost*: O(1), but the snapshot keeps its
     /// entries in memory.
+    #[cfg_attr(apigen, snapshot)]
     pub fn snapshot(&self) -> Result<Object> {
         self.shown().map(Object::Snapshot)
     }
@@ -353,33 +372,39 @@ impl Reads {
 
     /// Returns the value of a key, or nothing if it is absent. Each language has a faster way of its own for
     /// this.
+    #[cfg_attr(apigen, mapping, direct, by_hand = "node")]
     pub fn get(&self, key: String) -> Result<Option<(Bytes, Shape)>> {
         Ok(self.0.look(&key, |entry| (entry.value.clone(), entry.shape)))
     }
 
     /// Returns the value of a key with its revision, its shape and the end of its time to live, or nothing if
     /// it is absent. Unlike `get`, it decodes the value again in each call.
+    #[cfg_attr(apigen, by_hand = "go")]
     pub fn entry(&self, key: String) -> Result<Option<Entry>> {
         Ok(self.0.look(&key, Entry::clone))
     }
 
     /// Returns whether a key is present.
+    #[cfg_attr(apigen, mapping, direct)]
     pub fn contains(&self, key: String) -> Result<bool> {
         Ok(self.0.look(&key, |_| ()).is_some())
     }
 
     /// Returns the number of keys.
     #[doc(alias = "map.len")]
+    #[cfg_attr(apigen, mapping)]
     pub fn size(&self) -> Result<usize> {
         Ok(self.0.keys())
     }
 
     /// Returns all keys, in no particular order.
+    #[cfg_attr(apigen, mapping)]
     pub fn keys(&self) -> Result<Vec<String>> {
         Ok(self.shown()?.iter().map(|(key, _)| key.to_string()).collect())
     }
 
     /// Returns all entries, in no particular order.
+    #[cfg_attr(apigen, mapping, iterates)]
     pub fn entries(&self) -> Result<Vec<(Key, Entry)>> {
         Ok(self.shown()?.iter().map(|(key, entry)| (key.clone(), entry.clone())).collect())
     }
@@ -415,6 +440,7 @@ impl Reads {
 /// It records changes from the moment it is created, not from the first read. If the program is slow and more
 /// than `watch_queue` events wait, events of the same key are merged into one. No change is lost silently.
 #[doc(alias = "watch")]
+#[cfg_attr(apigen, by_hand = "go")]
 pub struct Watcher(pub Arc<SharedWatcher>);
 
 /// # Waiting

@@ -1,8 +1,8 @@
 //! The public API, described once for all languages.
 //!
 //! `tools/apigen` reads the source of this folder and generates the code and the documentation of each
-//! language from it (`make generate`). The compiler checks that it fits the core. The functions have the form
-//! that uniffi's macros accept, so that languages which uniffi supports could be added:
+//! language from it (`make generate`). The compiler checks that it fits the core. For uniffi it writes the crate
+//! `bindings-uniffi`, whose typed functions are wrappers over `submit`. The description has this form:
 //!
 //! - A struct around a type of the core is an **object**. Its alias is its name in the names of operations.
 //! - The methods of an object, and functions without one, are **operations**. An `async` one may have to
@@ -27,23 +27,100 @@
 //!   when it is used. Methods under `# What follows from them` are not fields.
 //! - `# Parts` are the operations of a transaction: they are collected first, each with its key, and done
 //!   together. `# Conditions` are the conditions of a transaction.
+//! - Some names mean the same everywhere. `close` ends an object, and `quit` does so gracefully. An object with
+//!   `next`, `wait`, `take` and `close` is a **feed**, which languages iterate. An operation with an argument
+//!   `codec` opens an object by name, and the option `scope` is filled in by the scope that it is called on.
 //!
 //! Documentation here becomes that of every language. Names in backticks are translated to the language's
 //! spelling, so put a literal text, such as a URL, in double quotes.
+//!
+//! # Attributes
+//!
+//! `#[cfg_attr(apigen, lookup, by_hand = "node go")]` says what a signature cannot. The compiler skips it, and
+//! `apigen` reports one that is unknown, misplaced or names nothing, with its file and line. A value with several
+//! words is a list. The attributes of a type of the core stand on its `pub use`.
+//!
+//! | On | Attribute | Meaning |
+//! |---|---|---|
+//! | operation | `mapping` | a read that the mapping protocol of a language has |
+//! | | `direct` | a read so frequent that it bypasses `submit` |
+//! | | `iterates` | a loop over the object yields its result |
+//! | | `snapshot` | returns a frozen view; only the object that `extends` this one has it |
+//! | | `lookup` | an absent result differs from the zero value |
+//! | | `accepts_encoded` | released programs pass bytes that they have encoded themselves |
+//! | | `reports_closed` | a status, which is "closed" where other calls fail |
+//! | | `middleware` | its handlers run inside the middleware of the object |
+//! | | `basis_of = "once"` | the object gets this composite method, whose code is in the templates |
+//! | object | `uncoded` | has no codec, and so no type parameter |
+//! | | `calls_handlers` | calls handlers of the program until it is closed |
+//! | | `scoped` | its operations that open objects belong to the class `Scope`, which it extends |
+//! | | `extended` | each binding adds methods of its own to the generated ones |
+//! | | `extends = "Reads"` | also has the operations of this object |
+//! | | `delivers = "Delivery"` | its operations that take a ticket are methods of this class |
+//! | | `shown_by = "kind id"` | the operations whose results identify it when it is printed |
+//! | | `matched_by = "topic value"` | the fields that a pattern matches by position |
+//! | | `node_name`, `rust_name` | its class there |
+//! | options | `verbatim` | errors do not translate their names |
+//! | | `reusable` | programs keep them or pass them on, so they need a type |
+//! | | `go_option = "SetOption"` | Go takes functions of this type. New sets have none, and are structs |
+//! | option | `zero_matters` | zero, false or empty differs from absent |
+//! | | `bound` | a limit of a sum, with the type of that sum |
+//! | | `lifetime` | a time that may be for ever |
+//! | | `items = "ids"` | the noun for the items of a list, unless they are patterns |
+//! | | `opening_only` | does not count when sets are compared: released programs give its set to calls too |
+//! | | `go_name`, `go_option` | the name and the result of Go's function, for all options of this name |
+//! | record | `text` | a text, whose fields are also properties of the object that returns it |
+//! | | `truth = "allowed"` | the field that it stands for in a condition |
+//! | | `added_from = "host"` | the first field that a release lacked: constructors need none from there on |
+//! | | `was_tuple` | a release had it as a named tuple |
+//! | | `renamed = "len", formerly = "size"` | a field, and its name in a release of the Node package |
+//! | words | `numbered` | they cross by number among events |
+//! | | `go_name`, `go_prefix` | Go's type, and the prefix of its constants if that is another |
+//! | operation, object, options, record | `by_hand = "python node go"` | these bindings have a form of their own for it |
 
-pub use ponos::pool::{
-    Attempt, AttemptOutcome, Backlog, BulkResult, CatchUp, KindInfo, Moves, Overlap, PoolInfo, TaskState,
-};
-pub use ponos::ring::{MemberInfo, Owners, RingEvent, RingEventKind, RingStatus};
+pub use ponos::pool::{Attempt, Backlog, BulkResult, CatchUp, KindInfo, Moves, Overlap, PoolInfo};
+pub use ponos::ring::{RingEvent, RingStatus};
 pub use ponos::stream::{
-    CancelLevel, Gap, GroupDetails, GroupInfo, Item, Merged, PendingEvent, Published, Redriven, ServeCounts,
-    Start, StreamInfo, WhenBehind,
+    Gap, GroupDetails, GroupInfo, Item, Merged, PendingEvent, Published, Redriven, ServeCounts, Start,
+    StreamInfo,
 };
 pub use ponos::{
-    ClientStatus, Counted, Durability, Edited, Entry, ErrorKind, Event as MapEvent, Finding, Listing,
-    ObjectInfo, ObjectKind, Persistence, Position, Reason, Severity, Shape, Transfer, TxnDone, WaitCause,
-    Why, Written,
+    Counted, Durability, Event as MapEvent, Finding, Listing, ObjectInfo, Persistence, Severity, Transfer,
+    TxnDone, Why, Written,
 };
+
+#[cfg_attr(apigen, go_prefix = "Client")]
+pub use ponos::ClientStatus;
+#[cfg_attr(apigen, renamed = "len", formerly = "size")]
+pub use ponos::Edited;
+#[cfg_attr(apigen, renamed = "expires", formerly = "deadline")]
+pub use ponos::Entry;
+#[cfg_attr(apigen, go_prefix = "Err")]
+pub use ponos::ErrorKind;
+#[cfg_attr(apigen, go_prefix = "Object")]
+pub use ponos::ObjectKind;
+#[cfg_attr(apigen, text)]
+pub use ponos::Position;
+#[cfg_attr(apigen, numbered)]
+pub use ponos::Reason;
+#[cfg_attr(apigen, numbered)]
+pub use ponos::Shape;
+#[cfg_attr(apigen, go_prefix = "Cause")]
+pub use ponos::WaitCause;
+#[cfg_attr(apigen, go_prefix = "Attempt")]
+pub use ponos::pool::AttemptOutcome;
+#[cfg_attr(apigen, go_prefix = "Task")]
+pub use ponos::pool::TaskState;
+#[cfg_attr(apigen, added_from = "leaving")]
+pub use ponos::ring::MemberInfo;
+#[cfg_attr(apigen, added_from = "previous")]
+pub use ponos::ring::Owners;
+#[cfg_attr(apigen, go_prefix = "Ring")]
+pub use ponos::ring::RingEventKind;
+#[cfg_attr(apigen, go_name = "StopReason", go_prefix = "Stop")]
+pub use ponos::stream::CancelLevel;
+#[cfg_attr(apigen, go_name = "Behind")]
+pub use ponos::stream::WhenBehind;
 
 mod client;
 mod client_operator;

@@ -12,6 +12,7 @@ use crate::args::{Needed, Sum, Value};
 
 /// How a key with several values is written.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "EditOption")]
 pub struct EditOptions {
     /// How many peers have to have it. Default: as the store says.
     pub answers: Option<usize>,
@@ -25,8 +26,10 @@ pub struct EditOptions {
 
 /// Which values of a key a write replaces.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "ReplaceOption")]
 pub struct ReplaceOptions {
     /// The versions of the values that you have seen: exactly these are replaced. Default: all that the key has now, which costs a read.
+    #[cfg_attr(apigen, items = "versions")]
     pub seen: Needed<Vec<String>>,
     /// As for every write.
     pub edit: EditOptions,
@@ -34,6 +37,7 @@ pub struct ReplaceOptions {
 
 /// Options for setting a key that can have several values.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "ValueOption")]
 pub struct ValueOptions {
     /// The time to live. Default: for ever.
     pub ttl: Option<Duration>,
@@ -107,6 +111,7 @@ impl Multistore {
     ///
     /// *Errors*: `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: all values of a key are in one page. A key that is there
     /// all the time is listed. If it is written meanwhile, it may be shown as it was before or after. *Cost*: one round trip to all peers.
+    #[cfg_attr(apigen, basis_of = "pages")]
     pub async fn page(self, after: String) -> Result<Vec<StoreEntry>> {
         let page = self.0.page(&after).await?.into_iter();
         let all = page.flat_map(|(key, siblings)| {

@@ -24,6 +24,7 @@ pub struct Pool(pub ponos::Pool);
 
 /// Options of a pool: the same for all programs that open it.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "PoolOption")]
 pub struct PoolOptions {
     /// Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: 1,024.
     pub slots: Option<u32>,
@@ -38,10 +39,13 @@ pub struct PoolOptions {
 
 /// Options of a task.
 #[derive(Default)]
+#[cfg_attr(apigen, reusable, go_option = "TaskOption")]
 pub struct TaskOptions {
     /// Its id. If its tenant adds it again with the same id, it is the same task. Default: a random id.
+    #[cfg_attr(apigen, go_option = "JobOption")]
     pub task_id: Option<String>,
     /// Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker.
+    #[cfg_attr(apigen, go_option = "Place")]
     pub key: Option<String>,
     /// How many tasks of its key may run at the same time. Default: 1.
     pub at_once: Option<u32>,
@@ -50,6 +54,7 @@ pub struct TaskOptions {
     /// The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting.
     pub priority: Option<u8>,
     /// How long to wait before it may start.
+    #[cfg_attr(apigen, go_option = "Place")]
     pub delay: Option<Duration>,
     /// The earliest time at which it may start. With a `delay`, the later of both counts.
     pub not_before: Option<Timestamp>,
@@ -63,6 +68,7 @@ pub struct TaskOptions {
     pub retries: Option<u32>,
     /// The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says,
     /// or 1 s.
+    #[cfg_attr(apigen, go_option = "JobOption")]
     pub retry_after: Option<Duration>,
     /// A unique name: until this task has ended, another task of its tenant with the same name is refused.
     pub unique: Option<String>,
@@ -78,24 +84,30 @@ pub struct TaskOptions {
     /// they continue.
     pub park: bool,
     /// The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+    #[cfg_attr(apigen, go_name = "AtVersion", go_option = "JobOption")]
     pub version: Option<u32>,
     /// How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order.
     /// Default: it fails at once.
+    #[cfg_attr(apigen, go_option = "JobOption")]
     pub wait_for_room: Option<Duration>,
     /// The ids of tasks that have to be done first. Its handler gets their `results`.
+    #[cfg_attr(apigen, items = "ids")]
     pub after: Vec<String>,
     /// It matters only for residents: a running task never moves because workers join or leave.
+    #[cfg_attr(apigen, go_name = "Moving", go_option = "JobOption")]
     pub moves: Option<Moves>,
     /// Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
     pub any_worker: bool,
     /// Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
     pub headers: Headers,
     /// Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+    #[cfg_attr(apigen, zero_matters)]
     pub keep_result: Option<bool>,
 }
 
 /// Defaults for the tasks of a kind, whichever program adds them. The options of a task come first.
 #[derive(Default)]
+#[cfg_attr(apigen, reusable)]
 pub struct KindOptions {
     /// How often a task is retried after a failure.
     pub retries: Option<u32>,
@@ -109,6 +121,7 @@ pub struct KindOptions {
 
 /// Options of waiting for a result.
 #[derive(Default)]
+#[cfg_attr(apigen, by_hand = "go")]
 pub struct ResultOptions {
     /// How long the call waits at most. The task goes on after that. Default: no limit.
     pub timeout: Option<Duration>,
@@ -116,6 +129,7 @@ pub struct ResultOptions {
 
 /// Options of a resident.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "DispatchOption")]
 pub struct DispatchOptions {
     /// Its id. If it is started again with the same id, it is the same resident. Default: a random id.
     pub task_id: Option<String>,
@@ -138,6 +152,7 @@ pub struct DispatchOptions {
 
 /// Whose resident or schedule it is.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "TenantOption")]
 pub struct TenantOptions {
     /// The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only
     /// tenant that has this key or name.
@@ -146,11 +161,13 @@ pub struct TenantOptions {
 
 /// Options of a worker.
 #[derive(Default)]
+#[cfg_attr(apigen, reusable, go_option = "WorkOption")]
 pub struct WorkOptions {
     /// How many tasks it runs at the same time. Default: 64.
     pub concurrency: Option<usize>,
     /// How long running handlers may continue when the worker closes, or a resident has to move or stop, before they are
     /// cancelled. Default: 30 s.
+    #[cfg_attr(apigen, go_option = "Pace")]
     pub grace: Option<Duration>,
     /// Its share of the keys, and of the tasks while several workers have room. Default: 1.
     pub weight: Option<u32>,
@@ -159,6 +176,7 @@ pub struct WorkOptions {
     pub group: Option<String>,
     /// The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other versions wait for another worker.
     /// Default: all.
+    #[cfg_attr(apigen, items = "versions")]
     pub versions: Vec<String>,
     /// How many tasks that are done or cancelled the pool keeps, with their results: the newest ones, this number times its `slots`.
     /// Default: 100.
@@ -179,6 +197,7 @@ pub struct WorkOptions {
 
 /// When a schedule adds tasks, and the options of these tasks. `task_id`, `delay`, `not_before` and `expires` do not apply.
 #[derive(Default)]
+#[cfg_attr(apigen, reusable, go_option = "ScheduleOption")]
 pub struct ScheduleOptions {
     /// The options of each task.
     pub task: TaskOptions,
@@ -195,18 +214,22 @@ pub struct ScheduleOptions {
     pub every: Option<Duration>,
     /// What to do about tasks that were missed while no worker ran: add none of them (`skip`, the default), one (`once`), or all
     /// (`all`).
+    #[cfg_attr(apigen, go_name = "CatchingUp")]
     pub catch_up: Option<CatchUp>,
     /// What to do if the previous task has not ended: skip the next one (`skip`, the default), let it wait (`queue`), cancel the
     /// previous one (`cancel`), or run both (`allow`).
+    #[cfg_attr(apigen, go_name = "Overlapping")]
     pub overlap: Option<Overlap>,
     /// The version of the schedule. A lower one cannot replace it, so old programs do not undo a change during a rolling deploy. Default: 0.
     pub schedule_version: Option<u32>,
     /// It is paused.
+    #[cfg_attr(apigen, go_option = "Pause")]
     pub paused: bool,
 }
 
 /// Limits for the tasks of a tenant, a kind or a key, over all workers.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "LimitOption")]
 pub struct LimitOptions {
     /// How many may run at the same time. Default: no limit.
     pub running: Option<u64>,
@@ -226,6 +249,7 @@ pub struct LimitOptions {
 
 /// The limit of a whole pool.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "QueueOption")]
 pub struct QueueOptions {
     /// How many may wait; further tasks are refused. Default: no limit.
     pub waiting: Option<u64>,
@@ -248,6 +272,7 @@ pub struct Batch {
 }
 
 /// The state of a schedule.
+#[cfg_attr(apigen, added_from = "cron")]
 pub struct ScheduleInfo {
     /// Its name.
     pub name: String,
@@ -284,6 +309,7 @@ pub struct TaskCount {
 }
 
 /// The state of a task.
+#[cfg_attr(apigen, added_from = "priority")]
 pub struct TaskInfo {
     /// Its id, the same in all programs.
     pub id: String,
@@ -324,6 +350,7 @@ pub struct TaskInfo {
 }
 
 /// A worker of a pool, in any program.
+#[cfg_attr(apigen, added_from = "host")]
 pub struct WorkerInfo {
     /// Its id.
     pub id: String,
@@ -666,6 +693,7 @@ impl Pool {
     /// *Errors*: `Invalid` without handlers; `Closed`, `Timeout`, `Unavailable`. *Consistency*: at least once: the tasks of a killed program
     /// run elsewhere after the lease. *Cost*: some round trips to join; an idle worker sends about one command a second. It holds only
     /// the tasks that it runs.
+    #[cfg_attr(apigen, middleware)]
     pub async fn work(self, kinds: Vec<String>, options: WorkOptions) -> Result<Worker> {
         let kinds = options.served(kinds)?;
         self.0.work_hosted(kinds, options.core()).await.map(|worker| Worker(Arc::new(worker)))
@@ -680,6 +708,7 @@ impl Pool {
 
 /// A task of a pool.
 #[doc(alias = "task")]
+#[cfg_attr(apigen, shown_by = "id")]
 pub struct Task(pub ponos::pool::Task);
 
 /// # Reads
@@ -702,6 +731,7 @@ impl Task {
     /// without one.
     ///
     /// *Consistency*: the latest report; earlier ones may be skipped. *Cost*: as `result`, and a round trip for each report.
+    #[cfg_attr(apigen, basis_of = "watch_progress")]
     pub async fn next_progress(self, seen: String) -> Result<String> {
         let next = self.0.next_progress(seen.as_bytes()).await?;
         Ok(String::from_utf8_lossy(&next.unwrap_or_default()).into_owned())
@@ -744,6 +774,7 @@ impl Task {
     }
 
     /// Starts it again as `resume` does, with another payload.
+    #[cfg_attr(apigen, accepts_encoded)]
     pub async fn resume_with(self, payload: Value) -> Result<()> {
         self.0.resume(Some(payload)).await
     }

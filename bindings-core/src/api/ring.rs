@@ -79,10 +79,12 @@ impl JoinOptions {
 /// This process as a peer of a ring. Each key is kept on several peers, and any peer takes any call. Peers can come, go and die while the
 /// ring works: the others make new copies.
 #[doc(alias = "ring")]
+#[cfg_attr(apigen, uncoded, shown_by = "address")]
 pub struct Ring(pub ponos::ring::Ring);
 
 /// How many of the peers that keep a key have to answer, however many there are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(apigen, go_prefix = "Level")]
 pub enum Consistency {
     /// One of them.
     One,
@@ -104,6 +106,7 @@ pub(super) fn level_of(answers: Option<usize>, level: Option<Consistency>) -> Re
 
 /// Options of a store.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "StoreOption")]
 pub struct StoreOptions {
     /// How many peers have to answer each call that says nothing else. Default: most of those that keep the key.
     pub answers: Option<usize>,
@@ -111,6 +114,7 @@ pub struct StoreOptions {
     pub level: Option<Consistency>,
     /// On how many peers each key of a store is kept, up to the "copies" of the ring, which is the default. Stores of one name with different
     /// numbers have no keys in common.
+    #[cfg_attr(apigen, opening_only)]
     pub copies: Option<usize>,
 }
 
@@ -124,6 +128,7 @@ impl StoreOptions {
 
 /// The limits of a counter of a store, and how long it lives.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "Bound")]
 pub struct CounterOptions {
     /// Its limits.
     pub bounds: IncrOptions,
@@ -133,6 +138,7 @@ pub struct CounterOptions {
 
 /// Options of a read.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "ReadOption")]
 pub struct ReadOptions {
     /// How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
     pub answers: Option<usize>,
@@ -144,6 +150,7 @@ pub struct ReadOptions {
 
 /// Options for reading one key.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "LookupOption")]
 pub struct LookupOptions {
     /// A version of the key that a write or a read has returned: this read shows that one or a newer one, also with few `answers`. If the
     /// peers that answer are behind, most peers are asked, and then all: up to three reads. If none has it the error is `quorum`, unless
@@ -155,6 +162,7 @@ pub struct LookupOptions {
 
 /// Which of the peers that keep a key are wanted.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "OwnersOption")]
 pub struct OwnersOptions {
     /// Only those that have sent a heartbeat in the last two seconds. Default: false.
     pub live: Option<bool>,
@@ -236,6 +244,7 @@ impl SetResult {
 
 /// What a key of a store has to be like, and how it is written. Only one condition can be given.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "WriteOption")]
 pub struct WriteOptions {
     /// Only if the key is present.
     pub if_present: bool,
@@ -256,6 +265,7 @@ pub struct WriteOptions {
 
 /// Options for setting a key of a store.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "PutOption")]
 pub struct PutOptions {
     /// Only if the key is absent.
     pub if_absent: bool,
@@ -407,6 +417,7 @@ impl Store {
     ///
     /// *Errors*: `Invalid` for a bad key (empty, over 64 KiB); `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: shows
     /// every write that had returned. *Cost*: one round trip to the peers that keep the key.
+    #[cfg_attr(apigen, lookup)]
     pub async fn get(self, key: String, options: LookupOptions) -> Result<Option<Value>> {
         self.0.get_with(&key, options.core()?).await.map(|found| found.value)
     }
@@ -456,6 +467,7 @@ impl Store {
     ///
     /// *Errors*: `Quorum` if not enough peers answer in time; `Closed`. *Consistency*: each key is listed once. One that is there all the time is
     /// among them. If a key is written meanwhile, it may be shown as it was before or after. *Cost*: one round trip to all peers.
+    #[cfg_attr(apigen, basis_of = "pages")]
     pub async fn page(self, after: String) -> Result<Vec<StoreEntry>> {
         let page = self.0.page(&after).await?;
         Ok(page.into_iter().filter_map(|(key, found)| StoreEntry::new(key, found)).collect())
@@ -522,6 +534,7 @@ impl Store {
 
 /// Options of handlers for commands.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "RegisterOption")]
 pub struct RegisterOptions {
     /// How many commands they run at the same time on this peer. Default: 64.
     pub concurrency: Option<usize>,
@@ -529,6 +542,7 @@ pub struct RegisterOptions {
 
 /// Options of a command.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "ExecuteOption")]
 pub struct ExecuteOptions {
     /// How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
     pub answers: Option<usize>,
@@ -561,6 +575,7 @@ impl Store {
     /// `Conflict` if the handler fails, with what it says; `Limited` if too many commands wait there; `Quorum` if there are too few answers in
     /// time; `Closed`. *Consistency*: it may run more than once, if an answer is lost or a peer dies: write handlers so that this does no
     /// harm. *Cost*: a round trip, none if this peer keeps the key.
+    #[cfg_attr(apigen, basis_of = "execute_reconciled")]
     pub async fn execute(
         self,
         name: String,

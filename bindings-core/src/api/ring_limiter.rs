@@ -10,6 +10,7 @@ use crate::args::Take;
 
 /// How a limiter answers when the peers that keep a key cannot be reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(apigen, go_prefix = "Down")]
 pub enum WhenDown {
     /// The call fails with an error.
     Fail,
@@ -65,6 +66,7 @@ pub struct WaitOptions {
 }
 
 /// The answer of a limiter. A refusal is an answer, and no error.
+#[cfg_attr(apigen, truth = "allowed")]
 pub struct Decision {
     /// Whether the call may go ahead.
     pub allowed: bool,
@@ -142,6 +144,7 @@ impl Ring {
 /// A rate limiter whose state the peers of a ring keep. Each key has its own tokens, which come back at an even rate. A peer that joins
 /// or leaves lets nothing extra through.
 #[doc(alias = "limiter")]
+#[cfg_attr(apigen, uncoded)]
 pub struct Limiter(pub ponos_apps::Limiter);
 
 /// # Local

@@ -89,6 +89,7 @@ impl Store {
 /// A call of a command with the state of its key, as a handler of `define` gets it. Its changes are stored when the handler returns, and
 /// dropped if it fails.
 #[doc(alias = "command")]
+#[cfg_attr(apigen, shown_by = "name key")]
 pub struct Command(pub Arc<HostedJob>);
 
 /// # Local
@@ -115,6 +116,7 @@ impl Command {
     }
 
     /// Returns a copy of the state of the key; nothing if the key is absent. Only `keep` and `delete` change the state.
+    #[cfg_attr(apigen, lookup)]
     pub fn state(&self) -> Result<Option<Value>> {
         self.0.with_state(|state| state.value().cloned())
     }

@@ -12,6 +12,7 @@ use crate::args::{CallEnd, Max};
 
 /// How a group is served by a handler.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "ServeOption")]
 pub struct ServeOptions {
     /// How events are taken from the group, and when they are delivered again.
     pub sink: SinkOptions,
@@ -23,6 +24,7 @@ pub struct ServeOptions {
 
 /// A group whose events go to a handler, until this is closed.
 #[doc(alias = "serving")]
+#[cfg_attr(apigen, calls_handlers)]
 pub struct Serving(pub Arc<Handlers>);
 
 impl Serving {

@@ -14,10 +14,12 @@ use crate::args::{Max, Tickets};
 /// gives all events that are not acknowledged to other consumers at once. If the engine cannot be reached for
 /// more than five seconds, the sink delivers nothing: by then other consumers may have its events.
 #[doc(alias = "sink")]
+#[cfg_attr(apigen, delivers = "Delivery")]
 pub struct Sink(pub ponos::Sink);
 
 /// Which events a group gets in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(apigen, go_name = "Order")]
 pub enum Ordering {
     /// No order: any free consumer gets the next event.
     None,
@@ -31,12 +33,14 @@ pub enum Ordering {
 /// How a consumer group works. `from`, `max_in_flight` and `prefetch` are those of this consumer. All others
 /// belong to the group: its first consumer sets them, and later ones leave them out or give the same.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "SinkOption")]
 pub struct SinkOptions {
     /// Where a new group starts. Default: with events that are published from now on.
     pub from: Option<Start>,
     /// Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
     pub topics: Vec<String>,
     /// Which events come in order: `none` (the default), the events of one `key`, or all of them (`total`).
+    #[cfg_attr(apigen, go_name = "InOrder")]
     pub order: Option<Ordering>,
     /// For an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition has one
     /// consumer at a time. Default: 64.
@@ -60,6 +64,7 @@ pub struct SinkOptions {
 
 /// When an event is delivered again.
 #[derive(Default)]
+#[cfg_attr(apigen, by_hand = "go")]
 pub struct NackOptions {
     /// How long to wait before the next delivery. Default: the `backoff` of the group.
     pub delay: Option<Duration>,
@@ -145,6 +150,7 @@ impl Sink {
 /// `commit`, or before an event is acknowledged with the step (`ack_with`). All maps and streams have to be
 /// in one scope.
 #[doc(alias = "step")]
+#[cfg_attr(apigen, by_hand = "python node go")]
 pub struct Step(pub StepBuilder);
 
 /// # Writes

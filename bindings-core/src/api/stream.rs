@@ -16,6 +16,7 @@ pub struct Stream(pub ponos::Stream);
 
 /// How a stream is opened, and how many events it keeps.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "StreamOption")]
 pub struct StreamOptions {
     /// How many events the stream keeps: when this client publishes, it trims older ones. Default: 1,000,000.
     pub max_len: Option<u64>,
@@ -29,6 +30,7 @@ pub struct StreamOptions {
     pub when_behind: Option<WhenBehind>,
     /// It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only
     /// read.
+    #[cfg_attr(apigen, go_option = "Access")]
     pub inspect: bool,
     /// The scope of the stream. Maps and streams of one scope can be changed together in one atomic step.
     pub scope: Needed<String>,
@@ -36,6 +38,7 @@ pub struct StreamOptions {
 
 /// How an event is published.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "PublishOption")]
 pub struct PublishOptions {
     /// The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the
     /// other.
@@ -55,6 +58,7 @@ pub struct PublishOptions {
 
 /// Conditions for publishing a batch.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "PublishCondition")]
 pub struct BatchOptions {
     /// Only if the last event has this number; 0 means that there is no event.
     pub expect_last: Needed<u64>,
@@ -64,10 +68,12 @@ pub struct BatchOptions {
 
 /// Which events a reader gets, and how fast.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "ReaderOption")]
 pub struct ReaderOptions {
     /// Where to start. Default: with events that are published from now on.
     pub from: Option<Start>,
     /// Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
+    #[cfg_attr(apigen, go_option = "Choice")]
     pub topics: Vec<String>,
     /// Replays past events at their original pace, multiplied by this factor: 2 is twice as fast. Default: as
     /// fast as possible.
@@ -76,6 +82,7 @@ pub struct ReaderOptions {
 
 /// Which events a reader of several streams gets, and how fast.
 #[derive(Default)]
+#[cfg_attr(apigen, go_option = "MergeOption")]
 pub struct MergeOptions {
     /// Where to start. Default: with events that are published from now on.
     pub from: Option<Start>,
@@ -225,6 +232,7 @@ impl Stream {
     /// *Errors*: as `sink`; `Invalid` for a concurrency below 1 or over 100,000. *Consistency*: at least
     /// once. If the process dies, other consumers get the events that its handlers were working on. *Cost*:
     /// as `sink`, and a round trip for each acknowledgement; concurrent ones share it.
+    #[cfg_attr(apigen, by_hand = "go")]
     pub async fn serve(self, group: String, options: ServeOptions) -> Result<Serving> {
         let serving = self.0.serve_hosted(&group, options.core()?).await?;
         Ok(Serving(Arc::new(serving)))

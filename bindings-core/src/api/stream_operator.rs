@@ -33,8 +33,10 @@ pub struct GroupOptions {
     /// The pauses before the second, third … delivery; a single 0 for no pause.
     pub backoff: Vec<Duration>,
     /// How often an event is delivered at most; 0 means no limit.
+    #[cfg_attr(apigen, zero_matters)]
     pub max_deliver: Option<u32>,
     /// The stream that gets events that are given up; empty for none.
+    #[cfg_attr(apigen, zero_matters)]
     pub dead_letter: Option<String>,
 }
 

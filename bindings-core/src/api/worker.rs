@@ -15,6 +15,7 @@ use crate::stopped::{TASK, stopped};
 
 /// A task that a handler runs. Its writes are refused if another worker has the task by then.
 #[doc(alias = "job")]
+#[cfg_attr(apigen, shown_by = "kind id")]
 pub struct Job(pub Arc<HostedJob>);
 
 /// # Local
@@ -157,6 +158,7 @@ impl Job {
     ///
     /// *Errors*: as `progress`. *Consistency*: it is kept until the task is done. If the worker dies before this returns, the part may run
     /// again. *Cost*: one round trip, which concurrent calls share.
+    #[cfg_attr(apigen, basis_of = "once")]
     pub async fn remember(self, name: String, result: Value) -> Result<()> {
         self.0.job()?.remember(&name, result).await
     }
@@ -172,6 +174,7 @@ impl Job {
     ///
     /// *Errors*: `Invalid` for a task that was not started by `dispatch`; `Fenced` if another worker has the resident by now: that one gets
     /// the messages. *Cost*: one round trip, which concurrent calls share.
+    #[cfg_attr(apigen, basis_of = "messages")]
     pub async fn receive(self) -> Result<bool> {
         self.0.receive().await
     }
@@ -254,6 +257,7 @@ impl Job {
 
 /// A worker of a pool in this program.
 #[doc(alias = "worker")]
+#[cfg_attr(apigen, calls_handlers)]
 pub struct Worker(pub Arc<HostedWorker>);
 
 impl Worker {
