@@ -18,6 +18,8 @@ pub enum Language {
     Python,
     /// Options as functions or fields, times as durations.
     Go,
+    /// Options as named arguments in camel case, times as durations.
+    Kotlin,
 }
 
 static LANGUAGE: AtomicU8 = AtomicU8::new(Language::Node as u8);
@@ -32,7 +34,8 @@ pub(crate) fn spoken() -> Language {
     match LANGUAGE.load(Ordering::Relaxed) {
         0 => Language::Node,
         1 => Language::Python,
-        _ => Language::Go,
+        2 => Language::Go,
+        _ => Language::Kotlin,
     }
 }
 
@@ -41,7 +44,7 @@ impl Language {
     fn letters(self, name: &str) -> impl Iterator<Item = char> {
         let (name, unit) = match (self, name) {
             (Self::Python, "from" | "start") => ("from_", ""),
-            (Self::Node, "start") => ("from", ""),
+            (Self::Node | Self::Kotlin, "start") => ("from", ""),
             (Self::Node, _) if TIMES.contains(&name) => (name, "Ms"),
             (Self::Go, "dedup_id") => ("DedupID", ""),
             (Self::Go, "start") => ("From", ""),
@@ -84,8 +87,12 @@ impl Language {
 
     /// Whether an option is called so in this language.
     pub(crate) fn calls(self, name: &str, given: &str) -> bool {
-        // Go's options are functions, and cross by the name that they have here.
-        if self == Self::Go { name == given } else { self.letters(name).eq(given.chars()) }
+        // The compilers of Go and Kotlin check the spelling, so options cross by the name that they have here.
+        if matches!(self, Self::Go | Self::Kotlin) {
+            name == given
+        } else {
+            self.letters(name).eq(given.chars())
+        }
     }
 
     /// The unit of a number that is a time, and how many milliseconds it has.
@@ -98,8 +105,8 @@ impl Language {
         match self {
             Self::Python => format!("{} s", ms / 1e3),
             Self::Node => format!("{ms} ms"),
-            Self::Go if ms.abs() < 1e3 => format!("{ms}ms"),
-            Self::Go => format!("{}s", ms / 1e3),
+            Self::Go | Self::Kotlin if ms.abs() < 1e3 => format!("{ms}ms"),
+            Self::Go | Self::Kotlin => format!("{}s", ms / 1e3),
         }
     }
 
@@ -111,6 +118,7 @@ impl Language {
             }
             Self::Node => "\"first\", \"end\", { behind: id }, { time } or { last: number }",
             Self::Go => "FromFirst, FromEnd, FromBehind, FromTime or FromLast",
+            Self::Kotlin => "a Start",
         }
     }
 
@@ -123,7 +131,7 @@ impl Language {
     pub(crate) const fn filters(self) -> &'static str {
         match self {
             Self::Node => "text, { key }, { prefix }, { glob } or a list of them",
-            Self::Python | Self::Go => "text",
+            Self::Python | Self::Go | Self::Kotlin => "text",
         }
     }
 
