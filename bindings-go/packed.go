@@ -154,3 +154,22 @@ func clone(b []byte) []byte { return append(make([]byte, 0, len(b)), b...) }
 func readReply(a *answer) []byte { reply, _ := a.value(); return reply }
 
 func readNothing(*answer) struct{} { return struct{}{} }
+
+// numbers reads a list, which is nil if it is empty.
+func numbers(a *answer) *[]int {
+	if found := all((*answer).int)(a); len(found) > 0 {
+		return &found
+	}
+	return nil
+}
+
+func readBytes(a *answer) []byte { return clone(a.borrowed()) }
+
+// optionalInt reads a number for which 0 and absent differ.
+func optionalInt(a *answer) *int {
+	if a.byte() == isNil {
+		return nil
+	}
+	found := int(a.rawU64())
+	return &found
+}

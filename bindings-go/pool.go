@@ -117,3 +117,7 @@ func (j *Job[T]) encodeResult(op string, result T) (encoded []byte, err error) {
 	}()
 	return j.of(op).Encode(result)
 }
+
+func (p *Pool[T]) readTask(a *answer) *Task[T] {
+	return &Task[T]{coded[T]{newHandle(a.handle(), p.named), p.codec}}
+}

@@ -110,8 +110,8 @@ test("a package with another library says so when it is loaded", () => {
   const folder = dirname(createRequire(import.meta.url).resolve("@ponos/ponos/package.json"));
   const copy = mkdtempSync(join(tmpdir(), "ponos-"));
   cpSync(folder, copy, { recursive: true });
-  const records = join(copy, "dist", "records.js");
-  writeFileSync(records, readFileSync(records, "utf8").replace(/SCHEMA = "\w+"/, 'SCHEMA = "another"'));
+  const format = join(copy, "dist", "generated", "format.js");
+  writeFileSync(format, readFileSync(format, "utf8").replace(/SCHEMA = "\w+"/, 'SCHEMA = "another"'));
   const load = () => createRequire(import.meta.url)(copy);
   assert.throws(load, /has another library than its package: [0-9a-f]{16}, not another/);
   rmSync(copy, { recursive: true });

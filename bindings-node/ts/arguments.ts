@@ -2,8 +2,8 @@
 
 import { isDate, isUint8Array } from "node:util/types";
 import { wellFormed } from "./checks.js";
-import * as is from "./format.js";
-import { Handle } from "./held.js";
+import * as is from "./generated/format.js";
+import { Handle } from "./handle.js";
 
 /** Strings up to this length are written by a loop in JavaScript: for short ones, that is faster than `Buffer.write`. */
 const SHORT = 64;

@@ -1,7 +1,6 @@
 // Checks of arguments that the core cannot make.
 
 import { inspect } from "node:util";
-import type { CallOptions } from "./queue.js";
 
 /** A short form of a value, for error messages. */
 export const show = (value: unknown): string => inspect(value, { depth: -1, maxStringLength: 40 });
@@ -10,7 +9,7 @@ export const show = (value: unknown): string => inspect(value, { depth: -1, maxS
 export function checked<O extends object>(options: O): O {
   if (typeof options !== "object" || options === null || Symbol.iterator in options)
     throw new TypeError(`options must be an object, not ${show(options)}`);
-  const { signal } = options as CallOptions;
+  const { signal } = options as { signal?: AbortSignal };
   // Not with `instanceof`: signals of other realms are accepted too.
   if (signal != null && !(typeof signal.aborted === "boolean" && "addEventListener" in signal))
     throw new TypeError(`signal must be an AbortSignal, not ${show(signal)}`);

@@ -1,10 +1,11 @@
 // The client of an engine.
 
-import { ClientCalls } from "./clients.js";
-import { type Handle, NATIVE } from "./held.js";
+import { ClientCalls } from "./generated/client_calls.js";
+import { Scope } from "./generated/scope.js";
+import type { ClientStatus } from "./generated/words.js";
+import type { Handle } from "./handle.js";
+import { NATIVE } from "./held.js";
 import { type CallOptions, call } from "./queue.js";
-import type { ClientStatus } from "./records.js";
-import { Scope } from "./scopes.js";
 
 /** A client of one engine: a {@link Scope} whose maps and streams are each by themselves. */
 export class Client extends ClientCalls {

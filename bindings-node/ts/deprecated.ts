@@ -1,23 +1,5 @@
 // What keeps programs of earlier releases working.
 
-import type { BatchOptions, DeleteOptions, ReaderOptions } from "./options.js";
-import type { DeleteEvent, ExpireEvent, Written } from "./records.js";
-
-/** @deprecated Use {@link Written} or {@link Edited}. */
-export type Changed = Pick<Written<unknown>, "revision" | "changed">;
-
-/** @deprecated Use {@link DeleteOptions}. */
-export type Conditions<T> = DeleteOptions<T>;
-
-/** @deprecated Use {@link BatchOptions}. */
-export type PublishConditions = BatchOptions;
-
-/** @deprecated Use {@link ReaderOptions} or {@link SinkOptions}. */
-export type ReadFrom = Pick<ReaderOptions, "from" | "topics" | "signal">;
-
-/** @deprecated Use {@link DeleteEvent} and {@link ExpireEvent}. */
-export type RemoveEvent<T> = DeleteEvent<T> | ExpireEvent<T>;
-
 /** @internal Adds a field under its old name. It is not enumerable, so a record is printed, copied and compared as without it. */
 export function formerly<R extends object, N extends string, V>(
   record: R,

@@ -1,6 +1,6 @@
 // The one error of this package.
 
-import type { ErrorKind } from "./records.js";
+import type { ErrorKind } from "./generated/words.js";
 
 /** {@link ErrorKind} in the manner of Node: `PONOS_CONFLICT`, `PONOS_NOT_FOUND`, … */
 export type ErrorCode = `PONOS_${Uppercase<ErrorKind>}`;

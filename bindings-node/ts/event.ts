@@ -2,9 +2,10 @@
 
 import type { Values } from "./codec.js";
 import { data, later, unreadable } from "./data.js";
-import { EventHead } from "./format.js";
+import { EventHead } from "./generated/heads.js";
+import type { MapEvent } from "./generated/records.js";
+import { EVENT_KINDS, REASONS, SHAPES } from "./generated/words.js";
 import { unpack } from "./packed.js";
-import { EVENT_KINDS, type MapEvent, REASONS, SHAPES } from "./records.js";
 
 /** An event. The old value is decoded when it is read, because few programs need it. */
 class Changed<T> {

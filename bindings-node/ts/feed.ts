@@ -1,7 +1,8 @@
 // The async iterators of this package: watchers, readers, merged readers, sinks and subscriptions.
 
 import { show } from "./checks.js";
-import { type Handle, Held, NATIVE } from "./held.js";
+import type { Handle } from "./handle.js";
+import { Held, NATIVE } from "./held.js";
 import { type CallOptions, call, onAbort, pause, read } from "./queue.js";
 
 /** How many items are fetched at once by default. */

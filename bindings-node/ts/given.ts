@@ -1,21 +1,11 @@
 // Types of arguments, and how they are sent to the core.
 
-import type { Limiter } from "./applications.js";
 import type { Values } from "./codec.js";
+import type { Limiter } from "./generated/limiter.js";
+import type { BatchOptions, Condition, PublishOptions } from "./generated/options.js";
 import { Held, NATIVE } from "./held.js";
 import { StreamEvent } from "./item.js";
-import type { BatchOptions, Condition, PublishOptions } from "./options.js";
 import type { CallOptions } from "./queue.js";
-
-/**
- * Where to begin.
- * - `"first"`: with the first event that the stream holds.
- * - `"end"`: with what is published from the opening on.
- * - `{ behind }`: after the event of this id, or where a reader was, by its `position`.
- * - `{ time }`: with the first event of this moment or later, a `Date` or milliseconds since 1970.
- * - `{ last }`: with the last so many events.
- */
-export type StreamStart = "first" | "end" | { behind: string } | { time: Date | number } | { last: number };
 
 /**
  * Which keys: a key; a pattern, where `*` stands for any characters, `?` for one, and `\` takes the next one
@@ -36,11 +26,6 @@ export interface WatchOptions extends CallOptions {
    */
   from?: "now" | "snapshot" | (string & {}) | bigint | number | undefined;
 }
-
-/** Names and values that go along with a payload: an object, or pairs where order or repetition matters. */
-export type EventHeaders =
-  | Readonly<Record<string, string | Uint8Array>>
-  | Iterable<readonly [name: string, value: string | Uint8Array]>;
 
 /** What an event may have besides its topic and payload. */
 export type EventOptions = Omit<PublishOptions, keyof BatchOptions>;

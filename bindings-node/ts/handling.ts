@@ -1,17 +1,18 @@
 // Calls the handlers of the program: for the events of a group, and for the tasks of a pool.
 
 import { setImmediate } from "node:timers";
-import type { Command } from "./applications.js";
 import { show, wellFormed } from "./checks.js";
 import type { Values } from "./codec.js";
 import { type Failure, thrown } from "./error.js";
 import { described, print } from "./failure.js";
-import { type Handle, Held, NATIVE, VALUES } from "./held.js";
+import type { Command } from "./generated/command.js";
+import type { DefineOptions, ServeOptions, WorkOptions } from "./generated/handler_options.js";
+import { Job } from "./generated/job.js";
+import type { Handle } from "./handle.js";
+import { Held, NATIVE, VALUES } from "./held.js";
 import { unpackItems } from "./item.js";
-import type { DefineOptions, ServeOptions, WorkOptions } from "./options.js";
 import { call, onAbort, read } from "./queue.js";
 import { Delivery } from "./sink.js";
-import { Job } from "./tasks.js";
 
 /** The second argument of a handler. */
 export interface HandlerContext {

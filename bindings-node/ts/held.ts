@@ -2,16 +2,7 @@
 // appear when they are printed or copied.
 
 import type { Values } from "./codec.js";
-import { loop } from "./queue.js";
-
-/** The number of an object of the core. The core releases the object when this is garbage-collected. */
-export class Handle {
-  constructor(readonly number: number) {
-    unused.register(this, number);
-  }
-}
-
-const unused = new FinalizationRegistry<number>((number) => loop.release(number));
+import type { Handle } from "./handle.js";
 
 /** The handle of an object. */
 export const NATIVE = Symbol("native");

@@ -27,17 +27,20 @@
 
 export type { Client } from "./client.js";
 export { type BytesCodec, bytes, type Codec, json, str, type TextCodec, text } from "./codec.js";
-export type { Changed, Conditions, PublishConditions, ReadFrom, RemoveEvent } from "./deprecated.js";
+export type { Changed, Conditions, PublishConditions, ReadFrom, RemoveEvent } from "./deprecated_types.js";
+export type { EnqueueRequest } from "./enqueuing.js";
 export { type ErrorCode, PonosError } from "./error.js";
 export { exactJson } from "./exact.js";
-export * from "./exports.js";
 export type { Feed, Opening } from "./feed.js";
+export * from "./generated/exports.js";
 export type * from "./given.js";
 export type { CommandHandler, Handler, HandlerContext, Invocation, TaskHandler } from "./handling.js";
 export type { StreamEvent, StreamItem } from "./item.js";
 export { type LogLevel, type LogRecord, setLogger } from "./log.js";
 export type { PonosMap, Status } from "./map.js";
+export type { Middleware } from "./middleware.js";
+export type * from "./option_values.js";
 export { type CallOptions, version } from "./queue.js";
 export type { Delivery, SinkItem } from "./sink.js";
 export type { Snapshot } from "./snapshot.js";
-export { Step } from "./txn.js";
+export { Step } from "./step.js";

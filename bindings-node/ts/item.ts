@@ -2,9 +2,10 @@
 
 import type { Values } from "./codec.js";
 import { later, unreadable } from "./data.js";
-import { ItemHead, TICKET } from "./format.js";
+import { TICKET } from "./generated/format.js";
+import { ItemHead } from "./generated/heads.js";
+import type { Deleted, Gap } from "./generated/records.js";
 import { type Packed, unpack } from "./packed.js";
-import type { Deleted, Gap } from "./records.js";
 
 /** What a {@link Reader} gives. `kind` tells which of them it is. */
 export type StreamItem<T> = StreamEvent<T> | Gap | Deleted;

@@ -1,11 +1,12 @@
 // The replicated map.
 
-import { MapCalls } from "./calls.js";
 import { keyed } from "./checks.js";
 import type { Values } from "./codec.js";
 import { data } from "./data.js";
 import { bindEdits } from "./deprecated.js";
-import { type Handle, NATIVE, VALUES } from "./held.js";
+import { MapCalls } from "./generated/map_calls.js";
+import type { Handle } from "./handle.js";
+import { NATIVE, VALUES } from "./held.js";
 import { Mirror } from "./mirror.js";
 import { loop, note, read } from "./queue.js";
 

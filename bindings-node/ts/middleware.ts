@@ -1,31 +1,16 @@
-// @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
+// Middleware of a pool.
 
 import { checked } from "./checks.js";
 import type { Values } from "./codec.js";
+import { type EnqueueMiddleware, used } from "./enqueuing.js";
+import type { Job } from "./generated/job.js";
 import type { HandlerContext, TaskHandler } from "./handling.js";
-import type * as Options from "./options.js";
-import type { Job } from "./tasks.js";
-
-/** What a call is about to add: one task, or several with the same options. */
-export interface EnqueueRequest<T> {
-  readonly kind: string;
-  readonly payloads: readonly T[];
-  readonly options: Readonly<Options.TaskOptions>;
-}
 
 /** What runs around the calls of a pool: see {@link Pool.use}. */
-export interface Middleware<T> {
-  /**
-   * Runs around `enqueue`, `enqueueMany`, `enqueueBatch` and `job.enqueue`. Call `next` to add the tasks, with other
-   * options if you like, or throw to refuse them. The caller gets the outcome of the last call of `next`.
-   */
-  enqueue?(request: EnqueueRequest<T>, next: (options?: Options.TaskOptions) => Promise<unknown>): unknown;
+export interface Middleware<T> extends EnqueueMiddleware<T> {
   /** Runs in place of each handler, which `next` calls. What it returns is the result of the task. */
   handle?(job: Job<T>, next: () => Promise<unknown>, context: HandlerContext): unknown;
 }
-
-/** The middleware of each pool, outermost first. The key is what a pool shares with its jobs. */
-const used = new WeakMap<object, readonly Middleware<unknown>[]>();
 
 /** @internal Adds middleware inside of what a pool has. */
 export function addMiddleware<T>(values: Values<T>, middleware: Middleware<T>): void {
@@ -35,44 +20,13 @@ export function addMiddleware<T>(values: Values<T>, middleware: Middleware<T>): 
   used.set(values, [...(used.get(values) ?? []), middleware]);
 }
 
-type Add<T, R> = (options: Options.TaskOptions | undefined, payloads: Iterable<T>) => Promise<R>;
-
-/** @internal Adds tasks through the middleware of a pool. */
-export function addThrough<T, R>(
-  values: Values<T>,
-  kind: string,
-  payloads: Iterable<T>,
-  options: Options.TaskOptions | undefined,
-  add: Add<T, R>,
-): Promise<R> {
-  const all = used.get(values);
-  // What is no list is refused without middleware.
-  if (all === undefined || typeof payloads !== "object") return add(options, payloads);
-  const from = async (at: number, request: EnqueueRequest<T>): Promise<R> => {
-    const middleware = all[at];
-    if (middleware === undefined) return add(request.options, request.payloads);
-    if (middleware.enqueue === undefined) return from(at + 1, request);
-    let added: Promise<R> | undefined;
-    await middleware.enqueue(request, (options = request.options) => {
-      added = from(at + 1, { ...request, options });
-      added.catch(() => {}); // the caller gets the error, also if the middleware does not wait for it
-      return added;
-    });
-    if (added === undefined)
-      throw new TypeError("middleware of enqueue has neither called `next` nor thrown");
-    return added;
-  };
-  const begin = async () =>
-    from(0, { kind, payloads: [...payloads], options: { ...checked(options ?? {}) } });
-  return begin();
-}
-
 /** @internal Puts the middleware of a pool around handlers. */
 export function handleThrough<T>(
   values: Values<T>,
   handlers: Record<string, TaskHandler<T>>,
 ): Record<string, TaskHandler<T>> {
-  const all = used.get(values)?.filter((middleware) => middleware.handle);
+  const added: readonly Middleware<unknown>[] | undefined = used.get(values);
+  const all = added?.filter((middleware) => middleware.handle);
   if (!all?.length) return handlers;
   const from = async (at: number, job: Job<T>, context: HandlerContext): Promise<unknown> =>
     at === all.length

@@ -1,6 +1,6 @@
 // A cache of decoded values: a value that has not changed is read without a call of the native library.
 
-import { MOST_DECODED } from "./format.js";
+import { MOST_DECODED } from "./generated/format.js";
 
 /** A value, the size of its encoded form, the index of its stamp, and the stamp at the time of the read. */
 type Kept<T> = { readonly value: T; readonly size: number; readonly at: number; readonly stamp: number };

@@ -2,7 +2,8 @@
 
 import { checked, show } from "./checks.js";
 import { bytes, type Codec, Values } from "./codec.js";
-import { type Handle, Held, NATIVE, OPEN } from "./held.js";
+import type { Handle } from "./handle.js";
+import { Held, NATIVE, OPEN } from "./held.js";
 import { type CallOptions, call } from "./queue.js";
 
 type Opened<O> = new (native: Handle, values: Values<unknown>) => O;

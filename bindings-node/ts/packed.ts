@@ -1,7 +1,7 @@
 // Decodes what the core sends: values, events and items. `packed` of bindings-core encodes them.
 
-import * as is from "./format.js";
-import { Handle } from "./held.js";
+import * as is from "./generated/format.js";
+import { Handle } from "./handle.js";
 
 /** An encoded value of a map or stream: its shape, and its bytes or a string with one character for each byte. */
 export type Content = { readonly shape: number; readonly data: Uint8Array | string };

@@ -4,10 +4,10 @@ import { setMaxListeners } from "node:events";
 import { Arguments } from "./arguments.js";
 import { checked } from "./checks.js";
 import { type Failure, thrown } from "./error.js";
-import { Handle } from "./held.js";
+import { SCHEMA } from "./generated/format.js";
+import { Handle, releaseWith } from "./handle.js";
 import { native } from "./native.js";
 import { Packed } from "./packed.js";
-import { SCHEMA } from "./records.js";
 
 /** Options that every call takes which can wait. */
 export interface CallOptions {
@@ -33,6 +33,7 @@ export const note = new Uint32Array(room.buffer, 0, 4);
 
 /** The native library. It keeps the process alive only while calls wait. */
 export const loop = new native.EventLoop(settle, room);
+releaseWith((number) => loop.release(number));
 
 const packed = new Arguments();
 

@@ -1,11 +1,12 @@
 // The events of sinks.
 
-import { DeliveryCalls } from "./answers.js";
 import type { Values } from "./codec.js";
-import type { ItemHead } from "./format.js";
-import { type Handle, NATIVE } from "./held.js";
+import { DeliveryCalls } from "./generated/delivery_calls.js";
+import type { ItemHead } from "./generated/heads.js";
+import type { Deleted, Gap } from "./generated/records.js";
+import type { Handle } from "./handle.js";
+import { NATIVE } from "./held.js";
 import { StreamEvent } from "./item.js";
-import type { Deleted, Gap } from "./records.js";
 
 /** An item of a {@link Sink}: an event to acknowledge, a gap, or a notice that the stream was deleted. */
 export type SinkItem<T> = Delivery<T> | Gap | Deleted;

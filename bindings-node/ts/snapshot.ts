@@ -3,8 +3,8 @@
 import { inspect } from "node:util";
 import type { Values } from "./codec.js";
 import { later, toJSON } from "./data.js";
-import type { Handle } from "./held.js";
-import { ReadsCalls } from "./reads.js";
+import { ReadsCalls } from "./generated/reads_calls.js";
+import type { Handle } from "./handle.js";
 
 /**
  * Reads that are synchronous and do not fail: of a map's local copy as it is now, or of a snapshot as it was when it

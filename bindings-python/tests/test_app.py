@@ -365,7 +365,7 @@ def test_the_app_uses_only_what_every_program_can_use():
     ]
     for node in nodes:
         if isinstance(node, ast.ImportFrom) and (node.level > 1 or (node.module or "").startswith("ponos")):
-            assert node.module is None and {each.name for each in node.names} <= public, ast.unparse(node)
+            assert {each.name for each in node.names} <= public, ast.unparse(node)
         if isinstance(node, ast.Import):
             assert not any(each.name.startswith("ponos") for each in node.names)
     attributes = [node for node in nodes if isinstance(node, ast.Attribute)]

@@ -9,7 +9,7 @@ import * as ponos from "@ponos/ponos";
 /** The members that declarations give each class: what stands at the first level of its braces. */
 function declared(folder) {
   const classes = new Map();
-  for (const file of readdirSync(folder).filter((name) => name.endsWith(".d.ts"))) {
+  for (const file of readdirSync(folder, { recursive: true }).filter((name) => name.endsWith(".d.ts"))) {
     const text = readFileSync(join(folder, file), "utf8");
     for (const [, name, base, body] of text.matchAll(
       /^export declare (?:abstract )?class (\w+)(?:<.*?>)?(?: extends (\w+))?[^\n]*\{\n(.*?)^\}/gms,

@@ -109,7 +109,10 @@ class Package:
     """Writes the uses of what `index.d.ts` exports."""
 
     def __init__(self, folder: Path) -> None:
-        self.files = {file.name.removesuffix(".d.ts"): file.read_text() for file in folder.glob("*.d.ts")}
+        self.files = {
+            str(file.relative_to(folder)).removesuffix(".d.ts"): file.read_text()
+            for file in folder.rglob("*.d.ts")
+        }
         self.declared = {name: list(declarations(text)) for name, text in self.files.items()}
         self.exported = list(self.exports("index", values=True))
         self.public = {each.name for each, _ in self.exported if each.kind in ("class", "interface", "type")}
@@ -128,10 +131,10 @@ class Package:
             ):
                 yield each, values
         for only, names, source in re.findall(
-            r'(?m)^export (type )?(\*|\{[^}]*\}) from "\./(\w+)\.js"', text
+            r'(?m)^export (type )?(\*|\{[^}]*\}) from "\./([\w/]+)\.js"', text
         ):
             wanted = split(names.strip("{}"), ",")
-            for each, value in self.exports(source, values and not only):
+            for each, value in self.exports(str(Path(file).parent / source), values and not only):
                 if names == "*" or each.name in wanted or f"type {each.name}" in wanted:
                     yield each, value and f"type {each.name}" not in wanted
 
@@ -155,7 +158,7 @@ class Package:
                 self.needed[each.name] = head + self.written(each.rest)
             return found[0]
 
-        code = re.sub(r'\b(Options|records)\.|import\("[^"]*"\)\.', "", code)
+        code = re.sub(r'\b(Options|HandlerOptions|records)\.|import\("[^"]*"\)\.', "", code)
         return re.sub(r'(?<![\w."])[A-Z]\w*', name, code)
 
     def of(self, each: Declaration, value: bool) -> Iterator[Use]:

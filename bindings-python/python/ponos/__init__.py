@@ -22,46 +22,57 @@ Every node reads its own copy with no round trip; writes are atomic; changes arr
 A stream is an ordered log of events: readers each see all of it, the sinks of a group share the work. See `Stream`.
 """
 
-from ._ponos import Delivery, Event, Merged, StreamEvent
-from ._ponos import Handle as _Handle
-from .calls import (
+from . import paths as _paths
+from ._generated.errors import *
+from ._generated.errors import TimeoutError as TimeoutError
+from ._generated.functions import connect_ring, join_ring, merge
+from ._generated.functions import open as open
+from ._generated.local import Command
+from ._generated.objects import (
     Channel,
-    Command,
+    Client,
     Job,
     Limiter,
+    Map,
+    MapEvent,
+    MergedReader,
     Multistore,
     Pool,
     PubSub,
+    Reader,
     Ring,
+    Scope,
     Serving,
+    Sink,
+    Step,
     Store,
     Stream,
+    Subscription,
     Task,
     Txn,
+    Watcher,
     Worker,
 )
-from .client import Client, Scope, Step
+from ._generated.options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
+from ._generated.records import *
+from ._ponos import Delivery, Event, Merged, StreamEvent
+from ._ponos import Handle as _Handle
+from .app import App, Connection, Enqueue, Enqueued, Middleware, TaskFunction, TypedTask
 from .codec import Codec, raw, text
 
 # These have names of builtins or of the standard library: `from ponos import *` leaves them out.
 from .codec import json as json
 from .error import PonosError
-from .errors import *
-from .errors import TimeoutError as TimeoutError
-from .feeds import *
-from .functions import connect_ring, join_ring, merge
-from .functions import open as open
 from .handling import cancellation
 from .invocation import Invocation
 from .log import disable_logging, enable_logging
-from .map import Map, Snapshot
-from .options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
-from .records import *
 from .runtime import Opening
+from .snapshot import Snapshot
 
-# isort: split
-# These are built on the names above.
-from .app import App, Connection, Enqueue, Enqueued, Middleware, TaskFunction, TypedTask
+_paths.publish(
+    __name__, f"{__name__}._generated", "errors", "feed", "functions", "options", "records", "starts"
+)
+Command.__module__, Snapshot.__module__ = Job.__module__, Map.__module__
 
 bytes = raw
 """The codec of values that are bytes and stay so."""

@@ -6,9 +6,9 @@ from typing import Any, ClassVar, Generic, Literal, TypeAlias, TypeVar, final, o
 
 from typing_extensions import Self, disjoint_base  # noqa: UP035 (as for 3.10)
 
-from .calls import DeliveryCalls
+from ._generated.objects import DeliveryCalls
+from ._generated.records import Deleted, Gap
 from .record import Data
-from .records import Deleted, Gap
 
 _V = TypeVar("_V")
 _T = TypeVar("_T")
@@ -112,7 +112,7 @@ class _ResyncedEvent(Event[_V]):
     old: None
     reason: Literal["trimmed", "forked", "new_generation"]
 
-_MapEvent: TypeAlias = (  # noqa: PYI047 (`feeds` uses it)
+_MapEvent: TypeAlias = (  # noqa: PYI047 (`objects` uses it)
     _SetEvent[_V]
     | _DeleteEvent[_V]
     | _ExpireEvent[_V]

@@ -10,9 +10,9 @@ from reprlib import repr as shown
 from types import UnionType
 from typing import Any, Generic, NoReturn, Protocol, TypeVar, Union, get_args, get_origin, get_type_hints
 
+from ._generated.errors import InvalidError
 from ._ponos import Handle
 from .error import PonosError
-from .errors import InvalidError
 
 V = TypeVar("V")
 

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
+from ._generated.errors import ClosedError
 from ._ponos import Handle, Pending
-from .errors import ClosedError
 from .failure import described, is_from_signal
 
 V = TypeVar("V")

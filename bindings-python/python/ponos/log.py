@@ -9,8 +9,8 @@ from contextlib import suppress
 from threading import Thread
 from typing import Any
 
+from ._generated.errors import ClosedError
 from ._ponos import Handle
-from .errors import ClosedError
 from .runtime import do
 
 #: What the core calls `trace` is below `logging.DEBUG`.

@@ -10,11 +10,11 @@ from collections.abc import AsyncIterable, AsyncIterator, Callable, Coroutine, G
 from typing import Any, TypeVar
 from weakref import WeakKeyDictionary
 
+from ._generated.errors import ClosedError, InvalidError
+from ._generated.records import SCHEMA
 from ._ponos import Handle, Pending, Queue, is_due, shutdown
 from .deprecated import awaitable
-from .errors import ClosedError, InvalidError
 from .handling import Handlers, cannot_await
-from .records import SCHEMA
 
 __all__ = ["Handled", "Opening", "answer", "do", "is_due", "queue_of"]
 
@@ -121,13 +121,6 @@ class Handled(Handlers[T]):
     def __init__(self, *what: Any) -> None:
         super().__init__(*what)
         self._pump = asyncio.create_task(self._run(), name="ponos-serve")
-
-    def _for_thread(self, given: Any) -> Any:
-        if self._job is None:
-            return given
-        from .thread_job import ThreadJob  # which needs all of `ponos.sync`
-
-        return ThreadJob(given._handle, self._codec)
 
     async def _until(self, op: str) -> None:
         """Asks the core, and waits until no handler is called any more."""

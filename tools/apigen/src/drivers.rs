@@ -35,7 +35,7 @@ pub(crate) fn table(surface: &Surface, names: &Names<'_>) -> String {
 }
 
 fn operation(surface: &Surface, operation: &Operation) -> String {
-    let takes_struct = operation.options.as_deref().is_some_and(|name| crate::go::STRUCTS.contains(&name));
+    let takes_struct = operation.options.as_deref().is_some_and(|name| crate::go::is_struct(surface, name));
     let fields = surface.each(surface.options(operation));
     format!(
         "    \"{}\": {{\"arguments\": [{}], \"options\": [{}], \"result\": \"{}\"{}}}",

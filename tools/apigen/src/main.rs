@@ -4,12 +4,15 @@
 //! description is said with its file and line, and nothing is written.
 #![allow(clippy::print_stdout, reason = "a program prints")]
 
+mod check;
+mod classes;
 mod composites;
 mod docs;
 mod drivers;
 mod format;
 mod go;
 mod layout;
+mod marks;
 mod names;
 mod node;
 mod python;
@@ -20,6 +23,7 @@ mod surface;
 mod template;
 mod types;
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -55,8 +59,9 @@ fn main() -> ExitCode {
 fn run(root: &Path, check: bool) -> Result<String, Vec<String>> {
     let surface = read::folder(root, DESCRIPTION)?;
     has_scenarios(root, &surface)?;
-    let mut stale = Vec::new();
-    for (path, text) in files(&surface, root).map_err(|wrong| vec![wrong])? {
+    let files = files(&surface, root).map_err(|wrong| vec![wrong])?;
+    let mut stale = leftovers(root, &files);
+    for (path, text) in files {
         let path = root.join(path);
         if std::fs::read_to_string(&path).is_ok_and(|known| known == text) {
             continue;
@@ -64,7 +69,10 @@ fn run(root: &Path, check: bool) -> Result<String, Vec<String>> {
         if check {
             stale.push(format!("{} is not what the description says: run make generate", path.display()));
         } else {
-            std::fs::write(&path, text).map_err(|error| vec![format!("{}: {error}", path.display())])?;
+            let folder = path.parent().map_or(Ok(()), std::fs::create_dir_all);
+            folder
+                .and_then(|()| std::fs::write(&path, text))
+                .map_err(|error| vec![format!("{}: {error}", path.display())])?;
         }
     }
     let operations = surface.operations().count();
@@ -73,6 +81,23 @@ fn run(root: &Path, check: bool) -> Result<String, Vec<String>> {
     } else {
         Err(stale)
     }
+}
+
+/// The sources in the folders of generated code that are not generated, or not any more.
+fn leftovers(root: &Path, files: &[Written]) -> Vec<String> {
+    let paths: BTreeSet<_> = files.iter().map(|(path, _)| root.join(path)).collect();
+    let own = [python::FOLDER, node::FOLDER].map(|folder| root.join(folder));
+    let folders: BTreeSet<_> = paths
+        .iter()
+        .filter(|path| own.iter().any(|it| path.starts_with(it)))
+        .filter_map(|path| path.parent())
+        .collect();
+    let found = folders.into_iter().flat_map(std::fs::read_dir).flatten().flatten().map(|entry| entry.path());
+    let sources = found.filter(|path| path.extension().is_some_and(|it| it == "py" || it == "ts"));
+    sources
+        .filter(|path| !paths.contains(path))
+        .map(|path| format!("{} is not generated: delete or move it", path.display()))
+        .collect()
 }
 
 /// Each operation has a scenario that all languages run.
@@ -93,31 +118,20 @@ fn has_scenarios(root: &Path, surface: &Surface) -> Result<(), Vec<String>> {
 /// All that is written.
 fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
     let names = Names::read(surface, root)?;
-    let calls = node::calls(surface, root)?.into_iter();
-    let calls = calls.map(|(name, text)| (format!("bindings-node/ts/{name}.ts"), text));
+    let packages = python::files(surface, root)?.into_iter().chain(node::files(surface, root)?);
     let others = [
         ("bindings-core/src/generated.rs", rust::surface(surface, root)?),
         ("bindings-core/src/names.rs", rust::names(surface, root)?),
         ("bindings-python/src/data.rs", python::native(surface, root)?),
         ("bindings-python/python/ponos/_ponos.pyi", python::stubs(surface, root)?),
-        ("bindings-python/python/ponos/calls.py", python::calls(surface, root)?),
-        ("bindings-python/python/ponos/errors.py", python::errors(surface, root)?),
-        ("bindings-python/python/ponos/feeds.py", python::feeds(surface, root)?),
-        ("bindings-python/python/ponos/functions.py", python::functions(surface, root)?),
-        ("bindings-python/python/ponos/options.py", python::options(surface, root)?),
-        ("bindings-python/python/ponos/records.py", python::records(surface, root)?),
-        ("bindings-python/python/ponos/starts.py", python::starts(surface, root)?),
-        ("bindings-node/ts/format.ts", node::format(surface, root)?),
         ("bindings-node/ts/library.ts", node::library(root)?),
-        ("bindings-node/ts/options.ts", node::options(surface, root)?),
-        ("bindings-node/ts/records.ts", node::records(surface, root)?),
-        ("bindings-go/calls.go", go::calls(surface)?),
-        ("bindings-go/format.go", go::format(surface)?),
-        ("bindings-go/options.go", go::options(surface)?),
-        ("bindings-go/records.go", go::records(surface)?),
+        ("bindings-go/calls_gen.go", go::calls(surface)?),
+        ("bindings-go/format_gen.go", go::format(surface)?),
+        ("bindings-go/options_gen.go", go::options(surface)?),
+        ("bindings-go/records_gen.go", go::records(surface)?),
         ("tests/drivers/go/options.go", go::driver(surface)?),
         ("docs/api.md", names.page()),
         ("tests/operations.json", drivers::table(surface, &names)),
     ];
-    Ok(calls.chain(others.map(|(path, text)| (path.to_owned(), text))).collect())
+    Ok(packages.chain(others.map(|(path, text)| (path.to_owned(), text))).collect())
 }

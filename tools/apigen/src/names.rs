@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 
-use crate::docs::{ACK, camel};
+use crate::docs::camel;
 use crate::surface::{Object, Operation, Surface};
 
 /// Names that do not follow from the description.
@@ -58,15 +58,13 @@ impl<'a> Names<'a> {
             return name.clone();
         }
         let function = operation.id.rsplit('.').next().unwrap_or_default();
-        let (class, dot, method) = match (language, object.map(|object| self.class(object))) {
+        let renamed = |class| self.surface.marks(class).get(&format!("{language}_name")).unwrap_or(class);
+        let (class, dot, method) = match (language, object.map(|object| renamed(self.class(object)))) {
             ("rust", class) => {
-                let class = if class == Some("Client") { Some("Ponos") } else { class };
                 let options = if operation.calls_with { "_with" } else { "" };
                 (class, "::", format!("{function}{options}"))
             }
-            ("node", class) => {
-                (if class == Some("Map") { Some("PonosMap") } else { class }, ".", camel(function))
-            }
+            ("node", class) => (class, ".", camel(function)),
             ("go", class) => (class, ".", camel(&format!("_{function}"))),
             (_, class) => (class, ".", function.to_owned()),
         };
@@ -92,7 +90,7 @@ impl<'a> Names<'a> {
                 );
             }
             // The page names the method of one event.
-            let docs = if operation.id == "sink.ack" { ACK } else { &operation.docs };
+            let docs = operation.docs_for_one();
             let about = docs.split("\n\n").next().unwrap_or_default();
             let does = about.split_once(". ").map_or(about, |(first, _)| first);
             let does = does.lines().collect::<Vec<_>>().join(" ").trim_end_matches('.').replace('|', "\\|");

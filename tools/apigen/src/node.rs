@@ -4,9 +4,11 @@ mod calls;
 mod feeds;
 mod format;
 mod forms;
+mod functions;
+mod imports;
 mod kinds;
 mod library;
-mod middleware;
+
 mod options;
 mod records;
 
@@ -14,16 +16,16 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Command;
 
+use minijinja::Value;
+
 use crate::docs::{Words, camel, paragraphs, wrapped};
 use crate::format::through;
 use crate::surface::{Field, Surface, snake};
+use crate::template::render;
 use crate::types::Type;
+use crate::{Written, classes};
 
-pub(crate) use calls::calls;
-pub(crate) use format::format;
 pub(crate) use library::library;
-pub(crate) use options::options;
-pub(crate) use records::records;
 
 /// The longest line of a comment, without its indentation and star.
 const WIDTH: usize = 106;
@@ -49,6 +51,43 @@ impl Words for Node {
     fn heading(&self, name: &str) -> String {
         if name == "Deprecated" { "@deprecated".to_owned() } else { format!("*{name}*:") }
     }
+}
+
+/// The folder of the generated files.
+pub(crate) const FOLDER: &str = "bindings-node/ts/generated";
+
+/// All files. Each class has one of its own, so that none needs another in a cycle.
+pub(crate) fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
+    let (words, all) = (&words(surface), classes::all(surface));
+    let classes: Value =
+        all.iter().filter(|class| !calls::is_extended(class)).map(|class| class.name).collect();
+    let feeds: Value = surface.objects.iter().filter(|it| it.item().is_some()).map(|it| &it.name).collect();
+    let functions: Vec<_> = surface.entry_points().map(|it| camel(&it.function)).collect();
+    let head =
+        render!("node/file.ts#calls", classes, feeds, choices = Value::from_iter(surface.choices.keys()));
+    let (options, of_handlers) = options::options(words, surface);
+    let files = [
+        ("exports", render!("node/file.ts#exports", classes, functions)),
+        ("feeds", head.clone() + &feeds::feeds(words, surface, root)),
+        ("format", format::format(surface)),
+        ("functions", head.clone() + &functions::functions(words, surface, root)),
+        ("handler_options", of_handlers),
+        ("heads", format::heads(surface)?),
+        ("kinds", head.clone() + &kinds::kinds(words, surface, root)),
+        ("options", options),
+        ("records", records::records(words, surface)?),
+        ("words", records::words(words, surface)),
+    ];
+    let mut files = files.map(|(name, text)| (name.to_owned(), text)).to_vec();
+    for class in &all {
+        let mut text = head.clone();
+        calls::write(&mut text, words, surface, class, root)?;
+        files.push((class.name.to_lowercase() + if calls::is_extended(class) { "_calls" } else { "" }, text));
+    }
+    let finished = |(name, text): Written| {
+        Ok((format!("{FOLDER}/{name}.ts"), formatted(&imports::needed(&text, &name), &name, root)?))
+    };
+    files.into_iter().map(finished).collect()
 }
 
 /// Node's words for what this surface has.

@@ -4,6 +4,7 @@ mod calls;
 mod classes;
 mod errors;
 mod feeds;
+mod form;
 mod functions;
 mod native;
 mod options;
@@ -15,19 +16,15 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::process::Command;
 
+use self::form::Form;
+use crate::Written;
 use crate::docs::{Words, paragraphs, spoken, wrapped};
 use crate::format::through;
-use crate::surface::{Field, Member, Members, Operation, Surface};
+use crate::surface::{Field, Member, Members, Surface};
+use crate::template::render;
 use crate::types::{Type, inside};
 
-pub(crate) use calls::calls;
-pub(crate) use errors::errors;
-pub(crate) use feeds::feeds;
-pub(crate) use functions::functions;
 pub(crate) use native::native;
-pub(crate) use options::options;
-pub(crate) use records::records;
-pub(crate) use starts::starts;
 pub(crate) use stubs::stubs;
 
 /// The longest line of a docstring: what the formatter allows, without the indentation.
@@ -36,6 +33,36 @@ const WIDTH: usize = 112;
 /// How a place of a stream is written.
 const PLACES: &str = " `\"first\"`, `\"end\"`, a `datetime` with a time zone, `{\"behind\": id}`, `{\"time\": seconds since 1970}` or \
      `{\"last\": number}`.";
+
+/// The folder of the generated modules.
+pub(crate) const FOLDER: &str = "bindings-python/python/ponos/_generated";
+
+/// All modules: those that both forms share, and those of each.
+pub(crate) fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
+    let file = |name: &str, text: String| {
+        let path = format!("{FOLDER}/{name}.py");
+        formatted(&text, &path, root).map(|text| (path, text))
+    };
+    let [asyncio, sync] = [false, true].map(|is_sync| Form { surface, root, is_sync });
+    let mut files = vec![
+        file("errors", errors::errors(surface)?)?,
+        file("local", classes::local(asyncio)?)?,
+        file("options", options::options(surface))?,
+        file("records", records::records(surface)?)?,
+        file("starts", starts::starts(surface))?,
+    ];
+    for (folder, io) in [("", asyncio), ("sync/", sync)] {
+        for (name, text) in [
+            ("__init__", render!("python/package.py", io)),
+            ("feed", render!("python/feed.py", io)),
+            ("functions", functions::functions(io)),
+            ("objects", classes::objects(io)?),
+        ] {
+            files.push(file(&format!("{folder}{name}"), text)?);
+        }
+    }
+    Ok(files)
+}
 
 struct Python;
 
@@ -68,14 +95,6 @@ fn formatted(text: &str, name: &str, root: &Path) -> Result<String, String> {
         text = through(ruff, &text).map_err(|error| format!("{error}; make setup installs ruff"))?;
     }
     Ok(text)
-}
-
-/// The docstring of a call, with its options and its example.
-fn text(operation: &Operation, more: &str, options: &[&Field], root: &Path, indentation: &str) -> String {
-    let mut docs = operation.docs.clone();
-    docs.insert_str(docs.find("\n\n").unwrap_or(docs.len()), more);
-    let example = std::fs::read_to_string(root.join(format!("docs/examples/{}.py", operation.id))).ok();
-    docstring(&docs, options, example.as_deref(), indentation)
 }
 
 /// A docstring with its quotes; what stands behind the first line is indented.

@@ -8,6 +8,7 @@ use syn::spanned::Spanned;
 use syn::{Attribute, Expr, Fields, FnArg, ImplItem, Item, Lit, Meta, Pat, Visibility};
 
 use crate::layout::Layout;
+use crate::marks::{self, Marks};
 use crate::records::{self, Named, choice};
 use crate::surface::{Field, Member, Members, Object, Operation, Options, Surface};
 use crate::types::Type;
@@ -28,7 +29,8 @@ pub(crate) fn folder(root: &Path, folder: &str) -> Result<Surface, Vec<String>> 
     let mut surface = reader.end()?;
     records::read(root, &named, &mut surface)?;
     surface.layout = Layout::read(root).map_err(|error| vec![error])?;
-    Ok(surface)
+    let wrong = crate::check::attributes(&surface);
+    if wrong.is_empty() { Ok(surface) } else { Err(wrong) }
 }
 
 #[derive(Default)]
@@ -39,6 +41,8 @@ struct Reader {
     /// Where each name of an operation is described.
     taken: BTreeMap<String, String>,
     records: Vec<Named>,
+    /// The attributes of the file that no item has taken yet.
+    unread: Vec<proc_macro2::Span>,
 }
 
 impl Reader {
@@ -48,12 +52,14 @@ impl Reader {
             Ok(parsed) => parsed.items,
             Err(error) => return self.refuse(error.span(), error),
         };
+        self.unread = items.iter().flat_map(|item| marks::spans(item.to_token_stream())).collect();
         for item in &items {
             match item {
                 Item::Struct(item) => self.structure(item),
                 Item::Enum(item) => {
                     self.documented(&item.attrs, item.ident.span(), &item.ident.to_string());
                     let name = item.ident.to_string();
+                    self.mark(&name, &item.attrs);
                     match choice(item, &format!("api::{name}")) {
                         Some(choice) => drop(self.surface.choices.insert(name, choice)),
                         None => drop(self.surface.tagged.insert(name, records::variants(item))),
@@ -77,6 +83,31 @@ impl Reader {
                 _ => {}
             }
         }
+        for span in std::mem::take(&mut self.unread) {
+            self.refuse(span, "this item takes no attributes of apigen");
+        }
+    }
+
+    /// Reads the attributes for the generator.
+    fn marks(&mut self, attributes: &[Attribute]) -> Marks {
+        let mut found = Marks::default();
+        for attribute in attributes {
+            let Some(span) = marks::spans(attribute.to_token_stream()).pop() else { continue };
+            self.unread.retain(|other| other.start() != span.start());
+            found.place = self.place(span);
+            if let Err(error) = found.read(attribute) {
+                self.refuse(span, error);
+            }
+        }
+        found
+    }
+
+    /// Keeps the attributes of a type or an option under its name.
+    fn mark(&mut self, name: &str, attributes: &[Attribute]) {
+        let found = self.marks(attributes);
+        if !found.values.is_empty() {
+            self.surface.marked.insert(name.to_owned(), found);
+        }
     }
 
     /// The records that a `pub use ponos::…` names.
@@ -84,7 +115,10 @@ impl Reader {
         let place = self.place(item.span());
         let names =
             records::names(&item.tree, "").into_iter().filter(|(path, _)| path.starts_with("ponos::"));
-        self.records.extend(names.map(|(path, name)| Named { path, name, place: place.clone() }));
+        for (path, name) in names {
+            self.mark(&name, &item.attrs);
+            self.records.push(Named { path, name, place: place.clone() });
+        }
     }
 
     fn end(self) -> Result<Surface, Vec<String>> {
@@ -103,9 +137,11 @@ impl Reader {
     fn structure(&mut self, item: &syn::ItemStruct) {
         let name = item.ident.to_string();
         self.documented(&item.attrs, item.ident.span(), &name);
+        self.mark(&name, &item.attrs);
         let Fields::Named(fields) = &item.fields else {
             match alias(&item.attrs) {
                 Some(word) => self.surface.objects.push(Object {
+                    marks: self.surface.marks(&name).clone(),
                     name,
                     word,
                     docs: docs(&item.attrs),
@@ -131,6 +167,7 @@ impl Reader {
         for field in &fields.named {
             let Some(ident) = &field.ident else { continue };
             self.documented(&field.attrs, ident.span(), &format!("{name}.{ident}"));
+            self.mark(&format!("{name}.{ident}"), &field.attrs);
             match Type::read(&field.ty) {
                 // A plain one has no default, so programs that do not know it could not call the operation.
                 Ok(kind) if !kind.may_be_absent() && !docs(&field.attrs).contains("Has to be given") => {
@@ -241,6 +278,7 @@ impl Reader {
         let docs = docs(attributes)
             + &deprecated.as_ref().map(|note| format!("\n\n*Deprecated*: {note}.")).unwrap_or_default();
         Some(Operation {
+            marks: self.marks(attributes),
             id,
             function,
             place,
@@ -302,7 +340,7 @@ fn texts(attributes: &[Attribute], name: &str) -> impl Iterator<Item = String> {
 }
 
 /// What `#[doc(…)]` says besides text: names, each with its value if it has one.
-fn marks(attributes: &[Attribute]) -> Vec<(String, Option<String>)> {
+fn doc_marks(attributes: &[Attribute]) -> Vec<(String, Option<String>)> {
     let mut marks = Vec::new();
     for attribute in attributes.iter().filter(|attribute| attribute.path().is_ident("doc")) {
         // Text is no list, and has no marks.
@@ -317,12 +355,12 @@ fn marks(attributes: &[Attribute]) -> Vec<(String, Option<String>)> {
 }
 
 fn is_hidden(attributes: &[Attribute]) -> bool {
-    marks(attributes).iter().any(|(name, _)| name == "hidden")
+    doc_marks(attributes).iter().any(|(name, _)| name == "hidden")
 }
 
 /// The name that something has in operations, where it is not its own.
 fn alias(attributes: &[Attribute]) -> Option<String> {
-    marks(attributes).into_iter().find(|(name, _)| name == "alias").and_then(|(_, alias)| alias)
+    doc_marks(attributes).into_iter().find(|(name, _)| name == "alias").and_then(|(_, alias)| alias)
 }
 
 #[cfg(test)]
@@ -334,7 +372,41 @@ mod tests {
     fn read(text: &str) -> Result<Surface, String> {
         let mut reader = Reader::default();
         reader.file("map.rs", &format!("{MAP}{text}"));
-        reader.end().map_err(|wrong| wrong.join("\n"))
+        let surface = reader.end().map_err(|wrong| wrong.join("\n"))?;
+        let wrong = crate::check::attributes(&surface);
+        if wrong.is_empty() { Ok(surface) } else { Err(wrong.join("\n")) }
+    }
+
+    fn marked(attribute: &str) -> Result<Surface, String> {
+        read(&format!("impl Map {{\n/// Gets.\n#[cfg_attr(apigen, {attribute})]\npub fn get(&self) {{}}\n}}"))
+    }
+
+    #[test]
+    fn an_operation_has_its_attributes() {
+        let surface = marked("lookup, by_hand = \"node go\"").expect("right");
+        let marks = &surface.objects[0].operations[0].marks;
+        assert!(marks.has("lookup") && marks.is_by_hand("go") && !marks.is_by_hand("python"));
+    }
+
+    #[test]
+    fn a_wrong_attribute_is_refused_with_its_file_and_line() {
+        for (attribute, wanted) in [
+            ("lokup", "lokup is no attribute of this item, which takes [mapping, "),
+            ("uncoded", "uncoded is no attribute of this item"),
+            ("lookup = \"yes\"", "lookup takes no value"),
+            ("lookup, lookup", "lookup is given twice"),
+            ("by_hand", "by_hand needs a value"),
+            ("by_hand = 1", "expected string literal"),
+            ("by_hand = \"go perl\"", "by_hand names perl, which is none of [python, "),
+            ("basis_of = \"once pages\"", "basis_of takes one word"),
+        ] {
+            let wrong = marked(attribute).expect_err(attribute);
+            assert!(wrong.starts_with(&format!("map.rs:6: {wanted}")), "{wrong}");
+        }
+        let block = read("#[cfg_attr(apigen, lookup)]\nimpl Map {}").expect_err("a block has none");
+        assert_eq!(block, "map.rs:4: this item takes no attributes of apigen");
+        let field = read("/// A.\n#[cfg_attr(apigen, truth = \"b\")]\npub struct A { pub a: bool }");
+        assert_eq!(field.expect_err("no field"), "map.rs:5: truth names b, which is none of [a]");
     }
 
     #[test]

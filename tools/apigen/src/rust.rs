@@ -7,27 +7,13 @@ use std::process::Command;
 
 use crate::format::through;
 use crate::surface::{Choice, Field, Member, Object, Operation, Options, Record, Surface, Union, snake};
+use crate::template::render;
 use crate::types::Type;
-
-const HEAD: &str = "//! @generated from `api/` by `make generate`: the operations by name, and their options.
-#![allow(deprecated, reason = \"deprecated operations still have to work\")]
-
-use ponos::model::map::op::Op;
-use ponos::{Condition, Error, Result};
-
-use crate::api;
-use crate::args::{Args, Argument, Options, Word};
-use crate::operation::{Begun, Operation, target, waits};
-use crate::plain::{Object, Plain};
-";
 
 /// The table of operations, and how arguments, options and records are read and shown.
 pub(crate) fn surface(surface: &Surface, root: &Path) -> Result<String, String> {
-    let mut out = HEAD.to_owned();
-    let _ = writeln!(
-        out,
-        "\n/// The operation of this name.\npub(crate) fn find(name: &str) -> Option<&'static Operation> {{"
-    );
+    let mut out = render!("rust/generated.rs#head");
+    out += &render!("rust/generated.rs#find");
     let _ = writeln!(out, "Some(match name {{");
     for (_, operation) in surface.operations() {
         let Operation { id, writes, local, .. } = operation;
@@ -52,11 +38,7 @@ pub(crate) fn surface(surface: &Surface, root: &Path) -> Result<String, String> 
     surface.tagged.iter().for_each(|(name, union)| tagged(&mut out, name, union));
     for Choice { path, words, .. } in surface.choices.values() {
         let each = words.iter().map(|(word, _)| format!("({:?}, Self::{word}),", snake(word)));
-        let _ = writeln!(
-            out,
-            "\nimpl Word for {path} {{\nconst ALL: &'static [(&'static str, Self)] = &[{}];\n}}",
-            each.collect::<String>()
-        );
+        out += &render!("rust/generated.rs#words", path, words = each.collect::<String>());
     }
     formatted(&out, root)
 }
@@ -66,11 +48,7 @@ pub(crate) fn names(surface: &Surface, root: &Path) -> Result<String, String> {
     let mut out =
         "//! @generated from `api/` by `make generate`: the names of options, and that of the description.\n"
             .to_owned();
-    let _ = writeln!(
-        out,
-        "\n/// Names the description that this is made of.\npub(crate) const SCHEMA: &str = {:?};",
-        surface.schema()
-    );
+    out += &render!("rust/generated.rs#schema", schema = surface.schema());
     spoken(&mut out, surface);
     formatted(&out, root)
 }
@@ -79,12 +57,12 @@ pub(crate) fn names(surface: &Surface, root: &Path) -> Result<String, String> {
 fn spoken(out: &mut String, surface: &Surface) {
     let (mut times, mut others) = (BTreeSet::new(), BTreeSet::new());
     for (set, options) in &surface.options {
-        for Field { name, kind, .. } in options.fields.iter().filter(|field| field.name != "scope") {
+        for Field { name, kind, .. } in options.fields.iter().filter(|field| !field.is_scope()) {
             if matches!(kind, Type::All(_)) {
                 // They are those of another set.
             } else if kind.is_time() {
                 times.insert(name);
-            } else if !["OpenOptions", "CompareOptions"].contains(&set.as_str()) {
+            } else if !surface.marks(set).has("verbatim") {
                 others.insert(name);
             }
         }
@@ -101,8 +79,7 @@ fn record(out: &mut String, record: &Record) {
         Some(any) => (format!("<{any}: Into<Self>>"), format!("{}<{any}>", record.path)),
         None => (String::new(), record.path.clone()),
     };
-    let _ =
-        writeln!(out, "\nimpl{any} From<{of}> for Plain {{\nfn from(of: {of}) -> Self {{\nSelf::List(vec![");
+    *out += &render!("rust/generated.rs#record", any, of);
     for field in record.fields.shown() {
         let Member { name, kind, .. } = field;
         let _ = match record.fields.shape_of(field) {
@@ -125,10 +102,7 @@ fn record(out: &mut String, record: &Record) {
 
 /// A record with several forms, as it crosses: the word of its form, and the fields of that.
 fn tagged(out: &mut String, name: &str, union: &Union) {
-    let _ = writeln!(
-        out,
-        "\nimpl From<api::{name}> for Plain {{\nfn from(of: api::{name}) -> Self {{\nSelf::List(match of {{"
-    );
+    *out += &render!("rust/generated.rs#tagged", name);
     for (variant, form) in &union.variants {
         let names: Vec<&str> = form.fields.0.iter().map(|field| field.name.as_str()).collect();
         let pattern = if names.is_empty() { String::new() } else { format!("{{ {} }}", names.join(", ")) };
@@ -142,17 +116,13 @@ fn tagged(out: &mut String, name: &str, union: &Union) {
 /// What reads one of several parts by its name.
 fn parts(out: &mut String, what: &str, object: &Object, parts: &[Operation]) {
     let Some(first) = parts.first() else { return };
-    let _ = writeln!(
-        out,
-        "\n/// The {what} of this name.\npub(crate) fn {what}(name: &str, args: &mut Args) -> Result<{}> {{\nmatch name {{",
-        first.result
-    );
+    *out += &render!("rust/generated.rs#parts", what, result = first.result);
     for part in parts {
         let (taken, given) = taken(part);
         let call = format!("api::{}::{}({})", object.name, part.function, given.join(", "));
-        let _ = writeln!(out, "{:?} => {{\n{taken}{call}\n}}", part.function);
+        *out += &render!("rust/generated.rs#part", function = part.function, taken, call);
     }
-    let _ = writeln!(out, "_ => Err(Error::internal(format!(\"there is no {what} {{name:?}}\"))),\n}}\n}}");
+    *out += &render!("rust/generated.rs#parts_end", what);
 }
 
 /// What takes the arguments of an operation, and their names.
@@ -217,7 +187,7 @@ fn options(out: &mut String, name: &str, options: &Options, surface: &Surface) {
         };
         let _ = writeln!(out, "({field:?}, {wanted}),");
     }
-    out.push_str("];\n\nfn read(args: &mut Args) -> Result<Self> {\nOk(Self {\n");
+    *out += &render!("rust/generated.rs#read_options");
     for Field { name: field, kind, .. } in options.fields.iter().chain(&options.hidden) {
         let _ = match kind {
             Type::All(_) => writeln!(out, "{field}: Options::read(args)?,"),

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use crate::docs::ACK;
 use crate::layout::Layout;
-use crate::types::Type;
-
-/// The objects that have no codec and call no handlers.
-pub(crate) const UNCODED: &[&str] = &["Limiter", "Ring"];
+use crate::marks::Marks;
+use crate::types::{Type, inside};
 
 /// All of it.
 #[derive(Debug, Default)]
@@ -28,6 +27,8 @@ pub(crate) struct Surface {
     pub(crate) starts: Union,
     /// How values are packed.
     pub(crate) layout: Layout,
+    /// The attributes of types by their names, and of options as `Set.option`.
+    pub(crate) marked: BTreeMap<String, Marks>,
 }
 
 /// One of several things, each with fields of its own.
@@ -151,6 +152,7 @@ pub(crate) struct Object {
     pub(crate) fields: Members,
     /// What follows from that.
     pub(crate) more: Vec<Member>,
+    pub(crate) marks: Marks,
 }
 
 impl Object {
@@ -163,7 +165,18 @@ impl Object {
 
     /// Whether all that it has can be read page by page.
     pub(crate) fn has_pages(&self) -> bool {
-        self.has("page")
+        self.operations.iter().any(|operation| operation.marks.get("basis_of") == Some("pages"))
+    }
+
+    /// The type of its items as the description writes it, if it is a feed.
+    pub(crate) fn item(&self) -> Option<&str> {
+        let next = self.operations.iter().find(|it| it.public && it.function == "next")?;
+        inside(&next.result, "Vec")?.rsplit("::").next()
+    }
+
+    /// The operations that programs call on it.
+    pub(crate) fn methods(&self) -> impl Iterator<Item = &Operation> {
+        self.operations.iter().filter(|operation| operation.public && operation.on_object)
     }
 
     /// Whether it has an operation of this name.
@@ -214,6 +227,7 @@ pub(crate) struct Operation {
     /// What it gives, as the description writes it.
     pub(crate) result: String,
     pub(crate) docs: String,
+    pub(crate) marks: Marks,
 }
 
 /// What may be given by name.
@@ -233,7 +247,29 @@ pub(crate) struct Field {
     pub(crate) kind: Type,
 }
 
+impl Field {
+    /// Whether the scope that a call is made on fills it in.
+    pub(crate) fn is_scope(&self) -> bool {
+        self.name == "scope"
+    }
+}
+
 impl Operation {
+    /// Whether one of its arguments has this type, or is a list of it.
+    pub(crate) fn takes(&self, kind: &str) -> bool {
+        self.arguments.iter().any(|(_, given)| given.name() == kind)
+    }
+
+    /// Whether it answers delivered events.
+    pub(crate) fn answers(&self) -> bool {
+        self.takes("Ticket") || self.takes("Tickets")
+    }
+
+    /// Its documentation as a method of one event, if it takes several.
+    pub(crate) fn docs_for_one(&self) -> &str {
+        if self.takes("Tickets") { ACK } else { &self.docs }
+    }
+
     /// Whether it adds tasks with the options of a task: middleware runs around it.
     pub(crate) fn adds_tasks(&self) -> bool {
         self.options.as_deref() == Some("TaskOptions")
@@ -247,6 +283,15 @@ impl Operation {
     /// Whether it starts handlers that get a `Command` in place of a `Job`.
     pub(crate) fn defines_commands(&self) -> bool {
         self.arguments.iter().any(|(name, _)| name == "commands")
+    }
+
+    /// The class that its handlers get, if it starts any. Those of tasks and commands are given by kind; events have one.
+    pub(crate) fn handler_argument(&self) -> &'static str {
+        match self.arguments.first() {
+            _ if self.defines_commands() => "Command",
+            Some((_, Type::Many(_))) => "Job",
+            _ => "Delivery",
+        }
     }
 
     /// Whether it opens something by name, whose values a codec makes.
@@ -277,6 +322,53 @@ impl Surface {
         // FNV-1a: the same everywhere and for ever.
         let add = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
         format!("{:016x}", text.join("\n").bytes().fold(0xcbf2_9ce4_8422_2325, add))
+    }
+
+    /// The attributes of a type, or of an option as `Set.option`.
+    pub(crate) fn marks(&self, name: &str) -> &Marks {
+        self.marked.get(name).unwrap_or(Marks::NONE)
+    }
+
+    /// Whether this is an object without a codec.
+    pub(crate) fn is_uncoded(&self, name: &str) -> bool {
+        self.marks(name).has("uncoded")
+    }
+
+    /// Whether this is an object that calls handlers of the program.
+    pub(crate) fn calls_handlers(&self, name: &str) -> bool {
+        self.marks(name).has("calls_handlers")
+    }
+
+    /// The type of the items, if this is a feed.
+    pub(crate) fn item_of(&self, name: &str) -> Option<&str> {
+        self.object(name).ok()?.item()
+    }
+
+    /// The object that extends this one.
+    pub(crate) fn heir(&self, object: &Object) -> Option<&Object> {
+        self.objects.iter().find(|other| other.marks.get("extends") == Some(&object.name))
+    }
+
+    /// Whether an operation opens this object by name.
+    pub(crate) fn is_named(&self, object: &Object) -> bool {
+        self.operations().any(|(_, operation)| operation.opens() && operation.result == object.name)
+    }
+
+    /// The public operations that need no object and open one: the functions of a package.
+    pub(crate) fn entry_points(&self) -> impl Iterator<Item = &Operation> {
+        self.operations()
+            .map(|(_, it)| it)
+            .filter(|it| it.public && !it.on_object && self.object(&it.result).is_ok())
+    }
+
+    /// The operation that commits the parts of a transaction.
+    pub(crate) fn commit(&self) -> Result<&Operation, &'static str> {
+        self.operations().map(|(_, it)| it).find(|it| it.takes("Part")).ok_or("no operation takes parts")
+    }
+
+    /// The operations that take this set of options.
+    pub(crate) fn taking(&self, set: &str) -> impl Iterator<Item = &Operation> {
+        self.operations().map(|(_, it)| it).filter(move |it| it.options.as_deref() == Some(set))
     }
 
     /// The forms of all tagged records.

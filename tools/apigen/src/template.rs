@@ -8,7 +8,7 @@ use minijinja::syntax::SyntaxConfig;
 use minijinja::value::Kwargs;
 use minijinja::{AutoEscape, Environment, Error, UndefinedBehavior, Value, path_loader};
 
-/// Renders a template (`"go/driver.go"`) or one of its macros (`"go/calls.go#feed"`), with values given as `name` or `name = value`.
+/// Renders a template (`"python/feed.py"`) or one of its macros (`"go/calls.go#feed"`), with values given as `name` or `name = value`.
 macro_rules! render {
     (@value $name:ident) => { $name };
     (@value $name:ident $value:expr) => { $value };

@@ -107,6 +107,14 @@ impl Type {
         }
     }
 
+    /// Whether it is a list, or may be left out as well.
+    pub(crate) fn is_list(&self) -> bool {
+        match self {
+            Self::Optional(inner) | Self::Needed(inner) => inner.is_list(),
+            other => matches!(other, Self::Many(_)),
+        }
+    }
+
     /// Whether a value of the program is in it.
     pub(crate) fn has_value(&self) -> bool {
         match self {

@@ -22,7 +22,7 @@ const CRATES: [&str; 9] = [
 /// A module of a crate, by the names of its path.
 type Module = Vec<String>;
 /// Which modules of one folder use which others, each with a file that does.
-type Uses = BTreeMap<String, BTreeMap<String, String>>;
+pub(crate) type Uses = BTreeMap<String, BTreeMap<String, String>>;
 
 #[test]
 fn modules_side_by_side_have_no_circle() {
@@ -61,7 +61,7 @@ fn circles<'a>(folder: &str, files: impl IntoIterator<Item = &'a Source>) -> Vec
 }
 
 /// The shortest way from a module back to itself.
-fn circle(uses: &Uses, start: &str) -> Option<String> {
+pub(crate) fn circle(uses: &Uses, start: &str) -> Option<String> {
     let mut ways = vec![vec![start]];
     let mut seen = BTreeSet::new();
     while !ways.is_empty() {

@@ -8,6 +8,7 @@ mod api;
 mod bindings;
 mod cycles;
 mod functions;
+mod imports;
 mod layers;
 mod scrub;
 mod sizes;

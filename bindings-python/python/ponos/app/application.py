@@ -11,21 +11,11 @@ from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, ParamSpec, Protocol, TypeVar, overload
 
-from .. import (
-    Client,
-    Codec,
-    ConflictError,
-    InvalidError,
-    Job,
-    KindOptions,
-    Pool,
-    ScheduleOptions,
-    TaskOptions,
-    Worker,
-    WorkOptions,
-    json,
-)
-from .. import open as open_client
+from .._generated.errors import ConflictError, InvalidError
+from .._generated.functions import open as open_client
+from .._generated.objects import Client, Job, Pool, Worker
+from .._generated.options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
+from ..codec import Codec, json
 from .arguments import Arguments
 from .awaiting import is_async
 from .connection import Connection, Shared

@@ -10,7 +10,8 @@ from inspect import Parameter, Signature
 from types import SimpleNamespace, UnionType
 from typing import Any, TypeVar, Union, get_args, get_origin, get_type_hints
 
-from .. import Job, json
+from .._generated.objects import Job
+from ..codec import json
 
 STARRED = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 

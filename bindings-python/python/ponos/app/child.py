@@ -26,14 +26,15 @@ from queue import SimpleQueue
 from threading import Lock, Thread
 from typing import TYPE_CHECKING, Any
 
-from .. import InvalidError, raw
+from .._generated.errors import InvalidError
+from ..codec import raw
 from . import log_lines
 from .awaiting import is_async
 from .messages import framed, read
 from .remote_job import RemoteJob
 
 if TYPE_CHECKING:
-    from .application import App
+    from .interface import Application
 
 #: The request of `prctl` for a signal when the parent dies.
 PR_SET_PDEATHSIG = 1
@@ -154,12 +155,12 @@ def _disown(connection: socket.socket) -> None:
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
 
 
-def _load(setup: Setup) -> App[Any]:
+def _load(setup: Setup) -> Application:
     if setup.logs:
         log_lines.install()
     for module in setup.modules:
         importlib.import_module(module)
-    app: App[Any] | None = getattr(sys.modules[setup.place[0]], setup.place[1], None)
+    app: Application | None = getattr(sys.modules[setup.place[0]], setup.place[1], None)
     if app is None or not app.handlers.keys() >= set(setup.kinds):
         raise InvalidError(f"importing {setup.place[0]} has to define {setup.place[1]} and all its handlers")
     app.url = setup.url
@@ -172,7 +173,7 @@ def _call(loop: asyncio.AbstractEventLoop, function: Callable[..., Any], *args: 
     return loop.run_until_complete(out) if is_async(function) or inspect.iscoroutine(out) else out
 
 
-def _run(app: App[Any], loop: asyncio.AbstractEventLoop, job: RemoteJob) -> tuple[bytes | None, object]:
+def _run(app: Application, loop: asyncio.AbstractEventLoop, job: RemoteJob) -> tuple[bytes | None, object]:
     """The encoded result of a task, and its failure."""
     try:
         out = _call(loop, app.middleware._wrap_handler(app.handlers[job.kind]), job)

@@ -14,7 +14,10 @@ from contextlib import suppress
 from datetime import timedelta
 from typing import Any, NoReturn, cast
 
-from .. import PonosError, Worker, WorkOptions, disable_logging
+from .._generated.objects import Worker
+from .._generated.options import WorkOptions
+from ..error import PonosError
+from ..log import disable_logging
 from . import log_lines
 from .application import App
 

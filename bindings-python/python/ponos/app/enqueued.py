@@ -7,7 +7,9 @@ from collections.abc import Callable, Generator
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
-from .. import InvalidError, Task, TaskInfo
+from .._generated.errors import InvalidError
+from .._generated.objects import Task
+from .._generated.records import TaskInfo
 
 if TYPE_CHECKING:
     from .. import sync

@@ -6,7 +6,7 @@ import copy
 import logging
 import re
 
-from .. import enable_logging
+from ..log import enable_logging
 
 #: How many characters of a message, or of a line of a traceback, are written; and how many lines of a traceback.
 WIDTH, LINES = 4_000, 200

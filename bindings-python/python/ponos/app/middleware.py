@@ -9,7 +9,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast
 
-from .. import Job, Pool, TaskOptions
+from .._generated.objects import Job, Pool
+from .._generated.options import TaskOptions
 from .awaiting import is_async, on_event_loop
 
 if TYPE_CHECKING:

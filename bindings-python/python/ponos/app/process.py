@@ -12,7 +12,9 @@ import socket
 from contextlib import suppress
 from typing import Any
 
-from .. import Client, ClosedError, Job, Step, sync
+from .. import sync
+from .._generated.errors import ClosedError
+from .._generated.objects import Client, Job, Step
 from . import child
 from .messages import framed, receive
 

@@ -11,13 +11,16 @@ from dataclasses import dataclass
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
-from .. import Client, Codec, InvalidError, Job, cancellation, raw
+from .._generated.errors import InvalidError
+from .._generated.objects import Client, Job
+from ..codec import Codec, raw
+from ..handling import cancellation
 from . import log_lines
 from .child import Setup
 from .process import Process, ProcessDied
 
 if TYPE_CHECKING:
-    from .application import App
+    from .interface import Application
 
 #: The pause after a child has failed to start, in seconds.
 RESTART_PAUSE = 1.0
@@ -48,7 +51,7 @@ class ResultCodec:
 class Processes:
     """Keeps as many children as the app says."""
 
-    def __init__(self, app: App[Any], client: Client) -> None:
+    def __init__(self, app: Application, client: Client) -> None:
         for name in ("processes", "max_tasks", "max_memory"):
             if (number := getattr(app, name)) is not None and number < 1:
                 raise InvalidError(f"{name} has to be at least 1, not {number}")
@@ -154,7 +157,7 @@ def _is_resident(job: Job[Any]) -> bool:
     return True
 
 
-def _setup(app: App[Any]) -> Setup:
+def _setup(app: Application) -> Setup:
     """A child finds the app by importing the modules that have it."""
     places = [
         (module_name, name)

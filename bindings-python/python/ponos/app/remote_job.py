@@ -9,7 +9,8 @@ from concurrent.futures import Future
 from functools import wraps
 from typing import Any
 
-from .. import Job, sync
+from .. import sync
+from .._generated.objects import Job
 from .awaiting import on_event_loop
 
 #: Has the worker read a member of the job (without arguments) or call it.

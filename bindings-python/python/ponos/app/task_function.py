@@ -9,7 +9,8 @@ from collections.abc import Awaitable, Callable, Coroutine
 from functools import update_wrapper
 from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
-from .. import Job, Task, TaskOptions
+from .._generated.objects import Job, Task
+from .._generated.options import TaskOptions
 from .arguments import Arguments, plain
 from .awaiting import is_async, on_event_loop
 from .enqueued import Enqueued
@@ -18,7 +19,7 @@ if TYPE_CHECKING:
     from typing_extensions import Self, Unpack  # noqa: UP035 (neither is in the standard library of 3.10)
 
     from .. import sync
-    from .application import App
+    from .interface import Application
 
 P = ParamSpec("P")
 R = TypeVar("R", covariant=True)  # noqa: PLC0105 (it is shown in the messages of type checkers)
@@ -49,7 +50,7 @@ class TaskFunction(Generic[P, R]):
     kind: str
     """The kind of its tasks."""
 
-    def __init__(self, app: App[Any], kind: str, function: Callable[P, R], arguments: Arguments) -> None:
+    def __init__(self, app: Application, kind: str, function: Callable[P, R], arguments: Arguments) -> None:
         update_wrapper(self, function, updated=())
         self.kind, self._app, self._function, self._arguments = kind, app, function, arguments
         self._options: TaskOptions = {}

@@ -1,4 +1,3 @@
-# @generated from `ponos` by `make generate`.
 """Ponos for programs without an event loop: scripts, notebooks, web frameworks and workers that block.
 
 The calls are those of `ponos`, without `await`; a client may be shared between threads. Ctrl-C ends a call that waits.
@@ -21,29 +20,42 @@ The calls are those of `ponos`, without `await`; a client may be shared between 
 What both have in common, such as codecs, errors and `ponos.Message`, is in `ponos` alone.
 """
 
-from ..calls import Command
-from ..map import Snapshot
-from .calls import (
+from .. import blocking as _blocking
+from .. import paths as _paths
+from .._generated.local import Command
+from .._generated.sync import objects as _objects
+from .._generated.sync.functions import connect_ring, join_ring, merge
+from .._generated.sync.functions import open as open
+from .._generated.sync.objects import (
     Channel,
+    Client,
+    Delivery,
     Job,
     Limiter,
+    Map,
+    MergedReader,
     Multistore,
     Pool,
     PubSub,
+    Reader,
     Ring,
+    Scope,
     Serving,
+    Sink,
+    Step,
     Store,
     Stream,
+    Subscription,
     Task,
     Txn,
+    Watcher,
     Worker,
 )
-from .client import Client, Scope, Step
-from .delivery import Delivery
-from .feeds import MergedReader, Reader, Sink, Subscription, Watcher
-from .functions import connect_ring, join_ring, merge
-from .functions import open as open
-from .map import Map
+from ..snapshot import Snapshot
+
+_paths.publish(__name__, "ponos._generated.sync", "feed", "functions")
+_paths.alias("ponos.sync.delivery", _objects)
+_paths.alias("ponos.sync.runtime", _blocking)
 
 __all__ = [
     "Channel",

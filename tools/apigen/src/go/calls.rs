@@ -6,198 +6,85 @@ use std::process::Command;
 use super::kinds::kinds;
 use super::objects::objects;
 use super::records::{is_coded, typed};
-use super::{Go, WIDTH, middleware, options, pascal, written};
+use super::{Go, WIDTH, options, pascal, written};
+use crate::classes::{self, Class, Role};
 use crate::composites;
-use crate::docs::{ACK, camel, paragraphs, wrapped};
+use crate::docs::{camel, paragraphs, wrapped};
 use crate::format::through;
-use crate::surface::{Object, Operation, Surface, UNCODED};
+use crate::surface::{Operation, Surface};
+use crate::template::render;
 use crate::types::{Type, inside};
-
-const HEAD: &str = r#"// Code generated from bindings-core/src/api by make generate; DO NOT EDIT.
-
-//go:build cgo
-
-package ponos
-
-import (
-	"context"
-	"fmt"
-	"iter"
-	"runtime"
-	"slices"
-	"strings"
-	"time"
-)
-"#;
-
-/// The objects whose types have methods of this file, each with its receiver and where that has its handle.
-const RECEIVERS: &[(&str, &str, &str)] = &[
-    ("Client", "c *Client", "c.client"),
-    ("Reads", "r reads", "r.handle"),
-    ("Map", "m *Map", "m.reads.handle"),
-    ("Stream", "s *Stream[T]", "s.handle"),
-    ("Serving", "s *Serving", "s.handle"),
-    ("Sink", "d Delivery[T]", "d.from"),
-    ("Pool", "p *Pool[T]", "p.handle"),
-    ("Task", "t *Task[T]", "t.handle"),
-    ("Job", "j *Job[T]", "j.handle"),
-    ("Worker", "w *Worker", "w.handle"),
-    ("Ring", "r *Ring", "r.handle"),
-    ("Store", "s *Store[T]", "s.handle"),
-    ("Multistore", "m *Multistore[T]", "m.handle"),
-    ("Command", "c *Command[T]", "c.handle"),
-    ("Channel", "c *Channel[T]", "c.handle"),
-    ("Limiter", "l *Limiter", "l.handle"),
-    ("PubSub", "p *PubSub[T]", "p.handle"),
-];
-
-/// Reads of a key, which may have the zero value: a second result says whether it is there.
-const LOOKUPS: &[&str] = &["command.state", "store.get"];
-
-/// Calls that Go has in a form of its own: iterators, what waits for goroutines, what keeps something alive.
-const BY_HAND: &[&str] = &[
-    "map.contains",
-    "map.entry",
-    "map.get",
-    "map.snapshot",
-    "map.txn",
-    "map.watch",
-    "serving.close",
-    "serving.ended",
-    "sink.close",
-    "sink.next",
-    "stream.serve",
-    "worker.close",
-    "worker.ended",
-];
-
-/// What reads page by page all that an object has: once for all objects, and a method of each beside what its codec makes of an entry.
-const PAGES: &str = r#"
-// pages yields the entries of one page after the other.
-func pages(ctx context.Context, page func(context.Context, string) ([]StoreEntry, error)) iter.Seq2[StoreEntry, error] {
-	return func(yield func(StoreEntry, error) bool) {
-		for after := ""; ; {
-			entries, err := page(ctx, after)
-			if err != nil {
-				yield(StoreEntry{}, err)
-			}
-			if err != nil || len(entries) == 0 {
-				return
-			}
-			for _, entry := range entries {
-				if !yield(entry, nil) {
-					return
-				}
-			}
-			after = entries[len(entries)-1].Key
-		}
-	}
-}
-"#;
-
-const ALL: &str = r#"
-// All yields the entries of all keys, page by page: see Page. After an error the loop ends.
-func (RECEIVER) All(ctx context.Context) iter.Seq2[StoreEntry, error] { return pages(ctx, SELF.Page) }
-
-// Decode returns the value of an entry, as the codec reads it.
-//
-// Errors: [ErrInvalid] if it cannot.
-func (RECEIVER) Decode(entry StoreEntry) (T, error) { return SELF.of("decode").Decode(entry.Value) }
-"#;
-
-const MESSAGES: &str = r"
-// Messages yields the messages to a resident, until it has to end here: see [Job.Receive].
-//
-// Errors: [ErrInvalid] with a message that the codec cannot read: the loop goes on if it is not left; those of
-// [Job.Receive]: the loop ends.
-func (j *Job[T]) Messages(ctx context.Context) iter.Seq2[T, error] {
-	return func(yield func(T, error) bool) {
-		for {
-			more, err := j.Receive(ctx)
-			if err != nil {
-				yield(*new(T), err)
-			}
-			if !more || !yield(j.Message()) {
-				return
-			}
-		}
-	}
-}
-";
 
 /// The whole file.
 pub(crate) fn calls(surface: &Surface) -> Result<String, String> {
-    let mut out = HEAD.to_owned();
-    for (object, receiver, on) in RECEIVERS {
-        let object = surface.object(object)?;
-        let own = |operation: &&Operation| {
-            operation.public
-                && operation.on_object
-                && !operation.opens()
-                && !BY_HAND.contains(&operation.id.as_str())
-        };
-        for operation in object.operations.iter().filter(own) {
-            method(&mut out, surface, object, operation, (*receiver, *on))
+    let mut out =
+        render!("go/file.go#head", source = "api", imports = "context fmt iter runtime slices strings time");
+    for class in classes::all(surface).iter().filter(|class| class.role != Role::Scope) {
+        // The end of handlers is also that of their goroutines, which `handling` waits for.
+        let joins = |it: &Operation| it.waits && surface.calls_handlers(class.name);
+        for operation in class.methods("go").filter(|it| !it.opens() && !it.marks.has("direct") && !joins(it))
+        {
+            method(&mut out, surface, class, operation)
                 .map_err(|wrong| format!("{}: {wrong}", operation.place))?;
         }
-        if object.has_pages() {
-            out.push_str(&ALL.replace("RECEIVER", receiver).replace("SELF", &receiver[..1]));
+        for name in composites::loops(class.object) {
+            let (receiver, _) = receiver(surface, class, false);
+            out += &render!(&format!("go/composites.go#{name}"), receiver);
         }
-        if object.has("message") {
-            out.push_str(MESSAGES);
-        }
-        for composite in composites::of(object) {
-            let (name, code) = composite.go;
-            let _ = writeln!(out, "\n{}{code}", documentation(name, composite.docs));
+        for composite in composites::of(class.object) {
+            let docs = documentation(&pascal(composite.name), composite.docs);
+            out += &render!(&format!("go/composites.go#{}", composite.name), docs);
         }
     }
-    out.push_str(PAGES);
-    out.push_str(middleware::CODE);
     kinds(&mut out, surface)?;
     objects(&mut out, surface)?;
     txn(&mut out, surface)?;
-    for part in &surface.object("Txn")?.parts {
+    for part in surface.objects.iter().flat_map(|object| &object.parts) {
         self::part(&mut out, surface, part)?;
     }
     through(Command::new("gofmt"), &out)
 }
 
-/// Writes of values are shared by maps of bytes and typed maps.
-fn receiver(
-    object: &Object,
-    operation: &Operation,
-    known: (&'static str, &'static str),
-) -> (&'static str, &'static str) {
-    let has_value = operation.arguments.iter().any(|(_, kind)| kind.has_value());
-    if object.name == "Map" && has_value { ("w writes[T]", "w.handle") } else { known }
+/// The receiver of a method, and where that has its handle.
+fn receiver(surface: &Surface, class: &Class<'_>, takes_value: bool) -> (String, String) {
+    let (name, marks) = (class.name, &class.object.marks);
+    let (kind, handle) = match marks.get("extends") {
+        // Writes of values are shared by the type for bytes and the one with a codec.
+        Some(_) if takes_value => ("writes[T]".to_owned(), "handle".to_owned()),
+        Some(base) => (format!("*{name}"), format!("{}.handle", base.to_lowercase())),
+        None if class.role == Role::Delivery => (format!("{name}[T]"), "from".to_owned()),
+        None if marks.has("scoped") => (format!("*{name}"), "client".to_owned()),
+        None if surface.heir(class.object).is_some() => (name.to_lowercase(), "handle".to_owned()),
+        None if marks.has("uncoded") || marks.has("calls_handlers") => {
+            (format!("*{name}"), "handle".to_owned())
+        }
+        None => (format!("*{name}[T]"), "handle".to_owned()),
+    };
+    let on = kind.trim_start_matches('*')[..1].to_lowercase();
+    (format!("{on} {kind}"), format!("{on}.{handle}"))
 }
 
 fn method(
     out: &mut String,
     surface: &Surface,
-    object: &Object,
+    class: &Class<'_>,
     operation: &Operation,
-    known: (&'static str, &'static str),
 ) -> Result<(), String> {
-    let Operation { function, id, result, waits, .. } = operation;
-    // What a field of options says of a number of bytes is a length here.
-    let name = if function == "size" { "Len".to_owned() } else { pascal(function) };
-    let (receiver, on) = receiver(object, operation, known);
-    let docs = documentation(&name, if function == "ack" { ACK } else { &operation.docs });
+    let Operation { id, result, waits, .. } = operation;
+    let name = pascal(id.rsplit('.').next().unwrap_or(id));
+    let (receiver, on) = &receiver(surface, class, operation.takes("Value"));
+    let docs = documentation(&name, operation.docs_for_one());
     if name == "Close" {
-        let _ = writeln!(
-            out,
-            "\n{docs}// The error is always nil.\nfunc ({receiver}) Close() error {{ return tell(context.Background(), {on}, {id:?}) }}"
-        );
+        *out += &render!("go/calls.go#close", docs, receiver, on, id);
         return Ok(());
     }
-    if ["Reader", "Sink", "Subscription"].contains(&result.as_str()) {
+    if surface.item_of(result).is_some() {
         return feed(out, surface, operation, receiver, &docs);
     }
-    if result == "Worker" {
+    if surface.calls_handlers(result) {
         return handled(out, surface, operation, receiver);
     }
-    if result == "Position" {
+    if surface.marks(result).has("text") {
         position(out, surface, &docs, receiver, operation);
         return Ok(());
     }
@@ -209,7 +96,7 @@ fn method(
     }
     let codec = format!("{}.of({id:?}).Encode", &receiver[..1]);
     operation.arguments.iter().for_each(|(name, kind)| given.argument(&camel(name), kind, &codec, zero));
-    if operation.options.is_some() && !["Sink", "Task"].contains(&object.name.as_str()) {
+    if operation.options.as_ref().is_some_and(|set| !surface.marks(set).is_by_hand("go")) {
         given.options(surface, operation)?;
     }
     let Given { takes, sends, mut body } = given;
@@ -227,7 +114,13 @@ fn method(
     };
     body += &ending(operation, &call, zero, &format!("{}.of({id:?}).Decode(reply)", &receiver[..1]));
     if operation.adds_tasks() {
-        body = middleware::around(operation, &receiver[..1], returned, &body);
+        body = render!(
+            "go/calls.go#through_middleware",
+            on = receiver[..1],
+            returned,
+            body,
+            many = operation.adds_many()
+        );
     }
     let _ = writeln!(out, "\n{docs}func ({receiver}) {name}({}) {returned} {{\n{body}}}", takes.join(", "));
     Ok(())
@@ -237,29 +130,20 @@ fn method(
 fn ending(operation: &Operation, call: &str, zero: &str, decoded: &str) -> String {
     match operation.result.as_str() {
         "Option<Entry>" => format!("entry, err := {call}\nreturn entry, entry.Revision > 0, err\n"),
-        "Option<Value>" if LOOKUPS.contains(&&*operation.id) => format!(
-            "reply, err := {call}\nif err != nil || reply == nil {{\nreturn {zero}, err\n}}\n\
-             value, err := {decoded}\nreturn value, true, err\n"
-        ),
-        "Option<Duration>" => {
-            format!("if left := {call}; left != nil {{\nreturn *left, true\n}}\nreturn 0, false\n")
+        "Option<Value>" if operation.marks.has("lookup") => {
+            render!("go/calls.go#return_lookup", call, zero, decoded)
         }
-        "Vec<Option<Value>>" => format!(
-            "replies, err := {call}\nif err != nil {{\nreturn nil, err\n}}\n\
-             return convert(replies, func(reply []byte) (*T, error) {{\nif reply == nil {{\nreturn nil, nil\n}}\n\
-             value, err := {decoded}\nreturn &value, err\n}})\n"
-        ),
+        "Option<Duration>" => {
+            render!("go/calls.go#return_optional_time", call)
+        }
+        "Vec<Option<Value>>" => render!("go/calls.go#return_optional_values", call, decoded),
         "Vec<Value>" => {
             let decode = decoded.trim_end_matches("(reply)");
-            format!(
-                "replies, err := {call}\nif err != nil {{\nreturn nil, err\n}}\nreturn convert(replies, {decode})\n"
-            )
+            render!("go/calls.go#return_values", call, decode)
         }
         "Value" | "Option<Value>" => {
-            let none = if operation.result == "Value" { "" } else { " || reply == nil" };
-            format!(
-                "reply, err := {call}\nif err != nil{none} {{\nreturn {zero}, err\n}}\nreturn {decoded}\n"
-            )
+            let if_absent = if operation.result == "Value" { "" } else { " || reply == nil" };
+            render!("go/calls.go#return_value", call, if_absent, zero, decoded)
         }
         _ => format!("return {call}\n"),
     }
@@ -268,19 +152,13 @@ fn ending(operation: &Operation, call: &str, zero: &str, decoded: &str) -> Strin
 /// What puts a transaction together, and does it.
 fn txn(out: &mut String, surface: &Surface) -> Result<(), String> {
     let docs = documentation("Txn is", &surface.object("Txn")?.docs.replace("`commit`", "[Txn.Commit]"));
-    let done =
-        surface.operations().map(|(_, it)| it).find(|it| it.id == "map.txn").ok_or("nothing does a txn")?;
-    let _ = writeln!(
-        out,
-        "\n{docs}type Txn struct {{\non *handle\n\
-         parts [3]list // conditions, and the operations of the two branches\nbranch int\n}}\n\n\
-         // Txn begins a transaction.\nfunc (m *Map) Txn() *Txn {{ return &Txn{{on: m.reads.handle, branch: 1}} }}\n\n\
-         {}func (t *Txn) Commit(ctx context.Context) ({}, error) {{\n\
-         return do(ctx, t.on, {:?}, read{}, t.parts[0], t.parts[1], t.parts[2])\n}}",
-        documentation("Commit", &done.docs),
-        done.result,
-        done.id,
-        done.result
+    let done = surface.commit()?;
+    *out += &render!(
+        "go/calls.go#txn",
+        docs,
+        commit_docs = documentation("Commit", &done.docs),
+        result = done.result,
+        id = done.id
     );
     Ok(())
 }
@@ -302,12 +180,13 @@ fn part(out: &mut String, surface: &Surface, part: &Operation) -> Result<(), Str
     }
     let name = pascal(&part.function);
     let sends: String = given.sends.iter().map(|sent| format!(", {sent}")).collect();
-    let _ = writeln!(
-        out,
-        "\n{}func (t *Txn) {name}({}) *Txn {{\nreturn t.add({:?}, key{sends})\n}}",
-        documentation(&name, &part.docs),
-        given.takes.join(", "),
-        part.function
+    *out += &render!(
+        "go/calls.go#part",
+        docs = documentation(&name, &part.docs),
+        name,
+        takes = given.takes.join(", "),
+        function = part.function,
+        sends
     );
     Ok(())
 }
@@ -366,13 +245,13 @@ impl Given {
         let first = if zero.is_empty() { String::new() } else { format!("{zero}, ") };
         let is_second = self.sends.iter().any(|sent| sent == "encoded");
         let made = if is_second { format!("{name}Encoded") } else { "encoded".to_owned() };
-        let _ = writeln!(self.body, "{made}, err := {encode}\nif err != nil {{\nreturn {first}err\n}}");
+        self.body += &render!("go/calls.go#encode", made, encode, first);
         self.sends.push(made);
     }
 
     fn options(&mut self, surface: &Surface, operation: &Operation) -> Result<(), String> {
         let name = operation.options.as_deref().unwrap_or_default();
-        if options::STRUCTS.contains(&name) {
+        if options::is_struct(surface, name) {
             self.takes.push(format!("options {name}"));
             self.sends.push("options.record()".to_owned());
             return Ok(());
@@ -413,12 +292,7 @@ fn feed(
     let called = given.sends.first().cloned().unwrap_or_else(|| format!("{on}.name()"));
     given.options(surface, operation)?;
     let (name, takes, sends) = (pascal(function), given.takes.join(", "), given.sends.join(", "));
-    let _ = writeln!(
-        out,
-        "\n{docs}func ({receiver}) {name}(ctx context.Context, {takes}) (*{result}[T], error) {{\n\
-         read := func(a *answer) *{result}[T] {{ return &{result}[T]{{coded[T]{{newHandle(a.handle(), {called}), {on}.codec}}}} }}\n\
-         return do(ctx, {on}.handle, {id:?}, read, {sends})\n}}"
-    );
+    *out += &render!("go/calls.go#feed", docs, receiver, name, takes, result, called, on, id, sends);
     Ok(())
 }
 
@@ -439,11 +313,7 @@ fn handled(out: &mut String, surface: &Surface, operation: &Operation, receiver:
     let sends = given.sends.join(", ");
     let (about, rest) = docs.split_once("\n\n*Errors*").unwrap_or((docs, ""));
     let docs = documentation(&name, &format!("{about}\n\n{HANDLERS}\n\n*Errors*{rest}"));
-    let _ = writeln!(
-        out,
-        "\n{docs}func ({receiver}) {name}(ctx context.Context, handlers map[string]{handler}[T], {takes}) (*Worker, error) {{\n\
-         return {on}.work(ctx, {id:?}, {handlers}, {sends})\n}}"
-    );
+    *out += &render!("go/calls.go#handled", docs, receiver, name, handler, takes, on, id, handlers, sends);
     Ok(())
 }
 
@@ -455,7 +325,7 @@ fn position(out: &mut String, surface: &Surface, docs: &str, receiver: &str, ope
         out,
         "\n{docs}func ({receiver}) Position() Position {{ return local({on}.handle, {id:?}, readPosition) }}"
     );
-    for part in surface.records.get("Position").into_iter().flat_map(|record| &record.fields.0) {
+    for part in surface.records.get(&operation.result).into_iter().flat_map(|record| &record.fields.0) {
         let name = pascal(&part.name);
         let docs = documentation(&format!("{name} is"), &part.docs);
         let _ =
@@ -485,12 +355,12 @@ pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String
     let result = operation.result.as_str();
     // What is read here needs no error, unless a codec reads it or a name may be none.
     let fails =
-        operation.waits || ["Value", "Option<Value>", "Task"].contains(&result) || UNCODED.contains(&result);
+        operation.waits || ["Value", "Option<Value>", "Task"].contains(&result) || surface.is_uncoded(result);
     let form = |returned: &str, read: &str, zero: &str| {
         let returned = if fails { format!("({returned}, error)") } else { returned.to_owned() };
         Some((returned, read.to_owned(), zero.to_owned()))
     };
-    if let Some(kind) = typed(inside(result, "Option").unwrap_or(result)) {
+    if let Some(kind) = typed(surface, inside(result, "Option").unwrap_or(result)) {
         return form(kind, &format!("word[{kind}]"), "\"\"");
     }
     match result {
@@ -501,15 +371,13 @@ pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String
         "i64" | "Sum" => form("int64", "number[int64]", "0"),
         "String" => form("string", "(*answer).text", "\"\""),
         "Duration" => form("time.Duration", "(*answer).duration", "0"),
-        "Option<Value>" if LOOKUPS.contains(&&*operation.id) => {
-            form("T, bool", "readReply", "*new(T), false")
-        }
+        "Option<Value>" if operation.marks.has("lookup") => form("T, bool", "readReply", "*new(T), false"),
         "Value" | "Option<Value>" => form("T", "readReply", "*new(T)"),
         "Option<Duration>" => {
             Some(("(time.Duration, bool)".to_owned(), "maybe((*answer).duration)".to_owned(), String::new()))
         }
         "Timestamp" => form("time.Time", "(*answer).time", "time.Time{}"),
-        object if UNCODED.contains(&object) => {
+        object if surface.is_uncoded(object) => {
             let read =
                 format!("func(a *answer) *{object} {{ return &{object}{{newHandle(a.handle(), \"\")}} }}");
             form(&format!("*{object}"), &read, "nil")

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::process::Command;
 
-use super::options::{function_name, taken, taken_by};
+use super::options::{function_name, is_bound, taken_by};
 use super::written;
 use crate::drivers;
 use crate::format::through;
@@ -17,10 +17,14 @@ pub(crate) fn driver(surface: &Surface) -> Result<String, String> {
     let fields = taken.flat_map(|(_, options)| surface.each(&options.fields));
     let fields = fields.filter(|field| !field.kind.is_one("Start"));
     let mut functions: BTreeMap<String, String> =
-        fields.map(|field| function(field, &function_name(&field.name))).collect();
-    for when in &surface.object("Txn")?.conditions {
+        fields.map(|field| function(surface, field, &function_name(surface, &field.name))).collect();
+    for when in surface.objects.iter().flat_map(|object| &object.conditions) {
         let fields = surface.options(when).iter();
-        functions.extend(fields.map(|field| function(field, &function_name(&format!("if_{}", field.name)))));
+        functions.extend(
+            fields.map(|field| {
+                function(surface, field, &function_name(surface, &format!("if_{}", field.name)))
+            }),
+        );
     }
     functions.extend(surface.starts.variants.iter().map(|(name, _)| {
         let made = match name.as_str() {
@@ -35,20 +39,18 @@ pub(crate) fn driver(surface: &Surface) -> Result<String, String> {
 }
 
 /// An option, and the function of this name that makes it.
-fn function(field: &Field, called: &str) -> (String, String) {
+fn function(surface: &Surface, field: &Field, called: &str) -> (String, String) {
     let Field { name, kind, .. } = field;
     let named = (format!("{name} {}", drivers::written(kind)), format!("ponos.{called}"));
-    match name.as_str() {
+    match kind.name() {
         // That of the object that opens it; what is opened has a codec.
-        "scope" => ("codec String".to_owned(), "ponos.CodecNamed".to_owned()),
+        _ if field.is_scope() => ("codec String".to_owned(), "ponos.CodecNamed".to_owned()),
         // Of events and tasks alike.
-        "headers" => {
+        "Headers" => {
             let made = "func(name string, value []byte) ponos.Place { return ponos.Header(name, value).(ponos.Place) }";
             (named.0, made.to_owned())
         }
-        _ if taken(name, kind).is_some_and(|(takes, _)| takes == "sum N") => {
-            (named.0, format!("{}[{}]", named.1, written(kind)))
-        }
+        _ if is_bound(surface, name) => (named.0, format!("{}[{}]", named.1, written(kind))),
         _ => named,
     }
 }

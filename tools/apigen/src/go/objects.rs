@@ -4,49 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use super::calls::documentation;
-use crate::surface::{Object, Operation, Surface, UNCODED};
-
-/// What gives items one after the other: what it gives, and how the end of its loops is told.
-struct Feed {
-    object: &'static str,
-    item: &'static str,
-    close: &'static str,
-    /// What reads one.
-    read: &'static str,
-}
-
-const FEEDS: &[Feed] = &[
-    Feed {
-        object: "Reader",
-        item: "Item[T]",
-        close: "The error is always nil.",
-        read: "return readDelivery(a, r.of(\"reader.next\")).Item",
-    },
-    Feed {
-        object: "MergedReader",
-        item: "Merged[T]",
-        close: "The streams stay open. The error is always nil.",
-        read: "late := a.rest[1]&4 != 0\nof := readDelivery(a, m.codecs...)\nreturn Merged[T]{of.Item, of.Count, late}",
-    },
-    Feed {
-        object: "Sink",
-        item: "Delivery[T]",
-        close: "",
-        read: "delivery := readDelivery(a, s.of(\"sink.next\"))\ndelivery.from = s.handle\nreturn delivery",
-    },
-    Feed {
-        object: "Subscription",
-        item: "TopicEvent[T]",
-        close: "The error is always nil.",
-        read: "return s.of(\"subscription.next\").readTopicEvent(a)",
-    },
-];
-
-/// Objects whose type has more than a handle and a codec, and is written by hand.
-const BY_HAND: &[&str] = &["Client", "Log", "Map", "MergedReader", "Reads", "Step", "Txn", "Watcher"];
-
-/// Objects that call handlers of the program.
-const HANDLED: &[&str] = &["Serving", "Worker"];
+use crate::surface::{Object, Operation, Surface};
+use crate::template::render;
+use crate::types::inside;
 
 /// How a program ranges over items.
 const LOOPS: &str = "yields what comes next, as it comes: events, and gaps and deletions as news. It waits while there is nothing, or \
@@ -76,7 +36,11 @@ pub(super) fn objects(out: &mut String, surface: &Surface) -> Result<(), String>
     let (mut openers, mut options) = (String::new(), BTreeSet::new());
     for object in &surface.objects {
         let opening = opens(object);
-        if !BY_HAND.contains(&&*object.name) && object.fields.0.is_empty() {
+        let is_generated = object.methods().next().is_some()
+            && !object.marks.has("extended")
+            && !object.marks.is_by_hand("go");
+        // A feed of several streams has a codec for each: see `merge`.
+        if is_generated && object.item() != Some("Merged") {
             structure(out, object, opening);
         }
         if let Some((Some(by), opening)) = opening {
@@ -85,17 +49,15 @@ pub(super) fn objects(out: &mut String, surface: &Surface) -> Result<(), String>
         }
     }
     let options = options.into_iter().collect::<Vec<_>>().join("\n");
-    let _ = writeln!(
-        out,
-        "\n// Opener opens objects by name: a [Client], or a [Scope] of one.\ntype Opener interface {{\n{openers}}}\n\n\
-         // CodecOption is an option of all that is opened by name.\ntype CodecOption interface {{\n{options}\n}}"
-    );
-    surface.functions.iter().filter(|it| it.public).for_each(|operation| begin(out, operation));
+    *out += &render!("go/objects.go#interfaces", openers, options);
+    surface.functions.iter().filter(|it| it.public).for_each(|operation| begin(out, surface, operation));
     merge(out, surface)?;
-    FEEDS.iter().try_for_each(|feed| {
-        self::feed(out, surface, surface.object(feed.object)?, feed);
-        Ok(())
-    })
+    for object in surface.objects.iter().filter(|object| !object.marks.is_by_hand("go")) {
+        if let Some(item) = object.item() {
+            feed(out, surface, object, item);
+        }
+    }
+    Ok(())
 }
 
 fn structure(out: &mut String, object: &Object, opening: Option<(Option<&Object>, &Operation)>) {
@@ -113,17 +75,14 @@ fn structure(out: &mut String, object: &Object, opening: Option<(Option<&Object>
         );
     }
     let docs = documentation(&format!("{name} is"), &docs);
-    let _ = match name.as_str() {
-        name if UNCODED.contains(&name) => writeln!(out, "\n{docs}type {name} struct{{ *handle }}"),
-        name if HANDLED.contains(&name) => writeln!(out, "\n{docs}type {name} struct{{ *handling }}"),
-        _ => writeln!(out, "\n{docs}type {name}[T any] struct{{ coded[T] }}"),
-    };
-    if name == "Task" {
-        out.push_str(
-            "\nfunc (p *Pool[T]) readTask(a *answer) *Task[T] {\n\
-             return &Task[T]{coded[T]{newHandle(a.handle(), p.named), p.codec}}\n}\n",
-        );
-    }
+    let uncoded = object.marks.has("uncoded");
+    *out += &render!(
+        "go/objects.go#object",
+        docs,
+        name,
+        uncoded,
+        calls_handlers = object.marks.has("calls_handlers")
+    );
 }
 
 /// The type of the options of an operation.
@@ -137,14 +96,14 @@ fn opener(out: &mut String, openers: &mut String, object: &Object, (by, opening)
     let (method, on) = (super::pascal(function), &word[..1]);
     let opened = "coded[[]byte]{newHandle(a.handle(), name), codec}";
     // A map of bytes has methods that one with a codec has not, and is inside of it.
-    let (own, made, typed, coded) = match name.as_str() {
-        "Map" => (
-            "Map".to_owned(),
-            format!("newMap({opened})"),
-            "TypedMap".to_owned(),
-            "Map: m, writes: writes[T]{coded[T]{m.reads.handle, codec}}".to_owned(),
+    let (own, made, typed, coded) = match object.marks.get("extends").map(str::to_lowercase) {
+        Some(base) => (
+            name.clone(),
+            format!("new{name}({opened})"),
+            format!("Typed{name}"),
+            format!("{name}: {on}, writes: writes[T]{{coded[T]{{{on}.{base}.handle, codec}}}}"),
         ),
-        _ => (
+        None => (
             format!("{name}[[]byte]"),
             format!("&{name}[[]byte]{{{opened}}}"),
             name.clone(),
@@ -153,104 +112,107 @@ fn opener(out: &mut String, openers: &mut String, object: &Object, (by, opening)
     };
     let option = option(opening);
     let takes = format!("name string, options ...{option}");
-    let (receiver, client, opener, places) = match by.name.as_str() {
-        "Client" => ("o opener", "o", "Opener", ", in a client or a scope"),
-        _ => ("r *Ring", "opener{r.handle, nil}", "*Ring", ""),
+    let (receiver, client, opener, places) = match by.marks.has("scoped") {
+        true => ("o opener".to_owned(), "o", "Opener".to_owned(), ", in a client or a scope"),
+        false => (format!("r *{}", by.name), "opener{r.handle, nil}", format!("*{}", by.name), ""),
     };
-    if opener == "Opener" {
+    if by.marks.has("scoped") {
         let _ = writeln!(openers, "{method}(ctx context.Context, {takes}) (*{own}, error)");
     }
-    let _ = writeln!(
-        out,
-        "\n{}func ({receiver}) {method}(ctx context.Context, {takes}) (*{own}, error) {{\n\
-         codec, given := {client}.opening(named(options))\n\
-         read := func(a *answer) *{own} {{ return {made} }}\n\
-         return do(ctx, {client}.client, {id:?}, read, name, codec.Name(), given)\n}}\n\n\
-         // {name}Of opens a {word} with a codec, as [{}.{method}]{places}; the codec's name is the {word}'s.\n\
-         func {name}Of[T any](ctx context.Context, in {opener}, name string, codec Codec[T], options ...{option}) (*{typed}[T], error) {{\n\
-         {on}, err := in.{method}(ctx, name, append(slices.Clone(options), CodecNamed(codec.Name()))...)\n\
-         if err != nil {{\nreturn nil, err\n}}\nreturn &{typed}[T]{{{coded}}}, nil\n}}",
-        documentation(&method, docs),
-        by.name
+    *out += &render!(
+        "go/objects.go#opener",
+        docs = documentation(&method, docs),
+        receiver,
+        method,
+        takes,
+        own,
+        client,
+        made,
+        id,
+        name,
+        word,
+        owner = by.name,
+        places,
+        opener,
+        option,
+        typed,
+        on,
+        coded
     );
     let receiver = format!("{on} *{}", own.replace("[]byte", "T"));
-    let _ = writeln!(
-        out,
-        "\n// Name is the {word}'s name.\nfunc ({receiver}) Name() string {{ return {on}.name() }}\n\n\
-         // Codec is the name of the {word}'s codec.\nfunc ({receiver}) Codec() string {{ return {on}.codec.Name() }}"
-    );
-    if name != "Map" {
-        let _ = writeln!(
-            out,
-            "\n// String tells the {word}'s name and codec.\n\
-             func ({receiver}) String() string {{ return fmt.Sprintf(\"ponos.{name}(%q, %s)\", {on}.Name(), {on}.Codec()) }}"
-        );
+    *out += &render!("go/objects.go#named", word, receiver, on);
+    if !object.marks.has("extended") {
+        *out += &render!("go/objects.go#string", word, receiver, name, on);
     }
 }
 
 /// What gives a program its first object.
-fn begin(out: &mut String, Operation { function, id, options, result, docs, .. }: &Operation) {
+fn begin(
+    out: &mut String,
+    surface: &Surface,
+    Operation { function, id, options, result, docs, .. }: &Operation,
+) {
     let (name, options) = (super::pascal(function), options.as_deref().unwrap_or_default());
     let handle = "newHandle(a.handle(), \"\")";
-    let made = match result.as_str() {
-        "Client" => format!("opener{{{handle}, nil}}, strings.SplitN(url, \":\", 2)[0]"),
-        _ => handle.to_owned(),
+    let made = match surface.marks(result).has("scoped") {
+        true => format!("opener{{{handle}, nil}}, strings.SplitN(url, \":\", 2)[0]"),
+        false => handle.to_owned(),
     };
-    let _ = writeln!(
-        out,
-        "\n{}func {name}(ctx context.Context, url string) (*{result}, error) {{ return {name}With(ctx, url, {options}{{}}) }}\n\n\
-         // {name}With is as [{name}], with options.\n\
-         func {name}With(ctx context.Context, url string, o {options}) (*{result}, error) {{\n\
-         start()\nread := func(a *answer) *{result} {{ return &{result}{{{made}}} }}\n\
-         return do(ctx, &nothing, {id:?}, read, url, o.record())\n}}",
-        documentation(&name, docs)
+    *out += &render!(
+        "go/objects.go#entry_point",
+        docs = documentation(&name, docs),
+        name,
+        result,
+        options,
+        made,
+        id
     );
 }
 
 /// What reads several streams as one, each with its own codec.
 fn merge(out: &mut String, surface: &Surface) -> Result<(), String> {
-    let object = surface.object("MergedReader")?;
-    let stream = &surface.object("Stream")?.operations;
-    let merge = stream.iter().find(|it| it.result == object.name).ok_or("nothing merges streams")?;
-    let _ = writeln!(
-        out,
-        "\n{}type MergedReader[T any] struct {{\n*handle\ncodecs []coder[T]\n}}\n\n{}\
-         func Merge[T any](ctx context.Context, streams []*Stream[T], options ...MergeOption) (*MergedReader[T], error) {{\n\
-         var on list\nvar codecs []coder[T]\n\
-         for _, stream := range streams {{\n\
-         on.add(stream.handle)\ncodecs = append(codecs, stream.of(\"merged.next\"))\n}}\n\
-         defer runtime.KeepAlive(streams) // the core knows them by number only\n\
-         read := func(a *answer) *MergedReader[T] {{ return &MergedReader[T]{{newHandle(a.handle(), \"\"), codecs}} }}\n\
-         return do(ctx, &nothing, {:?}, read, on, named(options))\n}}",
-        documentation("MergedReader is", &object.docs),
-        documentation("Merge", &merge.docs),
-        merge.id
+    let (_, merge) = surface
+        .operations()
+        .find(|(_, it)| surface.item_of(&it.result) == Some("Merged"))
+        .ok_or("nothing merges streams")?;
+    let object = surface.object(&merge.result)?;
+    *out += &render!(
+        "go/objects.go#merge",
+        type_docs = documentation("MergedReader is", &object.docs),
+        docs = documentation("Merge", &merge.docs),
+        id = merge.id
     );
     Ok(())
 }
 
-fn feed(out: &mut String, surface: &Surface, object: &Object, Feed { item, close, read, .. }: &Feed) {
+fn feed(out: &mut String, surface: &Surface, object: &Object, of: &str) {
     let (name, word) = (&object.name, &object.word);
     let on = &word[..1];
     let receiver = format!("{on} *{name}[T]");
-    let (loops, batches, items) = match surface.tagged.contains_key(item.trim_end_matches("[T]")) {
+    let of = inside(of, "Item").unwrap_or(of);
+    let (item, read) = (format!("{of}[T]"), render!("go/objects.go#read_item", of, on, word));
+    let close = match of {
+        "Delivery" => "",
+        "Merged" => "The streams stay open. The error is always nil.",
+        _ => "The error is always nil.",
+    };
+    let (loops, batches, items) = match surface.tagged.contains_key(of) {
         true => (RECORD_LOOPS, "batches", format!("all({on}.item)")),
         false => (LOOPS, "feed", format!("{on}.item")),
     };
-    let _ = writeln!(
-        out,
-        "\n{}func ({receiver}) Events(ctx context.Context) iter.Seq2[{item}, error] {{\nreturn each({on}.Batches(ctx, 1))\n}}\n\n\
-         func ({receiver}) item(a *answer) {item} {{\n{read}\n}}",
-        documentation("Events", loops)
-    );
+    *out += &render!("go/objects.go#events", docs = documentation("Events", loops), receiver, item, on, read);
     for Operation { function, id, arguments, docs, public, .. } in &object.operations {
         let untold = arguments.iter().any(|(name, _)| name == "untold");
         if function == "next" {
-            let _ = writeln!(
-                out,
-                "\n{}func ({receiver}) Batches(ctx context.Context, max int) iter.Seq2[[]{item}, error] {{\n\
-                 return {batches}(ctx, {on}.handle, {id:?}, max, {items})\n}}",
-                documentation("Batches", BATCHES)
+            *out += &render!(
+                "go/objects.go#batches",
+                docs = documentation("Batches", BATCHES),
+                receiver,
+                item,
+                batches,
+                on,
+                id,
+                items
             );
         } else if untold {
             let _ = writeln!(

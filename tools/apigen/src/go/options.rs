@@ -11,153 +11,25 @@ use std::process::Command;
 use super::{about, pascal};
 use crate::format::through;
 use crate::surface::{Field, Surface, snake};
+use crate::template::render;
 use crate::types::Type;
 
-const HEAD: &str = r#"// Code generated from bindings-core/src/api by make generate; DO NOT EDIT.
-
-//go:build cgo
-
-package ponos
-
-import "time"
-
-// anyOption is what may be given to a call: its name in the core, and nil or its value.
-type anyOption interface {
-	given() (name string, value any)
+/// Whether calls take this set as a struct. New sets are: each option function is a name in the whole package.
+pub(crate) fn is_struct(surface: &Surface, set: &str) -> bool {
+    let marks = surface.marks(set);
+    // An option that has to be given is an argument.
+    let optional = |it| surface.options(it).iter().all(|field| field.kind.may_be_absent());
+    !marks.has("go_option") && !marks.is_by_hand("go") && surface.taking(set).any(optional)
 }
 
-// option is one, for the calls that its types are for.
-type option struct {
-	name  string
-	value any
+/// An attribute of the function that all options of this name share.
+fn mark<'a>(surface: &'a Surface, option: &str, name: &str) -> Option<&'a str> {
+    let mut sets = surface.options.keys().filter(|set| surface.marks(set).has("go_option"));
+    sets.find_map(|set| surface.marks(&format!("{set}.{option}")).get(name))
 }
-
-func (o option) given() (string, any) { return o.name, o.value }
-
-// chosen is the value of an option that is given as an argument.
-func chosen(o anyOption) (value any) {
-	if o != nil {
-		_, value = o.given()
-	}
-	return value
-}
-
-// pointee is the value of an option for which zero and absent differ.
-func pointee[T any](pointer *T) any {
-	if pointer == nil {
-		return nil
-	}
-	return *pointer
-}
-"#;
-
-/// The options that are the fields of a struct. New operations take one: each option function is a name in the whole package.
-pub(crate) const STRUCTS: &[&str] = &[
-    "OpenOptions",
-    "JoinOptions",
-    "BulkOptions",
-    "DashboardOptions",
-    "FeedOptions",
-    "FindOptions",
-    "PauseOptions",
-    "GroupOptions",
-    "ImportOptions",
-    "MapSetOptions",
-    "MetricsOptions",
-    "RedriveOptions",
-    "ScanOptions",
-    "WhyOptions",
-    "DefineOptions",
-    "ApplyOptions",
-    "KeepOptions",
-    "LimiterOptions",
-    "AlsoOptions",
-    "TakeOptions",
-    "WaitOptions",
-    "SubscribeOptions",
-];
-
-/// Types whose name is another than that of their set.
-const NAMES: &[(&str, &str)] = &[
-    ("BatchOptions", "PublishCondition"),
-    ("CounterOptions", "Bound"),
-    ("DeleteOptions", "Condition"),
-    ("IncrOptions", "Bound"),
-    ("IncrFloatOptions", "Bound"),
-];
-
-/// What several sets have in common, where none has only that: the first and the last of them, the types that an option of
-/// both is of, and its documentation.
-const SHARED: &[(&str, &str, &[&str], &str)] = &[
-    (
-        "MergeOptions",
-        "SinkOptions",
-        &["ReaderOption", "SinkOption"],
-        "Choice says which events are wanted, of readers and sinks alike.",
-    ),
-    (
-        "PublishOptions",
-        "TaskOptions",
-        &["PublishOption", "TaskOption"],
-        "Place says where an event or a task belongs, and when.",
-    ),
-    (
-        "DispatchOptions",
-        "TaskOptions",
-        &["DispatchOption", "TaskOption"],
-        "JobOption is an option of tasks and residents alike.",
-    ),
-    (
-        "LimitOptions",
-        "ScheduleOptions",
-        &["LimitOption", "ScheduleOption"],
-        "Pause says that nothing starts for now.",
-    ),
-    (
-        "DeleteOptions",
-        "WriteOptions",
-        &["Condition", "WriteOption"],
-        "Match says what a key has to be like, of maps and stores alike.",
-    ),
-    (
-        "SetOptions",
-        "PutOptions",
-        &["SetOption", "PutOption", "ValueOption", "Bound"],
-        "Life says how long a key lives, of maps and stores alike.",
-    ),
-    (
-        "PoolOptions",
-        "StreamOptions",
-        &["PoolOption", "StreamOption"],
-        "Access says how a pool or a stream is opened.",
-    ),
-    (
-        "ServeOptions",
-        "WorkOptions",
-        &["ServeOption", "WorkOption"],
-        "Pace says how much handlers have to do at once, and for how long when they are to end.",
-    ),
-];
-
-/// Functions whose name is another than that of their field, because it is a type's.
-const FUNCTIONS: &[(&str, &str)] = &[
-    ("order", "InOrder"),
-    ("catch_up", "CatchingUp"),
-    ("overlap", "Overlapping"),
-    ("moves", "Moving"),
-    ("version", "AtVersion"),
-    ("min", "AtLeast"),
-    ("max", "AtMost"),
-];
-
-/// A condition that only some writes have. Transactions take all, and so does every write here.
-const CONDITION: &str = "if_absent";
-
-/// An option that only opening a store has. Released programs give a `StoreOption` to calls too, so it does not change that type.
-const OF_STORE: &str = "copies";
 
 /// Types that have functions of their own: one for each place to start, and those written by hand.
-const BY_HAND: &[&str] = &["Start", "Headers", "Defaults"];
+const COMPOUND: &[&str] = &["Start", "Headers", "Defaults"];
 
 /// What a place to start needs: what the function takes, and what crosses.
 const PLACES: &[(&str, &str, &str)] = &[
@@ -166,55 +38,44 @@ const PLACES: &[(&str, &str, &str)] = &[
     ("Last", "events int", "events"),
 ];
 
-/// Sets whose calls have another form: a filter's, and methods that take a time.
-const OTHERS: &[&str] = &["WatchOptions", "NackOptions", "ResultOptions"];
-
 /// A set of options that one or more calls take.
 struct Set<'a> {
     name: &'a str,
     docs: &'a str,
+    /// The type of its options.
+    option: &'a str,
     fields: Vec<&'a Field>,
+    /// The fields that count when sets are compared.
+    compared: Vec<&'a str>,
 }
 
 impl Set<'_> {
-    /// The type of its options.
-    fn option(&self) -> String {
-        let named = NAMES.iter().find(|(set, _)| *set == self.name);
-        named.map_or_else(|| self.name.trim_end_matches('s').to_owned(), |(_, name)| (*name).to_owned())
-    }
-
     fn has(&self, field: &str) -> bool {
         self.fields.iter().any(|own| own.name == field)
     }
 
     /// Whether another set has all of its fields, and more; of two with the same, that of a store has more.
     fn is_within(&self, other: &Self) -> bool {
-        let shared = |field: &&&Field| field.name != OF_STORE;
-        let size = |set: &Self| (set.fields.iter().filter(shared).count(), set.name);
-        size(self) < size(other) && self.fields.iter().filter(shared).all(|field| other.has(&field.name))
+        let size = |set: &Self| (set.compared.len(), set.name);
+        size(self) < size(other) && self.compared.iter().all(|field| other.has(field))
     }
 }
 
 /// The type of the options that a call takes one by one.
 pub(super) fn taken_by(surface: &Surface, name: &str) -> Option<String> {
-    let of = Set { name, docs: "", fields: Vec::new() }.option();
-    sets(surface).iter().any(|set| set.option() == of).then_some(of)
+    surface.marks(name).get("go_option").map(str::to_owned)
 }
 
 /// The whole file.
 pub(crate) fn options(surface: &Surface) -> Result<String, String> {
     let sets = sets(surface);
-    let mut out = HEAD.to_owned();
+    let mut out = render!("go/file.go#head", source = "api", imports = "time");
     structures(&mut out, surface)?;
     sets.iter().for_each(|set| kind(&mut out, set, &sets));
-    for (.., kinds, docs) in SHARED {
-        let (name, kinds) = (docs.split(' ').next().unwrap_or_default(), kinds.join("\n"));
-        let _ = writeln!(out, "\n// {docs}\ntype {name} interface {{\n{kinds}\n}}");
-    }
     let mut made = BTreeSet::new();
     for field in sets.iter().flat_map(|set| &set.fields) {
-        if made.insert(&field.name) && !BY_HAND.iter().any(|by_hand| field.kind.is_one(by_hand)) {
-            function(&mut out, field, &sets)?;
+        if made.insert(&field.name) && !COMPOUND.iter().any(|kind| field.kind.is_one(kind)) {
+            function(&mut out, surface, field, &sets)?;
         }
     }
     starts(&mut out, surface);
@@ -246,13 +107,12 @@ fn sets(surface: &Surface) -> Vec<Set<'_>> {
             continue;
         };
         let fields: Vec<&Field> =
-            surface.each(&options.fields).into_iter().filter(|field| field.name != "scope").collect();
-        let is_other = |name: &str| STRUCTS.contains(&name) || OTHERS.contains(&name);
-        // What has to be given is an argument.
-        let needed = fields.iter().any(|field| !field.kind.may_be_absent());
-        let set = Set { name, docs: &options.docs, fields };
-        if !is_other(name) && !needed && !sets.iter().any(|other| other.option() == set.option()) {
-            sets.push(set);
+            surface.each(&options.fields).into_iter().filter(|field| !field.is_scope()).collect();
+        let Some(option) = surface.marks(name).get("go_option") else { continue };
+        if !sets.iter().any(|other| other.option == option) {
+            let names = fields.iter().map(|field| field.name.as_str());
+            let compared = names.filter(|field| mark(surface, field, "opening_only").is_none()).collect();
+            sets.push(Set { name, docs: &options.docs, option, fields, compared });
         }
     }
     sets
@@ -260,70 +120,72 @@ fn sets(surface: &Surface) -> Vec<Set<'_>> {
 
 /// The type of the options of a set.
 fn kind(out: &mut String, set: &Set<'_>, sets: &[Set<'_>]) {
-    let name = set.option();
+    let name = set.option;
     let docs = about(&format!("{name} says"), set.docs);
     let _ = writeln!(out, "\n{docs}type {name} interface {{");
-    let around: Vec<String> = sets
-        .iter()
-        .filter(|other| set.is_within(other))
-        .map(|other| format!("{}\n", other.option()))
-        .collect();
+    let around: Vec<String> =
+        sets.iter().filter(|other| set.is_within(other)).map(|other| format!("{}\n", other.option)).collect();
     out.push_str(if around.is_empty() { "anyOption\n" } else { "" });
     around.iter().for_each(|other| out.push_str(other));
-    let _ = writeln!(out, "is{name}()\n}}\n\nfunc (option) is{name}() {{}}");
+    *out += &render!("go/options.go#interface_end", name);
 }
 
-pub(super) fn function_name(option: &str) -> String {
-    let known = FUNCTIONS.iter().find(|(known, _)| *known == option);
-    known.map_or_else(|| pascal(option), |(_, name)| (*name).to_owned())
+pub(super) fn function_name(surface: &Surface, option: &str) -> String {
+    mark(surface, option, "go_name").map_or_else(|| pascal(option), str::to_owned)
+}
+
+/// Whether the function of an option is generic over the type of a sum.
+pub(super) fn is_bound(surface: &Surface, option: &str) -> bool {
+    mark(surface, option, "bound").is_some()
 }
 
 /// The function that makes an option.
-fn function(out: &mut String, field: &Field, sets: &[Set<'_>]) -> Result<(), String> {
-    let name = function_name(&field.name);
+fn function(out: &mut String, surface: &Surface, field: &Field, sets: &[Set<'_>]) -> Result<(), String> {
+    let name = function_name(surface, &field.name);
     let of: Vec<&Set<'_>> = sets.iter().filter(|set| set.has(&field.name)).collect();
-    let others = sets.iter().filter(|set| ["DeleteOptions", "WriteOptions"].contains(&set.name));
-    let of = if field.name == CONDITION { of.into_iter().chain(others).collect() } else { of };
-    let result = common(&of).ok_or_else(|| {
-        format!("Go has no type for {}, which several calls have: name it in go/options.rs", field.name)
-    })?;
-    let (takes, value) = taken(&field.name, &field.kind)
+    let narrowest =
+        of.iter().find(|set| of.iter().all(|other| set.name == other.name || set.is_within(other)));
+    let result =
+        mark(surface, &field.name, "go_option").or_else(|| Some(narrowest?.option)).ok_or_else(|| {
+            format!("Go has no type for {}, which several calls have: name it by go_option", field.name)
+        })?;
+    let (takes, value) = taken(surface, field)
         .ok_or_else(|| format!("Go has no form for the option {}: teach go/options.rs", field.name))?;
     let docs = about(&format!("{name}:"), &field.docs);
     let _ = writeln!(
         out,
         "\n{docs}func {name}{}({takes}) {result} {{ return option{{{:?}, {value}}} }}",
-        if takes == "sum N" { "[N int | int64 | float64]" } else { "" },
+        if is_bound(surface, &field.name) { "[N int | int64 | float64]" } else { "" },
         field.name
     );
     Ok(())
 }
 
-/// The type whose values are options of exactly these sets.
-fn common(of: &[&Set<'_>]) -> Option<String> {
-    let narrow = of.iter().find(|set| of.iter().all(|other| set.name == other.name || set.is_within(other)));
-    if let Some(set) = narrow {
-        return Some(set.option());
-    }
-    let has = |name: &str| of.iter().any(|set| set.name == name);
-    let shared = SHARED.iter().find(|(first, last, ..)| has(first) && has(last));
-    shared.map(|(.., docs)| docs.split(' ').next().unwrap_or_default().to_owned())
+/// What a function takes, and what crosses.
+fn taken(surface: &Surface, Field { name, kind, .. }: &Field) -> Option<(String, String)> {
+    let has = |attribute| mark(surface, name, attribute).is_some();
+    let (takes, value) = match kind {
+        _ if kind.is_list() && kind.name() == "String" => {
+            let items = mark(surface, name, "items").unwrap_or("patterns");
+            return Some((format!("{items} ...string"), format!("listed({items})")));
+        }
+        _ if has("zero_matters") && kind.is_one("bool") => {
+            let verb = name.split('_').next()?;
+            return Some((format!("{verb} bool"), verb.to_owned()));
+        }
+        _ if has("bound") => ("sum N", "sum"),
+        _ if has("lifetime") => ("d time.Duration", "unless(d, Forever)"),
+        _ => by_type(kind)?,
+    };
+    Some((takes.to_owned(), value.to_owned()))
 }
 
-/// What a function takes, and what crosses.
-pub(super) fn taken(name: &str, kind: &Type) -> Option<(&'static str, &'static str)> {
+/// The same for an option without attributes.
+fn by_type(kind: &Type) -> Option<(&'static str, &'static str)> {
     Some(match kind {
-        Type::Many(inner) if inner.is_one("String") && name == "after" => ("ids ...string", "listed(ids)"),
         Type::Many(inner) if inner.is_time() => ("pauses ...time.Duration", "listed(pauses)"),
-        Type::Many(inner) if inner.is_one("String") && ["seen", "versions"].contains(&name) => {
-            ("versions ...string", "listed(versions)")
-        }
-        Type::Many(inner) if inner.is_one("String") => ("patterns ...string", "listed(patterns)"),
         Type::Needed(inner) if inner.is_one("u64") => ("number uint64", "number"),
-        Type::Optional(_) if ["min", "max"].contains(&name) => ("sum N", "sum"),
-        Type::Optional(_) if name == "keep_result" => ("keep bool", "keep"),
-        Type::Optional(_) if name == "ttl" => ("d time.Duration", "unless(d, Forever)"),
-        Type::Optional(inner) | Type::Needed(inner) => return taken(name, inner),
+        Type::Optional(inner) | Type::Needed(inner) => return by_type(inner),
         Type::One(name) => match name.as_str() {
             "bool" => ("", "true"),
             "Duration" => ("d time.Duration", "d"),
@@ -344,24 +206,24 @@ pub(super) fn taken(name: &str, kind: &Type) -> Option<(&'static str, &'static s
     })
 }
 
-/// The options that are fields of one value: [`STRUCTS`], and those of an event among others.
+/// The options that are fields of one value: structs, and those of an event among others.
 fn structures(out: &mut String, surface: &Surface) -> Result<(), String> {
     let of = |name: &str| surface.options.get(name).ok_or_else(|| format!("there are no {name}"));
     let (publish, batch) = (of("PublishOptions")?, of("BatchOptions")?);
-    for name in STRUCTS {
-        let options = of(name)?;
-        structure(out, name, &options.docs, "", &surface.each(&options.fields));
+    for (name, options) in surface.options.iter().filter(|(name, _)| is_struct(surface, name)) {
+        structure(out, surface, name, &options.docs, "", &surface.each(&options.fields));
     }
     let own = |field: &&Field| !batch.fields.iter().any(|other| other.name == field.name);
     let docs = "An event of a batch or of a step, with options as [Stream.Publish] has them.";
     let own: Vec<_> = publish.fields.iter().filter(own).collect();
-    structure(out, "Message[T any]", docs, "Topic string\nPayload T\n", &own);
+    structure(out, surface, "Message[T any]", docs, "Topic string\nPayload T\n", &own);
     Ok(())
 }
 
-fn structure(out: &mut String, name: &str, docs: &str, has: &str, fields: &[&Field]) {
+fn structure(out: &mut String, surface: &Surface, name: &str, docs: &str, has: &str, fields: &[&Field]) {
     let _ = writeln!(out, "\n{}type {name} struct {{\n{has}", about(&format!("{}:", called(name)), docs));
     let mut body = String::new();
+    let zero_matters = |field: &str| surface.marks(&format!("{name}.{field}")).has("zero_matters");
     for Field { name, kind, docs } in fields {
         let field = pascal(name);
         let (kind, given) = match super::written(kind) {
@@ -372,9 +234,8 @@ fn structure(out: &mut String, name: &str, docs: &str, has: &str, fields: &[&Fie
             word @ ("EventID" | "Mode" | "TaskState" | "WhenDown") => {
                 (word, format!("unless(string(o.{field}), \"\")"))
             }
-            // Zero takes these from a group.
-            "int" if name == "max_deliver" => ("*int", format!("pointee(o.{field})")),
-            "string" if name == "dead_letter" => ("*string", format!("pointee(o.{field})")),
+            "int" if zero_matters(name) => ("*int", format!("pointee(o.{field})")),
+            "string" if zero_matters(name) => ("*string", format!("pointee(o.{field})")),
             "time.Duration" if matches!(kind, Type::Many(_)) => {
                 ("[]time.Duration", format!("listed(o.{field})"))
             }
@@ -387,10 +248,7 @@ fn structure(out: &mut String, name: &str, docs: &str, has: &str, fields: &[&Fie
         let _ = writeln!(body, "given.add({name:?}, {given})");
     }
     let of = name.replace(" any", "");
-    let _ = writeln!(
-        out,
-        "}}\n\nfunc (o {of}) record() *record {{\ngiven := new(record)\n{body}return given\n}}"
-    );
+    *out += &render!("go/options.go#struct_end", of, body);
 }
 
 /// The name of a type without its parameters.

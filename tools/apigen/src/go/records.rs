@@ -6,97 +6,49 @@ use std::process::Command;
 use super::{about, pascal};
 use crate::format::through;
 use crate::surface::{Choice, Member, Members, Record, Surface, Union, snake};
+use crate::template::render;
 use crate::types::inside;
 
 /// The fields of an event of a stream that have another name among items, with the payload as the codec reads it, and those of a
 /// gap, whose id is that of the item.
 const ITEM: &[(&str, &str)] = &[("value", "Payload"), ("count", "Missing"), ("first_missing", "")];
 
-const HEAD: &str = r#"// Code generated from bindings-core/src/api by make generate; DO NOT EDIT.
-
-//go:build cgo
-
-package ponos
-
-import "time"
-
-// numbers reads a list, which is nil if it is empty.
-func numbers(a *answer) *[]int {
-	if found := all((*answer).int)(a); len(found) > 0 {
-		return &found
-	}
-	return nil
-}
-
-func readBytes(a *answer) []byte { return clone(a.borrowed()) }
-
-// optionalInt reads a number for which 0 and absent differ.
-func optionalInt(a *answer) *int {
-	if a.byte() == isNil {
-		return nil
-	}
-	found := int(a.rawU64())
-	return &found
-}
-"#;
-
-/// The choices that Go has a type for: its name, what its words begin with, and whether they cross by number.
-const CHOICES: &[(&str, &str, &str, bool)] = &[
-    ("AttemptOutcome", "AttemptOutcome", "Attempt", false),
-    ("CancelLevel", "StopReason", "Stop", false),
-    ("CatchUp", "CatchUp", "CatchUp", false),
-    ("ClientStatus", "ClientStatus", "Client", false),
-    ("ErrorKind", "ErrorKind", "Err", false),
-    ("EventKind", "EventKind", "Event", true),
-    ("Mode", "Mode", "Mode", false),
-    ("Moves", "Moves", "Moves", false),
-    ("ObjectKind", "ObjectKind", "Object", false),
-    ("Ordering", "Order", "Order", false),
-    ("Overlap", "Overlap", "Overlap", false),
-    ("Persistence", "Persistence", "Persistence", false),
-    ("Consistency", "Consistency", "Level", false),
-    ("Reason", "Reason", "Reason", true),
-    ("RingEventKind", "RingEventKind", "Ring", false),
-    ("Severity", "Severity", "Severity", false),
-    ("Shape", "Shape", "Shape", true),
-    ("State", "State", "State", false),
-    ("TaskState", "TaskState", "Task", false),
-    ("WaitCause", "WaitCause", "Cause", false),
-    ("WhenBehind", "Behind", "Behind", false),
-    ("WhenDown", "WhenDown", "Down", false),
-];
-
-/// The type of a choice, if Go has one.
-pub(super) fn typed(choice: &str) -> Option<&'static str> {
-    CHOICES.iter().find(|(known, ..)| *known == choice).map(|(_, name, ..)| *name)
+/// The name of a type, if that is a choice.
+pub(super) fn typed<'a>(surface: &'a Surface, choice: &'a str) -> Option<&'a str> {
+    surface.choices.contains_key(choice).then(|| surface.marks(choice).get("go_name").unwrap_or(choice))
 }
 
 /// The whole file.
 pub(crate) fn records(surface: &Surface) -> Result<String, String> {
-    let mut out = HEAD.to_owned();
+    let mut out = render!("go/file.go#head", source = "api", imports = "time");
     let schema = surface.schema();
-    let _ = writeln!(
-        out,
-        "\n// schema names the description that this package is made of.\nvar schema = {schema:?}"
-    );
-    for (choice, name, prefix, is_numbered) in CHOICES {
-        let found = surface.choices.get(*choice).ok_or_else(|| format!("there is no {choice}"))?;
-        words(&mut out, found, name, prefix, *is_numbered);
+    out += &render!("go/records.go#schema", schema);
+    for (name, choice) in &surface.choices {
+        let marks = surface.marks(name);
+        let name = marks.get("go_name").unwrap_or(name);
+        words(&mut out, choice, name, marks.get("go_prefix").unwrap_or(name), marks.has("numbered"));
     }
-    if let Some(union) = surface.unions.get("MapEvent") {
-        event(&mut out, union)?;
+    for union in surface.unions.values() {
+        event(&mut out, surface, union)?;
     }
     item(&mut out, surface)?;
     // What comes among events is one type with them.
     for (name, record) in surface.records.iter().filter(|(_, record)| record.kind.is_none()) {
         if is_coded(surface, name) {
-            coded(&mut out, (name, &record.docs), "", &record.fields, &reads(&record.fields))?;
+            coded(
+                &mut out,
+                surface,
+                (name, &record.docs),
+                "",
+                &record.fields,
+                &reads(surface, &record.fields),
+            )?;
         } else {
-            structure(&mut out, name, record)?;
+            structure(&mut out, surface, name, record)?;
         }
     }
     for (name, union) in &surface.tagged {
-        tagged(&mut out, name, union)?;
+        tagged(&mut out, surface, name, union)?;
     }
     through(Command::new("gofmt"), &out)
 }
@@ -108,7 +60,7 @@ pub(super) fn is_coded(surface: &Surface, name: &str) -> bool {
 }
 
 /// A record with several forms, as one struct with a kind and the fields of all.
-fn tagged(out: &mut String, name: &str, union: &Union) -> Result<(), String> {
+fn tagged(out: &mut String, surface: &Surface, name: &str, union: &Union) -> Result<(), String> {
     let kinds = Choice {
         docs: format!("The form of a [{name}]."),
         words: union.variants.iter().map(|(variant, form)| (variant.clone(), form.docs.clone())).collect(),
@@ -118,11 +70,11 @@ fn tagged(out: &mut String, name: &str, union: &Union) -> Result<(), String> {
     let cases: String = union
         .forms(name)
         .iter()
-        .map(|(kind, form)| format!("case {kind}:\n{}", reads(&form.fields)))
+        .map(|(kind, form)| format!("case {kind}:\n{}", reads(surface, &form.fields)))
         .collect();
     let kind = format!("// Kind: its form. The fields of other forms are zero.\nKind {name}Kind\n");
     let read = format!("switch r.Kind = word[{name}Kind](a); r.Kind {{\n{cases}}}\n");
-    coded(out, (name, &union.docs), &kind, &union.fields(), &read)?;
+    coded(out, surface, (name, &union.docs), &kind, &union.fields(), &read)?;
     let _ = writeln!(out, "\nfunc (r {name}[T]) fault() error {{ return r.Err }}");
     Ok(())
 }
@@ -130,6 +82,7 @@ fn tagged(out: &mut String, name: &str, union: &Union) -> Result<(), String> {
 /// A struct with a field of the codec's type, and the method of a codec that reads it.
 fn coded(
     out: &mut String,
+    surface: &Surface,
     (name, docs): (&str, &str),
     first: &str,
     fields: &Members,
@@ -137,23 +90,20 @@ fn coded(
 ) -> Result<(), String> {
     let _ = write!(out, "\n{}type {name}[T any] struct {{\n{first}", about(&format!("{name} is"), docs));
     for Member { name: own, kind, docs } in &fields.0 {
-        let (kind, _) = field_of(kind).ok_or_else(|| format!("Go has no form for {kind} of {name}.{own}"))?;
+        let (kind, _) =
+            field_of(surface, kind).ok_or_else(|| format!("Go has no form for {kind} of {name}.{own}"))?;
         let own = pascal(own);
         let _ = writeln!(out, "{}{own} {kind}", about(&format!("{own}:"), docs));
     }
-    let _ = writeln!(
-        out,
-        "// Err: why the codec cannot read it, of kind ErrInvalid.\nErr error\n}}\n\n\
-         func (c coder[T]) read{name}(a *answer) (r {name}[T]) {{\na.list()\n{read}return r\n}}"
-    );
+    *out += &render!("go/records.go#coded_end", name, read);
     Ok(())
 }
 
 /// The statements that read the fields of such a struct.
-fn reads(fields: &Members) -> String {
+fn reads(surface: &Surface, fields: &Members) -> String {
     let statement = |Member { name, kind, .. }: &Member| match kind.as_str() {
         "Value" => format!("r.{}, r.Err = c.Decode(readReply(a))\n", pascal(name)),
-        kind => format!("r.{} = {}\n", pascal(name), field_of(kind).unwrap_or_default().1),
+        kind => format!("r.{} = {}\n", pascal(name), field_of(surface, kind).unwrap_or_default().1),
     };
     fields.0.iter().map(statement).collect()
 }
@@ -177,11 +127,12 @@ fn words(out: &mut String, choice: &Choice, name: &str, prefix: &str, is_numbere
 }
 
 /// One of several things that happen, as one type with the fields of all.
-fn event(out: &mut String, union: &Union) -> Result<(), String> {
+fn event(out: &mut String, surface: &Surface, union: &Union) -> Result<(), String> {
     let docs = about("Event is", &union.docs);
-    let _ = writeln!(out, "\n{docs}type Event struct {{\n// Kind: which of them it is.\nKind EventKind");
+    *out += &render!("go/records.go#event", docs);
     for Member { name, kind, docs } in &union.fields().0 {
-        let (kind, _) = field_of(kind).ok_or_else(|| format!("Go has no form for {kind} of Event.{name}"))?;
+        let (kind, _) =
+            field_of(surface, kind).ok_or_else(|| format!("Go has no form for {kind} of Event.{name}"))?;
         let name = pascal(name);
         let _ = writeln!(out, "{}{name} {kind}", about(&format!("{name}:"), docs));
     }
@@ -194,14 +145,10 @@ fn event(out: &mut String, union: &Union) -> Result<(), String> {
 fn item(out: &mut String, surface: &Surface) -> Result<(), String> {
     words(out, &surface.items, "ItemKind", "Item", true);
     let gap = surface.records.get("Gap").ok_or("there is no Gap")?;
-    let _ = writeln!(
-        out,
-        "\n// Item is what comes next in a stream: an event, or news of the stream. It is the caller's.\n\
-         type Item[T any] struct {{\n// Kind: which of them it is.\nKind ItemKind\n\
-         // Err: why the codec cannot read the payload, of kind ErrInvalid.\nErr error"
-    );
+    *out += &render!("go/records.go#item");
     for Member { name, kind, docs } in surface.object("StreamEvent")?.fields.0.iter().chain(&gap.fields.0) {
-        let (kind, _) = field_of(kind).ok_or_else(|| format!("Go has no form for {kind} of Item.{name}"))?;
+        let (kind, _) =
+            field_of(surface, kind).ok_or_else(|| format!("Go has no form for {kind} of Item.{name}"))?;
         let other = ITEM.iter().find(|(known, _)| known == name);
         let name = other.map_or_else(|| pascal(name), |(_, name)| (*name).to_owned());
         if !name.is_empty() {
@@ -213,7 +160,7 @@ fn item(out: &mut String, surface: &Surface) -> Result<(), String> {
     let _ = writeln!(out, "\n{}type Merged[T any] struct {{\nItem[T]", about("Merged is", &merged.docs));
     for Member { name, kind, docs } in merged.fields.0.iter().filter(|field| field.kind != "Item") {
         let (kind, _) =
-            field_of(kind).ok_or_else(|| format!("Go has no form for {kind} of Merged.{name}"))?;
+            field_of(surface, kind).ok_or_else(|| format!("Go has no form for {kind} of Merged.{name}"))?;
         let name = pascal(name);
         let _ = writeln!(out, "{}{name} {kind}", about(&format!("{name}:"), docs));
     }
@@ -227,15 +174,11 @@ fn items(out: &mut String, name: &str, fields: &Members) {
         let Some(shape) = fields.shape_of(field) else { continue };
         let (bytes, shape) = (pascal(&field.name), pascal(&shape.name));
         let called = format!("{}Items", if bytes == "Value" { "" } else { &bytes });
-        let _ = writeln!(
-            out,
-            "\n// {called} are those of {bytes}, in order, if that is a list or set; else nil.\n\
-             func (r {name}) {called}() [][]byte {{ return split(r.{bytes}, r.{shape}) }}"
-        );
+        *out += &render!("go/records.go#items", called, bytes, name, shape);
     }
 }
 
-fn structure(out: &mut String, name: &str, record: &Record) -> Result<(), String> {
+fn structure(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Result<(), String> {
     let (any, of) = match &record.any {
         Some(any) => (format!("[{any} int64 | float64]"), format!("{name}[{any}]")),
         None => (String::new(), name.to_owned()),
@@ -245,7 +188,7 @@ fn structure(out: &mut String, name: &str, record: &Record) -> Result<(), String
     for field in &record.fields.0 {
         let Member { name: own, kind, docs } = field;
         let (kind, reads) =
-            field_of(kind).ok_or_else(|| format!("Go has no form for {kind} of {name}.{own}"))?;
+            field_of(surface, kind).ok_or_else(|| format!("Go has no form for {kind} of {name}.{own}"))?;
         let own = pascal(own);
         let _ = writeln!(out, "{}{own} {kind}", about(&format!("{own}:"), docs));
         let _ = match record.fields.shape_of(field) {
@@ -256,16 +199,13 @@ fn structure(out: &mut String, name: &str, record: &Record) -> Result<(), String
             None => Ok(()),
         };
     }
-    let _ = writeln!(
-        out,
-        "}}\n\nfunc read{name}{any}(a *answer) (r {of}) {{\nif a.list() < 0 {{\nreturn r\n}}\n{read}return r\n}}"
-    );
+    *out += &render!("go/records.go#struct_end", name, any, of, read);
     items(out, name, &record.fields);
     Ok(())
 }
 
 /// The type of a record's field, and how it is read.
-pub(super) fn field_of(kind: &str) -> Option<(String, String)> {
+pub(super) fn field_of(surface: &Surface, kind: &str) -> Option<(String, String)> {
     let (kind, read) = match kind {
         "u64" => ("uint64", "a.u64()"),
         "usize" | "u32" | "u8" => ("int", "int(a.u64())"),
@@ -288,8 +228,8 @@ pub(super) fn field_of(kind: &str) -> Option<(String, String)> {
         "EventId" | "Option<EventId>" => ("EventID", "EventID(a.text())"),
         "Duration" | "Option<Duration>" => ("time.Duration", "a.duration()"),
         "Option<Deadline>" => ("time.Time", "a.time()"),
-        choice if typed(choice).is_some() => {
-            let name = typed(choice)?;
+        choice if typed(surface, choice).is_some() => {
+            let name = typed(surface, choice)?;
             return Some((name.to_owned(), format!("{name}(a.text())")));
         }
         _ => {

@@ -1,23 +1,16 @@
 //! The numbers of `bindings-core/src/layout.rs`: what stands in front of values, and the heads of events and items.
 
 use std::fmt::Write as _;
-use std::path::Path;
 
-use super::formatted;
 use crate::docs::camel;
 use crate::layout::{Layout, size};
 use crate::surface::{Member, Members, Surface};
+use crate::template::render;
 
-const HEAD: &str = r#"// @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
-
-import type { Packed } from "./packed.js";
-"#;
-
-/// The whole file.
-pub(crate) fn format(surface: &Surface, root: &Path) -> Result<String, String> {
-    let Layout { numbers, sizes, heads } = &surface.layout;
-    let mut out = HEAD.to_owned();
-    out.push_str("\n// What the byte in front of a value says that it is.\n");
+/// The file of the numbers.
+pub(super) fn format(surface: &Surface) -> String {
+    let Layout { numbers, sizes, .. } = &surface.layout;
+    let mut out = render!("node/file.ts#format", schema = surface.schema());
     for (name, number) in numbers {
         let _ = writeln!(out, "export const {name} = {number};");
     }
@@ -25,8 +18,14 @@ pub(crate) fn format(surface: &Surface, root: &Path) -> Result<String, String> {
     for (name, (size, docs)) in sizes {
         let _ = writeln!(out, "/** {docs} */\nexport const {name} = {size};\n");
     }
-    heads.iter().try_for_each(|(name, fields)| head(&mut out, name, fields))?;
-    formatted(&out, "format", root)
+    out
+}
+
+/// The file of the heads.
+pub(super) fn heads(surface: &Surface) -> Result<String, String> {
+    let mut out = render!("node/file.ts#heads");
+    surface.layout.heads.iter().try_for_each(|(name, fields)| head(&mut out, name, fields))?;
+    Ok(out)
 }
 
 /// A class that reads the numbers before the bytes of events and items. Those that are lengths are of the parts behind the head:
@@ -46,7 +45,7 @@ fn head(out: &mut String, name: &str, fields: &Members) -> Result<(), String> {
         if docs.starts_with("The length of") {
             parts.push((camel(field), at));
         } else if field != "free" {
-            let _ = writeln!(getters, "\nget {}(): {given} {{\nreturn this.of.{read};\n}}", camel(field));
+            getters += &render!("node/format.ts#getter", field = camel(field), given, read);
         }
         at += size(kind);
     }
@@ -57,11 +56,6 @@ fn head(out: &mut String, name: &str, fields: &Members) -> Result<(), String> {
         let _ = writeln!(places, "this.{part} = {place};");
         place = format!("this.{part} + of.view.getUint32(from + {length}, true)");
     }
-    let _ = writeln!(
-        out,
-        "\n/** An `{name}`, and where the parts begin that it tells the lengths of. */\nexport class {name} {{\n\
-         {has}declare readonly end: number;\n\nconstructor(readonly of: Packed, readonly from: number) {{\n\
-         {places}this.end = {place};\n}}\n{getters}}}"
-    );
+    *out += &render!("node/format.ts#head", name, has, places, place, getters);
     Ok(())
 }

@@ -1,9 +1,8 @@
 //! Calls that have a form of their own: they open what gives things, have handlers called, or follow the type of an argument.
 
-use std::fmt::Write as _;
-
-use crate::docs::ACK;
-use crate::surface::Operation;
+use super::feeds;
+use crate::surface::{Operation, Surface};
+use crate::template::render;
 
 /// What is to be said of an operation whose sum has the type of what is added.
 const SUMS: &str = "With a number the sum is a number, and one that a number cannot hold exactly (beyond 2^53) exceeds its limit: it is \
@@ -14,108 +13,98 @@ const WATCHES: &str = "The first event is \"synced\", unless `from` says to begi
                        *Errors*: the reason of the signal, here if it has fired already, else from the iterator.";
 
 /// What is said of an operation.
-pub(super) fn documentation(Operation { function, result, docs, .. }: &Operation) -> String {
-    match (function.as_str(), result.as_str()) {
-        ("ack", _) => ACK.to_owned(),
-        (_, "Watcher") => format!("{docs}\n\n{WATCHES}"),
-        (_, "Counted<Sum>" | "Sum") => format!("{docs}\n\n{SUMS}"),
-        _ => docs.clone(),
+pub(super) fn documentation(operation: &Operation) -> String {
+    let docs = operation.docs_for_one();
+    match operation.result.as_str() {
+        _ if operation.takes("Filter") => format!("{docs}\n\n{WATCHES}"),
+        "Counted<Sum>" | "Sum" => format!("{docs}\n\n{SUMS}"),
+        _ => docs.to_owned(),
     }
 }
 
 /// Writes an operation that has such a form; says whether it has.
 pub(super) fn written(
     out: &mut String,
+    surface: &Surface,
     operation: &Operation,
     docs: &str,
     takes: &[String],
     sends: &str,
 ) -> bool {
-    let Operation { id, result, .. } = operation;
-    match result.as_str() {
-        _ if id == "map.contains" => direct(out, docs),
-        _ if id == "map.entries" => entries(out, operation, docs),
-        "Reader" | "Sink" | "Subscription" => feed(out, operation, docs, takes, sends),
-        "Serving" | "Worker" => handled(out, operation, docs),
-        "Watcher" => watch(out, operation, docs),
-        "Counted<Sum>" | "Sum" => sum(out, operation, docs),
+    let Operation { marks, result, .. } = operation;
+    match surface.item_of(result) {
+        Some(_) if operation.takes("Filter") => watch(out, operation, docs),
+        Some(item) => feed(out, operation, &feeds::item_type(item), docs, takes, sends),
+        None if marks.has("direct") => direct(out, docs),
+        None if marks.has("iterates") => entries(out, operation, docs),
+        None if surface.calls_handlers(result) => handled(out, operation, docs),
+        None if is_sum(operation) => sum(out, operation, docs),
         _ => return false,
     }
     true
 }
 
+/// Whether its result and its limits have the type of what is added.
+pub(super) fn is_sum(operation: &Operation) -> bool {
+    ["Counted<Sum>", "Sum"].contains(&operation.result.as_str())
+}
+
 /// A read that is asked for so often that it goes past the packed arguments.
 fn direct(out: &mut String, docs: &str) {
-    let _ = writeln!(
-        out,
-        "\n{docs}  has(key: string): boolean {{\n    return loop.has(this[NATIVE].number, keyed(key));\n  }}"
-    );
+    *out += &render!("node/forms.ts#direct", docs);
 }
 
 /// What begins a transaction, which is committed by itself.
 pub(super) fn txn(out: &mut String, docs: &str) {
-    let _ =
-        writeln!(out, "\n{docs}  txn(): Txn<T> {{\n    return new Txn(this[NATIVE], this[VALUES]);\n  }}");
+    *out += &render!("node/forms.ts#txn", docs);
 }
 
 /// All entries, which are decoded one by one.
 fn entries(out: &mut String, Operation { function, id, .. }: &Operation, docs: &str) {
-    let _ = writeln!(
-        out,
-        "\n{docs}  {function}(): IterableIterator<[string, T]> {{\n    return unpackEntries(read(this[NATIVE], {id:?}), this[VALUES]);\n  }}\n\n  \
-         [Symbol.iterator](): IterableIterator<[string, T]> {{\n    return this.{function}();\n  }}"
-    );
+    *out += &render!("node/forms.ts#entries", docs, function, id);
 }
 
 /// What gives the events of a stream.
-fn feed(out: &mut String, operation: &Operation, docs: &str, takes: &[String], sends: &str) {
+fn feed(out: &mut String, operation: &Operation, items: &str, docs: &str, takes: &[String], sends: &str) {
     let Operation { function, id, result, options, .. } = operation;
-    let items = match result.as_str() {
-        "Sink" => "SinkItem",
-        "Subscription" => "records.TopicEvent",
-        _ => "StreamItem",
-    };
+
     let options = format!("options: Options.{} = {{}}", options.as_deref().unwrap_or_default());
     let takes: Vec<&str> = takes.iter().map(String::as_str).chain([options.as_str()]).collect();
-    let _ = writeln!(
-        out,
-        "\n{docs}  {function}({}): Opening<{result}<T>, {items}<T>> {{\n\
-         return opening(async () => new {result}(await call(this[NATIVE], {id:?}, [{sends}], options), this[VALUES], options.signal));\n}}",
-        takes.join(", ")
-    );
+    *out +=
+        &render!("node/forms.ts#feed", docs, function, takes = takes.join(", "), result, items, id, sends);
 }
 
 /// What has handlers of the program called: for events, or for tasks of several kinds.
 fn handled(out: &mut String, operation: &Operation, docs: &str) {
     let Operation { function, id, result, .. } = operation;
-    let (takes, handlers, sends) = match result.as_str() {
-        "Serving" => ("group: string, handler: Handler<T>", "{ event: handler }", "group"),
-        _ if operation.defines_commands() => {
-            ("handlers: Record<string, CommandHandler<T>>", "handlers", "Object.keys(handlers)")
-        }
+    let (takes, handlers, sends) = match operation.handler_argument() {
+        "Delivery" => ("group: string, handler: Handler<T>", "{ event: handler }", "group"),
+        "Command" => ("handlers: Record<string, CommandHandler<T>>", "handlers", "Object.keys(handlers)"),
         _ => ("handlers: Record<string, TaskHandler<T>>", "handlers", "Object.keys(handlers)"),
     };
     let options = operation.options.as_deref().unwrap_or_default();
     let view = if operation.defines_commands() { ", Command" } else { "" };
-    let through = if function == "work" { "handleThrough(this[VALUES], known)" } else { "known" };
-    let _ = writeln!(
-        out,
-        "\n{docs}  async {function}({takes}, options: Options.{options}<T> = {{}}): Promise<{result}> {{\n\
-         const {{ onError, ...given }} = options;\nconst known = callable({handlers});\n\
-         const native = await call<Handle>(this[NATIVE], {id:?}, [{sends}], given);\n\
-         return new {result}(native, this[VALUES], {:?}, {through}, options{view});\n}}",
-        result.to_lowercase()
+    let through =
+        if operation.marks.has("middleware") { "handleThrough(this[VALUES], known)" } else { "known" };
+    *out += &render!(
+        "node/forms.ts#handled",
+        docs,
+        function,
+        takes,
+        options,
+        result,
+        handlers,
+        id,
+        sends,
+        word = result.to_lowercase(),
+        through,
+        view
     );
 }
 
 /// What gives changes from now on, without waiting.
 fn watch(out: &mut String, Operation { function, id, .. }: &Operation, docs: &str) {
-    let _ = writeln!(
-        out,
-        "\n{docs}  {function}(filter: Filter = \"*\", options: WatchOptions = {{}}): Watcher<T> {{\n\
-         const {{ signal, ...given }} = checked(options);\nsignal?.throwIfAborted();\n\
-         return new Watcher(read<Handle>(this[NATIVE], {id:?}, [filter, given]), this[VALUES], signal);\n}}"
-    );
+    *out += &render!("node/forms.ts#watch", docs, function, id);
 }
 
 /// What adds to a counter: its sum and its limits have the type of what is added.
@@ -128,11 +117,12 @@ fn sum(out: &mut String, Operation { function, id, options, result, .. }: &Opera
     };
     let call = format!("await call(this[NATIVE], {id:?}, [key, by], options)");
     let read = if is_bare { call } else { format!("records.counted({call})") };
-    let _ = writeln!(
-        out,
-        "\n{docs}  {};\n  {};\n  async {} {{\nreturn {read};\n}}",
-        head("by?: number", "number"),
-        head("by: bigint", "bigint"),
-        head("by: bigint | number = 1", "bigint | number"),
+    *out += &render!(
+        "node/forms.ts#sum",
+        docs,
+        of_number = head("by?: number", "number"),
+        of_bigint = head("by: bigint", "bigint"),
+        of_both = head("by: bigint | number = 1", "bigint | number"),
+        read
     );
 }

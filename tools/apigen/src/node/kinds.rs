@@ -5,31 +5,17 @@ use std::path::Path;
 
 use super::{Node, comment, named, written};
 use crate::docs::camel;
-use crate::surface::Surface;
+use crate::surface::{Object, Surface};
+use crate::template::render;
 
 const ABOUT: &str = "A kind of task with the types of its payload and its result. Define it once, and use it where tasks are added and where they \
     run. The types are for the compiler: values go through the codec of the pool.";
 
-const CLASS: &str = "export class TaskKind<P, R = void> {
-  /** Takes the name that other programs and languages use for the kind. */
-  constructor(readonly name: string) {}
-
-  /** Makes a handler for this kind, to be spread into those of `pool.work`. */
-  handler(run: (payload: P, job: Job<unknown>, context: HandlerContext) => R | Promise<R>): Record<string, TaskHandler<unknown>> {
-    return { [this.name]: (job, context) => run(job.payload as P, job, context) };
-  }
-";
-
-const TASK: &str = "
-/** A task whose result has a type of its own. */
-export type TypedTask<P, R> = Omit<Task<P>, \"result\"> & { result(options?: Options.ResultOptions): Promise<R> };
-";
-
-/// The whole file, after this head.
-pub(super) fn kinds(head: &str, words: &Node, surface: &Surface, root: &Path) -> Result<String, String> {
+/// The file, without its head.
+pub(super) fn kinds(words: &Node, surface: &Surface, root: &Path) -> String {
     let example = std::fs::read_to_string(root.join("docs/examples/task_kind.ts")).ok();
-    let mut out = format!("{head}{TASK}\n{}{CLASS}", comment(words, "", ABOUT, example.as_deref()));
-    for operation in surface.object("Pool")?.adding_tasks() {
+    let mut out = render!("node/kinds.ts#class", docs = comment(words, "", ABOUT, example.as_deref()));
+    for operation in surface.objects.iter().flat_map(Object::adding_tasks) {
         let (mut takes, mut sends) = (String::new(), String::new());
         for (name, kind) in &operation.arguments[1..] {
             let typed = if kind.is_value() { "P".to_owned() } else { written(surface, kind) };
@@ -37,12 +23,7 @@ pub(super) fn kinds(head: &str, words: &Node, surface: &Surface, root: &Path) ->
             let _ = write!(sends, "{}, ", named(name, kind));
         }
         let (name, options) = (camel(&operation.function), operation.options.as_deref().unwrap_or_default());
-        let _ = writeln!(
-            out,
-            "\n/** Does `pool.{name}` for this kind. */\n\
-             {name}(pool: Pool<unknown>, {takes}options?: Options.{options}): Promise<TypedTask<P, R>> {{\n\
-             return pool.{name}(this.name, {sends}options) as Promise<TypedTask<P, R>>;\n}}"
-        );
+        out += &render!("node/kinds.ts#method", name, takes, options, sends);
     }
-    Ok(out + "}\n")
+    out + "}\n"
 }

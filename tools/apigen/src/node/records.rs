@@ -1,57 +1,41 @@
 //! What operations give, and the words of the core: types with the same fields and names.
 
 use std::fmt::Write as _;
-use std::path::Path;
 
-use super::{Node, comment, formatted, lower, words};
+use minijinja::Value;
+
+use super::{Node, comment, lower};
 use crate::docs::camel;
 use crate::surface::{Choice, Member, Record, Surface, Union, snake};
+use crate::template::render;
 use crate::types::inside;
 
-const HEAD: &str = r#"// @generated from bindings-core/src/api by `make generate`: what operations give.
-
-import type { Values } from "./codec.js";
-import { attempted, data, later } from "./data.js";
-import { formerly } from "./deprecated.js";
-import type { StreamItem } from "./item.js";
-import type { Content } from "./packed.js";
-"#;
-
-/// Records that Node has in another form: one of several, and what a reader makes of it.
-const BY_HAND: &[&str] = &["Status"];
-
-/// Fields that had another name in an earlier release: the record, the field, and that name.
-const RENAMED: &[(&str, &str, &str)] = &[("Edited", "len", "size"), ("Entry", "expires", "deadline")];
-
-/// Choices that cross by number among events, and what their words are called together.
-const NUMBERED: &[(&str, &str)] = &[("EventKind", "EVENT_KINDS"), ("Reason", "REASONS"), ("Shape", "SHAPES")];
-
-/// The whole file.
-pub(crate) fn records(surface: &Surface, root: &Path) -> Result<String, String> {
-    let (words, mut out) = (&words(surface), HEAD.to_owned());
-    let schema = surface.schema();
-    let _ = writeln!(
-        out,
-        "\n/** @internal Names the description that this package is made of. */\nexport const SCHEMA = {schema:?};"
-    );
+/// The file of the choices.
+pub(super) fn words(words: &Node, surface: &Surface) -> String {
+    let mut out = render!("node/file.ts#head", about = "the words of the core");
     for (name, choice) in &surface.choices {
-        choices(&mut out, words, name, choice);
+        choices(&mut out, words, name, choice, surface.marks(name).has("numbered"));
     }
+    out
+}
+
+/// The file of the records.
+pub(super) fn records(words: &Node, surface: &Surface) -> Result<String, String> {
+    let mut out = render!("node/file.ts#records", choices = Value::from_iter(surface.choices.keys()));
     for (name, union) in &surface.unions {
         events(&mut out, words, surface, name, union)?;
     }
-    for (name, of) in surface.records.iter().filter(|(name, _)| !BY_HAND.contains(&name.as_str())) {
+    for (name, of) in surface.records.iter().filter(|(name, _)| !surface.marks(name).is_by_hand("node")) {
         record(&mut out, words, surface, name, of)?;
     }
     for (name, union) in &surface.tagged {
         tagged(&mut out, words, surface, name, union)?;
     }
-    merged(&mut out, words, &surface.merged);
-    formatted(&out, "records", root)
+    Ok(out)
 }
 
 /// An item of several streams.
-fn merged(out: &mut String, words: &Node, record: &Record) {
+pub(super) fn merged(out: &mut String, words: &Node, record: &Record) {
     let _ = writeln!(out, "\n{}export interface Merged<T> {{", comment(words, "", &record.docs, None));
     for Member { name, kind, docs } in &record.fields.0 {
         let kind = match kind.as_str() {
@@ -65,7 +49,7 @@ fn merged(out: &mut String, words: &Node, record: &Record) {
 }
 
 /// A type that is one of a few words, and what each of them means.
-fn choices(out: &mut String, words: &Node, name: &str, choice: &Choice) {
+fn choices(out: &mut String, words: &Node, name: &str, choice: &Choice, is_numbered: bool) {
     let each = choice.words.iter().map(|(word, docs)| {
         let docs = docs.split("\n\n").next().unwrap_or_default().replace('\n', " ");
         format!("- `{:?}`: {docs}", snake(word))
@@ -78,12 +62,9 @@ fn choices(out: &mut String, words: &Node, name: &str, choice: &Choice) {
         1,
     );
     let _ = writeln!(out, "\n{docs}export type {name} = {};", names.join(" | "));
-    if let Some((_, all)) = NUMBERED.iter().find(|(known, _)| *known == name) {
-        let _ = writeln!(
-            out,
-            "\n/** @internal Each by its number. */\nexport const {all}: readonly {name}[] = [{}];",
-            names.join(", ")
-        );
+    if is_numbered {
+        let all = snake(name).to_uppercase() + "S";
+        *out += &render!("node/records.ts#numbered", all, name, names = names.join(", "));
     }
 }
 
@@ -101,10 +82,7 @@ fn events(
             if of.fields.0.iter().any(|field| of.fields.shape_of(field).is_some()) { "<T>" } else { "" };
         let docs = comment(words, "", &of.docs, None);
         let kind = of.kind.as_deref().unwrap_or_default();
-        let _ = writeln!(
-            out,
-            "\n{docs}export interface {variant}{suffix}{generic} {{\n  readonly kind: {kind:?};"
-        );
+        *out += &render!("node/records.ts#event", docs, variant, suffix, generic, kind);
         for field in of.fields.shown() {
             let Fielded { name, kind, .. } = field_of(surface, field, of.fields.shape_of(field).is_some())
                 .ok_or_else(|| format!("Node has no form for {} of {variant}.{}", field.kind, field.name))?;
@@ -138,15 +116,14 @@ fn tagged(
         types.push(format!("{called}{generic}"));
         lists.push(format!("{called}Fields"));
     }
-    let _ = writeln!(
-        out,
-        "\n{}export type {name}<T> = {};\n\n/** @internal As it crosses the border. */\nexport type {name}Fields = {};\n\n\
-         /** @internal */\nexport function {}<T>(fields: {name}Fields, values: Values<T>): {name}<T> {{\n\
-         switch (fields[0]) {{\n{cases}}}\n}}",
-        comment(words, "", &union.docs, None),
-        types.join(" | "),
-        lists.join(" | "),
-        lower(name)
+    *out += &render!(
+        "node/records.ts#tagged",
+        docs = comment(words, "", &union.docs, None),
+        name,
+        types = types.join(" | "),
+        lists = lists.join(" | "),
+        read = lower(name),
+        cases
     );
     Ok(())
 }
@@ -184,34 +161,40 @@ fn record(
         let _ = writeln!(out, "  readonly kind: {kind:?};");
     }
     let mut fields = Vec::new();
+    let renamed = surface.marks(name).get("renamed").zip(surface.marks(name).get("formerly"));
     for member in record.fields.shown() {
         let of = field_of(surface, member, record.fields.is_value(member))
             .ok_or_else(|| format!("Node has no form for {} of {name}.{}", member.kind, member.name))?;
         let Fielded { name: field, kind, .. } = &of;
         let _ = writeln!(out, "{}  readonly {field}: {kind};", comment(words, "  ", &member.docs, None));
-        if let Some((.., former)) =
-            RENAMED.iter().find(|(record, known, _)| *record == name && known == field)
-        {
+        if let Some((_, former)) = renamed.filter(|(now, _)| *now == member.name) {
             let _ = writeln!(out, "  /** @deprecated Use `{field}`. */\n  readonly {former}: {kind};");
         }
         if of.has_seq() {
-            out.push_str("  /** Its number in this life of the stream, as `expectLast` takes it. */\n  readonly seq: bigint | undefined;\n");
+            *out += &render!("node/records.ts#seq");
         }
         fields.push(of);
     }
     out.push_str("}\n");
     // Of what comes among the events of a stream, their reader knows the form.
     if record.kind.is_none() || !surface.records.contains_key(name) {
-        reader(out, name, &generic, record, &fields);
+        reader(out, name, &generic, record, &fields, renamed);
     }
     Ok(())
 }
 
-fn reader(out: &mut String, name: &str, generic: &str, record: &Record, fields: &[Fielded]) {
+fn reader(
+    out: &mut String,
+    name: &str,
+    generic: &str,
+    record: &Record,
+    fields: &[Fielded],
+    renamed: Option<(&str, &str)>,
+) {
     let mut taken: Vec<String> = record.kind.iter().map(|kind| format!("kind: {kind:?}")).collect();
     let mut names = vec!["kind".to_owned(); taken.len()];
     let mut made = names.clone();
-    let renamed = RENAMED.iter().find(|(record, ..)| *record == name);
+
     let (mut late, mut later) = (String::new(), String::new());
     for (member, of) in record.fields.shown().zip(fields) {
         let Fielded { name: field, kind, crosses, read } = of;
@@ -234,21 +217,24 @@ fn reader(out: &mut String, name: &str, generic: &str, record: &Record, fields: 
     let lazy = if late.is_empty() { "" } else { ", true" };
     let (taken, made, names, reads) = (taken.join(", "), made.join(", "), names.join(", "), lower(name));
     let crossing = if record.any.is_some() { "<N>" } else { "" };
-    let _ = writeln!(
-        out,
-        "\n/** @internal As it crosses the border. */\nexport type {name}Fields{crossing} = [{taken}];\n\n/** @internal */"
-    );
+    *out += &render!("node/records.ts#fields", name, crossing, taken);
     let values = if record.fields.has_value() { ", values: Values<T>" } else { "" };
     let head = format!(
         "export const {reads} = {generic}([{names}]: {name}Fields{crossing}{values}): {name}{generic} =>"
     );
     let _ = match (later.is_empty(), renamed) {
         (true, None) => writeln!(out, "{head} data({{ {made} }});"),
-        (true, Some((_, now, was))) => writeln!(out, "{head} formerly(data({{ {made} }}), {was:?}, {now});"),
-        (false, _) => writeln!(
-            out,
-            "{head} {{\n  {late}  const record = {{ {made} }} as {name}{generic};\n  {later}  return data(record{lazy});\n}};"
-        ),
+        (true, Some((now, was))) => writeln!(out, "{head} formerly(data({{ {made} }}), {was:?}, {now});"),
+        (false, _) => out.write_str(&render!(
+            "node/records.ts#lazy_reader",
+            head,
+            late,
+            made,
+            name,
+            generic,
+            later,
+            lazy
+        )),
     };
 }
 

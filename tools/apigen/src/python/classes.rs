@@ -1,116 +1,107 @@
-//! The classes that have calls: what they inherit, and what Python says of them.
+//! The classes of objects: their heads, their protocols, and the two files that have them.
 
-/// A class that has calls, and the object that they are of.
-pub(super) struct Class {
-    pub(super) name: &'static str,
-    pub(super) of: &'static str,
-    /// What it inherits, if that is the same for several.
-    pub(super) base: &'static str,
-    /// What its calls go through besides, for type checkers.
-    pub(super) has: &'static [&'static str],
-    /// Whether nothing of it is written by hand: else a class of another name inherits its calls.
-    pub(super) is_whole: bool,
-    /// Its documentation, if that is not the description's.
-    pub(super) about: &'static str,
+use minijinja::Value;
+
+use super::form::Form;
+use super::{calls, docstring, feeds, stubs};
+use crate::classes::{self, Class, Role};
+use crate::composites;
+use crate::surface::{Surface, snake};
+use crate::template::render;
+
+/// The file of the classes that both forms share.
+pub(super) fn local(io: Form<'_>) -> Result<String, String> {
+    let classes = classes::all(io.surface).into_iter().filter(is_local);
+    let classes = classes.map(|it| class(io, &it)).collect::<Result<String, _>>()?;
+    Ok(render!("python/local.py", io, classes, records = records(io.surface)))
 }
 
-/// Holds a thing of the core, and the codec of its values.
-pub(super) const HELD: &str = "Held[V]";
-/// Has handlers called.
-pub(super) const HANDLED: &str = "Handled[V]";
-/// What a class of the native half has itself, or is made in many ways.
-pub(super) const OWN: &str = "Generic[V]";
-
-const OPENED_BY_NAME: &str = "_opened: Callable[..., Any]";
-const ASK: &str = "_ask: Callable[..., Any]";
-const ENCODE: &str = "_encode: Callable[[V], bytes]";
-
-const STREAM: &str = "\
-A handle to a stream, made by `client.stream`: share it between tasks, threads and event loops.
-
-A stream is an ordered log of events with topics. Readers each see all of it, sinks of one group share the work. Every event is
-delivered to a group at least once, until it is acknowledged; what was trimmed before it could be read is told as a `Gap`, a
-deletion as `Deleted`. It exists from the first publish or sink on.";
-
-const TXN: &str = "\
-A transaction being put together; nothing happens before `commit`, or the end of `async with`.
-
-If all conditions hold, the operations before `otherwise` are done, else those after it. Each sees what those before it have done.
-One that is refused (a bound, a wrong type) refuses the whole. Calls can be chained:";
-
-const SERVING: &str = "\
-A group that is being served by `Stream.serve`, until it is closed, or its stream or client is; also if nobody keeps it.
-`async with` closes it at the end.";
-
-const POOL: &str = "\
-A handle to a worker pool, made by `client.pool`: share it between tasks, threads and event loops.
-
-Programs ask it for tasks, and workers, in the same or in other programs, run them. An accepted task runs until it has ended, as
-long as there is a worker for its kind. Two workers never own it at the same time. After a failure, or the death of its worker, its
-handler starts again (at least once), but only the result of one run counts.";
-
-const TASK: &str = "\
-A task that a pool was asked for, made by `Pool.enqueue` or `Pool.task`: `await task.result()` waits for its end.";
-
-const JOB: &str = "\
-A task that a handler works on: `await job.progress(\"3 of 7\")` says how far it is. What is written by it is refused if another
-worker has the task by then.";
-
-const WORKER: &str = "\
-Handlers that run tasks of a pool, begun by `Pool.work`, until it is closed, or its pool or client is; also if nobody keeps it.
-`async with` closes it at the end.";
-
-const RING: &str = "\
-This process as a peer of a ring, made by `ponos.join_ring`: share it between tasks, threads and event loops.
-
-Each key is kept on several peers, and any peer takes any call. Peers can come, go and die while the ring works: the others make new
-copies. At the end of `async with` it leaves the ring, and hands its keys over; `close` ends it at once.";
-
-const STORE: &str = "\
-Keys and values that the peers of a ring keep together, made by `ring.store`.
-
-A write returns when most of the peers that keep the key have it, and a read asks as many. So each read shows the last write that had
-returned in any process, and a write survives as long as one peer that has it does.";
-
-const MULTISTORE: &str = "\
-Keys with several values, which the peers of a ring keep together, made by `ring.multistore`.
-
-A write replaces the values that it has seen. If two programs write a key at the same time, the key keeps both values until a program
-replaces them with one. A key can also be a set, with `add` and `remove`.";
-
-/// One that is written by hand, but for its calls.
-const fn part(
-    name: &'static str,
-    of: &'static str,
-    base: &'static str,
-    has: &'static [&'static str],
-) -> Class {
-    Class { name, of, base, has, is_whole: false, about: "" }
+/// The file of the other classes.
+pub(super) fn objects(io: Form<'_>) -> Result<String, String> {
+    let (local, own): (Vec<_>, Vec<_>) = classes::all(io.surface).into_iter().partition(is_local);
+    let local: Value = local.iter().filter(|it| !is_extended(it)).map(|it| it.name).collect();
+    let classes = own.iter().map(|it| class(io, it)).collect::<Result<String, _>>()?;
+    let delivered = own.iter().filter(|it| io.is_sync && it.role == Role::Delivery);
+    let delivery =
+        delivered.map(|it| stubs::one(io.surface, io.root, it.name)).collect::<Result<String, _>>()?;
+    let (feeds, records) = (feeds::feeds(io), records(io.surface));
+    Ok(render!("python/objects.py", io, classes, local, delivery, feeds, records))
 }
 
-/// One of which nothing is written by hand.
-const fn whole(name: &'static str, base: &'static str, about: &'static str) -> Class {
-    Class { name, of: name, base, has: &[], is_whole: true, about }
+/// The names that `records` defines.
+fn records(surface: &Surface) -> Vec<String> {
+    let tagged = surface.tagged.keys().flat_map(|name| [name.clone(), snake(name)]);
+    surface.records.keys().cloned().chain(tagged).collect()
 }
 
-pub(super) const CLASSES: &[Class] = &[
-    part("Scope", "Client", "Held[Any]", &[OPENED_BY_NAME, "_scope: str | None"]),
-    part("Client", "Client", "", &[ASK]),
-    part("Reads", "Reads", OWN, &[ASK]),
-    part("Map", "Map", OWN, &[ASK, ENCODE, "_name: str", "_codec: Codec[V]", "_origin: tuple[Any, ...]"]),
-    whole("Txn", OWN, TXN),
-    whole("Stream", HELD, STREAM),
-    whole("Serving", HANDLED, SERVING),
-    whole("Pool", HELD, POOL),
-    whole("Task", HELD, TASK),
-    whole("Job", HELD, JOB),
-    whole("Worker", HANDLED, WORKER),
-    whole("Command", HELD, ""),
-    whole("Channel", HELD, ""),
-    whole("Limiter", "Held[Any]", ""),
-    whole("PubSub", HELD, ""),
-    whole("Store", HELD, STORE),
-    whole("Multistore", HELD, MULTISTORE),
-    whole("Ring", "Held[Any]", RING),
-    part("Delivery", "Sink", "", &[ASK]),
-];
+fn is_local(class: &Class<'_>) -> bool {
+    class.object.parts.is_empty() && class.object.methods().all(|operation| operation.local)
+}
+
+/// Whether it has only the calls, which a class with more members inherits.
+fn is_extended(class: &Class<'_>) -> bool {
+    class.role != Role::Object || class.object.marks.has("extended")
+}
+
+/// The word that chooses its base and its attributes in the template.
+fn kind(surface: &Surface, Class { object, role, .. }: &Class<'_>) -> &'static str {
+    match role {
+        Role::Scope => "scope",
+        Role::Delivery => "delivery",
+        _ if object.marks.has("extended") && object.marks.has("uncoded") => "uncoded mixin",
+        _ if object.marks.has("extended") && surface.is_named(object) => "named mixin",
+        _ if object.marks.has("extended") => "mixin",
+        _ if object.marks.has("calls_handlers") => "handled",
+        _ if object.marks.has("uncoded") => "uncoded",
+        _ if !object.parts.is_empty() => "builder",
+        _ => "held",
+    }
+}
+
+fn head(io: Form<'_>, class: &Class<'_>) -> String {
+    let Class { name, object, .. } = *class;
+    let (name, about) = match render!("python/docs.md#about", io, name).trim() {
+        _ if is_extended(class) => (format!("{name}Calls"), format!("The calls of a `{name}`.")),
+        "" => (name.to_owned(), object.docs.clone()),
+        about => (name.to_owned(), about.to_owned()),
+    };
+    let about = [vec![about], object.blocks.clone()].concat().join("\n\n");
+    let docs = docstring(&about, &[], io.example(&object.word).as_deref(), "    ");
+    let has_jobs = io.surface.operations().any(|(_, it)| it.result == name && it.handler_argument() == "Job");
+    render!(
+        "python/classes.py#head",
+        io,
+        name,
+        docs,
+        has_jobs,
+        word = object.word,
+        kind = kind(io.surface, class)
+    )
+}
+
+fn class(io: Form<'_>, class: &Class<'_>) -> Result<String, String> {
+    let (Class { name, object, .. }, mut out) = (class, head(io, class));
+    calls::calls(&mut out, io, class)?;
+    if class.has_txn() {
+        out += &render!("python/classes.py#txn");
+    }
+    for name in composites::loops(object) {
+        out += &render!(&format!("python/composites.py#{name}"), io);
+    }
+    for composite in composites::of(object) {
+        let docs = docstring(composite.docs, &[], None, "        ");
+        out += &render!(&format!("python/composites.py#{}", composite.name), io, docs);
+    }
+    let mut shown = object.marks.list("shown_by");
+    if io.surface.is_named(object) {
+        out += &render!("python/classes.py#named", word = object.word);
+        shown.insert(0, "name");
+    }
+    if !is_extended(class) && !shown.is_empty() {
+        out += &render!("python/classes.py#repr", name, shown = Value::from_iter(shown));
+    }
+    if class.closes() {
+        out += &render!("python/classes.py#block", io, ending = object.ending());
+    }
+    Ok(out)
+}

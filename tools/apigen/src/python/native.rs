@@ -7,38 +7,18 @@ use super::{Python, inside};
 use crate::docs::{paragraphs, wrapped};
 use crate::rust;
 use crate::surface::{Member, Object, Record, Surface};
+use crate::template::render;
 
-const HEAD: &str = r#"//! @generated from bindings-core/src/api by `make generate`: what is given many at once. Most fields of most events are never
-//! looked at, so each is made for Python when somebody does.
-
-use std::sync::Arc;
-use std::time::Duration;
-
-use ponos::Shape;
-use ponos_bindings_core::api;
-use ponos_bindings_core::args::Word;
-use pyo3::prelude::*;
-use pyo3::types::{IntoPyDict, PyBytes, PyDict, PyType};
-
-use crate::codec::{Codec, Packed, Value};
-use crate::errors::raised;
-"#;
-
-/// What `match` compares by place, of each class.
-pub(super) const MATCHED: &[(&str, &[&str])] =
-    &[("Event", &["kind", "key", "value"]), ("StreamEvent", &["topic", "value"])];
-
-/// Those that others extend, if only for type checkers.
-pub(super) const BASES: &[&str] = &["Event", "StreamEvent"];
-
-/// Those that a class of the native half extends.
-const EXTENDED: &[&str] = &["StreamEvent"];
+/// The objects that are given many at once.
+pub(super) fn events(surface: &Surface) -> impl Iterator<Item = &Object> {
+    surface.objects.iter().filter(|object| !object.fields.0.is_empty())
+}
 
 /// The whole file.
 pub(crate) fn native(surface: &Surface, root: &Path) -> Result<String, String> {
-    let mut out = HEAD.to_owned();
-    for (name, matched) in MATCHED {
-        class(&mut out, surface, surface.object(name)?, matched)?;
+    let mut out = render!("python/native.rs#head");
+    for object in events(surface) {
+        class(&mut out, surface, object, &object.marks.list("matched_by"))?;
     }
     merged(&mut out, &surface.merged);
     rust::formatted(&out, root)
@@ -63,39 +43,25 @@ fn merged(out: &mut String, record: &Record) {
             },
         )
         .collect();
-    let _ = writeln!(
-        out,
-        "\n/// What a stream gives, as Python has it.\ntype Item = Py<PyAny>;\n\n\
-         {}#[pyclass(frozen, generic, get_all, module = \"ponos\")]\npub(crate) struct Merged {{",
-        comment(&record.docs)
-    );
+    *out += &render!("python/native.rs#merged", docs = comment(&record.docs));
     for (field, (name, kind)) in record.fields.0.iter().zip(&fields) {
         let _ = writeln!(out, "{}{name}: {kind},", comment(&field.docs));
     }
-    let _ = writeln!(
-        out,
-        "}}\n\n#[pymethods]\nimpl Merged {{\n#[classattr]\n#[pyo3(name = \"__match_args__\")]\n\
-         const MATCHED: (&'static str, &'static str) = (\"stream\", \"item\");\n\n\
-         #[classattr]\n#[pyo3(name = \"_names\")]\nconst NAMES: &'static str = {:?};\n\n\
-         #[new]\npub(crate) const fn new({}) -> Self {{\nSelf {{ {} }}\n}}\n\n\
-         fn __getnewargs__(&self, py: Python<'_>) -> ({}) {{\n({})\n}}\n}}",
-        names.join(" "),
-        taken.join(", "),
-        names.join(", "),
-        kinds.join(", "),
-        given.join(", ")
+    *out += &render!(
+        "python/native.rs#merged_methods",
+        names = names.join(" "),
+        taken = taken.join(", "),
+        fields = names.join(", "),
+        kinds = kinds.join(", "),
+        given = given.join(", ")
     );
 }
 
 fn class(out: &mut String, surface: &Surface, object: &Object, matched: &[&str]) -> Result<(), String> {
     let name = &object.name;
     let values = || object.fields.shown().filter(|field| field.kind.contains("Value"));
-    let subclass = if BASES.contains(&&**name) { ", subclass" } else { "" };
-    let _ = writeln!(
-        out,
-        "\n{}#[pyclass(frozen, generic{subclass}, module = \"ponos\")]\npub(crate) struct {name} {{\nof: api::{name},\ncodec: Arc<Codec>,",
-        comment(&object.docs)
-    );
+
+    *out += &render!("python/native.rs#class", docs = comment(&object.docs), name);
     let mut made = String::new();
     for field in values() {
         let Member { name, kind, .. } = field;
@@ -109,35 +75,24 @@ fn class(out: &mut String, surface: &Surface, object: &Object, matched: &[&str])
             None => writeln!(made, "let {name} = Value::new(of.{name}(), Shape::Plain, codec.clone());"),
         };
     }
-    let codec = match EXTENDED.contains(&&**name) {
-        true => "pub(crate) const fn codec(&self) -> &Arc<Codec> {\n&self.codec\n}\n",
-        false => "",
-    };
+    // An event without kinds can be delivered, and `Delivery` needs its codec.
+    let has_kinds = object.fields.0.iter().any(|field| field.name == "kind");
+    let codec = if has_kinds { String::new() } else { render!("python/native.rs#codec") };
     let fields: Vec<&str> = values().map(|field| field.name.as_str()).collect();
     let names: Vec<&str> = object.fields.shown().map(|field| field.name.as_str()).collect();
     let (places, texts) = (vec!["&'static str"; matched.len()].join(", "), format!("{matched:?}"));
-    let _ = write!(
-        out,
-        "}}\n\nimpl {name} {{\npub(crate) fn new(of: api::{name}, codec: Arc<Codec>) -> Self {{\n{made}Self {{ of, codec, {} }}\n}}\n\n\
-         {codec}}}\n\n\
-         #[pymethods]\nimpl {name} {{\n#[classattr]\n#[pyo3(name = \"__match_args__\")]\nconst MATCHED: ({places}) = ({});\n\n\
-         #[classattr]\n#[pyo3(name = \"_names\")]\nconst NAMES: &'static str = {:?};\n\n\
-         /// One that was copied, from what `__reduce__` gives.\n#[new]\n\
-         fn copied(packed: &[u8], decode: Option<Py<PyAny>>) -> PyResult<Self> {{\n\
-         Ok(Self::new(api::{name}::unpack(packed).map_err(raised)?, Arc::new(Codec::new(decode))))\n}}\n\n\
-         fn __reduce__<'py>(&self, py: Python<'py>) -> (Bound<'py, PyType>, Packed<'py>) {{\n\
-         (py.get_type::<Self>(), (PyBytes::new(py, &self.of.pack()), self.codec.decoder(py)))\n}}\n\n\
-         /// Nobody can change it.\nconst fn __copy__(slf: Py<Self>) -> Py<Self> {{\nslf\n}}\n",
-        fields.join(", "),
-        texts.trim_matches(['[', ']']),
-        names.join(" ")
+    *out += &render!(
+        "python/native.rs#methods",
+        name,
+        made,
+        fields = fields.join(", "),
+        codec,
+        places,
+        matched = texts.trim_matches(['[', ']']),
+        names = names.join(" ")
     );
-    if !names.contains(&"kind") {
-        let _ = writeln!(
-            out,
-            "\n/// `{0}`.\n#[classattr]\n#[pyo3(name = \"kind\")]\nconst KIND: &'static str = {0:?};",
-            object.word
-        );
+    if !has_kinds {
+        *out += &render!("python/native.rs#kind", word = object.word);
     }
     for field in object.fields.shown().chain(&object.more) {
         getter(out, surface, field).ok_or_else(|| {
@@ -174,11 +129,7 @@ fn getter(out: &mut String, surface: &Surface, field: &Member) -> Option<()> {
         _ => return None,
     };
     let (generic, takes) = if returned.contains("'py") { ("<'py>", ", py: Python<'py>") } else { ("", "") };
-    let _ = writeln!(
-        out,
-        "\n{}#[getter]\nfn {name}{generic}(&self{takes}) -> {returned} {{\n{read}\n}}",
-        comment(docs)
-    );
+    *out += &render!("python/native.rs#getter", docs = comment(docs), name, generic, takes, returned, read);
     Some(())
 }
 

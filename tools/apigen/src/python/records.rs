@@ -1,55 +1,20 @@
 //! What operations give: classes with the same fields as the core's.
 
 use std::fmt::Write as _;
-use std::path::Path;
 
-use super::{default, docstring, field_of, formatted, inside, named, sent, spelled};
+use super::{default, docstring, field_of, inside, named, sent, spelled};
 use crate::surface::{Field, Member, Record, Surface, Union, snake};
-
-const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate`: what operations give."""
-
-from __future__ import annotations
-
-from collections.abc import Callable
-from dataclasses import dataclass, field
-from datetime import timedelta
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeAlias, TypeVar
-
-from .deprecated import Unpackable
-from .encode import Headers
-from .record import Data
-
-if TYPE_CHECKING:
-    from ._ponos import Value
-
-V = TypeVar("V")
-N = TypeVar("N", int, float)
-"#;
-
-/// Records that Python has as text.
-const TEXT: &[&str] = &["Position"];
-
-/// Records that were named tuples in an earlier release.
-const TUPLES: &[&str] = &["Status"];
-
-/// Records that have grown since a release, each with its first new field. Programs that make one may leave those out.
-const GROWN: &[(&str, &str)] = &[
-    ("MemberInfo", "leaving"),
-    ("Owners", "previous"),
-    ("ScheduleInfo", "cron"),
-    ("TaskInfo", "priority"),
-    ("WorkerInfo", "host"),
-];
+use crate::template::render;
 
 const LATER: &str = "It is decoded when it is first asked for.";
 const VALUE: &str = "The value, decoded when it is first asked for; of a list a list, of a set a frozen set.";
 
 /// The whole file.
-pub(crate) fn records(surface: &Surface, root: &Path) -> Result<String, String> {
-    let mut out = HEAD.to_owned();
+pub(super) fn records(surface: &Surface) -> Result<String, String> {
+    let mut out = render!("python/records.py#head");
     let schema = surface.schema();
-    let _ = writeln!(out, "\n#: Names the description that this package is made of.\nSCHEMA = {schema:?}");
-    let shown = || surface.records.iter().filter(|(name, _)| !TEXT.contains(&name.as_str()));
+    out += &render!("python/records.py#schema", schema);
+    let shown = || surface.records.iter().filter(|(name, _)| !surface.marks(name).has("text"));
     // What is named in another comes first: a class is made when it is met.
     for (name, record) in shown() {
         class(&mut out, surface, name, record)?;
@@ -68,7 +33,7 @@ pub(crate) fn records(surface: &Surface, root: &Path) -> Result<String, String> 
     let names = shown().map(|(name, _)| name).chain(surface.tagged.keys()).cloned();
     let names: Vec<String> = names.chain(surface.forms().map(|(name, _)| name)).collect();
     let _ = writeln!(out, "\n__all__ = {names:?}\n__all__ += [\"Message\"]");
-    formatted(&out, "records.py", root)
+    Ok(out)
 }
 
 fn class(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Result<(), String> {
@@ -90,13 +55,8 @@ fn tagged(out: &mut String, surface: &Surface, name: &str, union: &Union) -> Res
     }
     let (function, docs) = (snake(name), docstring(&union.docs, &[], None, ""));
     let table = format!("_{}S", function.to_uppercase());
-    let _ = writeln!(
-        out,
-        "\n\n{name}: TypeAlias = {}\n{docs}\n\n{table}: dict[str, Callable[..., {name}[Any]]] = {{{cases}}}\n\n\n\
-         def {function}(found: Any) -> {name}[Any]:\n    \"\"\"Reads one as the core sends it.\"\"\"\n    \
-         return {table}[found[0]](*found[1:])",
-        types.join(" | ")
-    );
+    *out +=
+        &render!("python/records.py#tagged", name, types = types.join(" | "), docs, table, cases, function);
     Ok(())
 }
 
@@ -126,9 +86,9 @@ pub(super) fn made(surface: &Surface, name: &str, found: &str) -> String {
 fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Result<(), String> {
     let generic = if record.any.is_some() { ", Generic[N]" } else { "" };
     let docs = docstring(&record.docs, &[], None, "    ");
-    let (eq, base) = if TUPLES.contains(&name) { (", eq=False", ", Unpackable") } else { ("", "") };
-    let _ =
-        writeln!(out, "\n\n@dataclass(frozen=True{eq})\nclass {name}(Data{base}{generic}):\n    {docs}\n");
+    let marks = surface.marks(name);
+    let (eq, base) = if marks.has("was_tuple") { (", eq=False", ", Unpackable") } else { ("", "") };
+    *out += &render!("python/records.py#plain", eq, name, base, generic, docs);
     if let Some(kind) = &record.kind {
         let _ = writeln!(out, "    kind: ClassVar[Literal[{kind:?}]] = {kind:?}");
     }
@@ -139,7 +99,7 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
         let docs = docstring(&format!("{}{unit}", field.docs), &[], None, "    ");
         // What may be absent at the end may be left out.
         let last = at + 1 == fields.len() && field.kind.starts_with("Option<");
-        let is_new = fields[..=at].iter().any(|field| GROWN.contains(&(name, &field.name)));
+        let is_new = fields[..=at].iter().any(|field| marks.get("added_from") == Some(&field.name));
         let default = match field.kind.as_str() {
             _ if !last && !is_new => "",
             "String" => " = \"\"",
@@ -162,22 +122,15 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
         });
     }
     if record.fields.0.iter().any(|field| field.name == "id" && field.kind == "Option<EventId>") {
-        out.push_str(
-            "\n    @property\n    def seq(self) -> int | None:\n        \
-             \"\"\"Its number in this life of the stream, as `expect_last` takes it.\"\"\"\n        \
-             return None if self.id is None else int(self.id.rpartition(\"-\")[2])\n",
-        );
+        *out += &render!("python/records.py#seq");
     }
     // Without this, `if await limiter.take(key)` would let everything through.
-    if fields.iter().any(|field| field.name == "allowed") {
-        out.push_str("\n    def __bool__(self) -> bool:\n        return self.allowed\n");
+    if let Some(field) = marks.get("truth") {
+        *out += &render!("python/records.py#truth", field);
     }
     if !is_direct(record) {
         let read = read.join(", ");
-        let _ = writeln!(
-            out,
-            "\n    @classmethod\n    def _of(cls, found: Any) -> {name}:\n        return cls({read})"
-        );
+        *out += &render!("python/records.py#reader", name, read);
     }
     Ok(())
 }
@@ -189,8 +142,7 @@ fn lazy(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Res
     let _ = writeln!(out, "\n\nclass {name}(Data, Generic[V]):\n    {docs}\n");
     if let Some(kind) = &record.kind {
         let names: String = record.fields.shown().map(|field| format!("{:?}, ", field.name)).collect();
-        let _ =
-            writeln!(out, "    kind: ClassVar[Literal[{kind:?}]] = {kind:?}\n    __match_args__ = ({names})");
+        *out += &render!("python/records.py#kind", kind, names);
     }
     let (mut slots, mut takes, mut fields, mut values) =
         (Vec::new(), String::new(), Vec::new(), String::new());
@@ -203,7 +155,7 @@ fn lazy(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Res
             fields.push((name.to_owned(), name.to_owned()));
             continue;
         }
-        let (none, maybe) = if kind.contains("None") {
+        let (if_absent, maybe) = if kind.contains("None") {
             (format!("None if self._{name} is None else "), " | None")
         } else {
             Default::default()
@@ -216,23 +168,20 @@ fn lazy(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Res
             format!("{} {LATER}", field.docs)
         };
         let docs = docstring(&docs, &[], None, "        ");
-        let _ = writeln!(
-            values,
-            "\n    @property\n    def {name}(self) -> {kind}:\n        {docs}\n        return {none}self._{name}.decoded()"
-        );
+        values += &render!("python/records.py#value", name, kind, docs, if_absent);
         fields.push((format!("_{name}"), name.to_owned()));
     }
     slots.sort();
     let (kept, names): (Vec<_>, Vec<_>) = fields.into_iter().unzip();
     let kept: Vec<String> = kept.iter().map(|name| format!("self.{name}")).collect();
-    let _ = writeln!(
-        out,
-        "    __slots__ = {{\n{}    }}\n    _names = {:?}\n\n    def __init__(self{takes}) -> None:\n        \
-         {} = {}\n{values}",
-        slots.concat(),
-        names.join(" "),
-        kept.join(", "),
-        names.join(", ")
+    *out += &render!(
+        "python/records.py#slots",
+        slots = slots.concat(),
+        names = names.join(" "),
+        takes,
+        kept = kept.join(", "),
+        given = names.join(", "),
+        values
     );
     Ok(())
 }
@@ -243,11 +192,7 @@ fn message(out: &mut String, surface: &Surface) -> Result<(), String> {
     let (publish, batch) = (of("PublishOptions")?, of("BatchOptions")?);
     let own = |field: &&Field| !batch.fields.iter().any(|other| other.name == field.name);
     let options: Vec<&Field> = publish.fields.iter().filter(own).collect();
-    let _ = writeln!(
-        out,
-        "\n\n@dataclass(frozen=True)\nclass Message(Generic[V]):\n    \
-         \"\"\"An event of a batch or of a step, with options as `Stream.publish` has them.\"\"\"\n\n    topic: str\n    payload: V"
-    );
+    *out += &render!("python/records.py#message");
     for (taken, field) in named(surface, &options, default).iter().zip(&options) {
         let unit = if field.kind.is_time() { " In seconds." } else { "" };
         let _ = writeln!(
@@ -258,10 +203,6 @@ fn message(out: &mut String, surface: &Surface) -> Result<(), String> {
     }
     let sent = options.iter().map(|field| sent(&format!("self.{}", field.name), &field.kind));
     let sent = sent.collect::<Vec<_>>().join(", ");
-    let _ = writeln!(
-        out,
-        "\n    def _plain(self, encode: Callable[[V], bytes]) -> list[Any]:\n        \
-         return [self.topic, encode(self.payload), [{sent}]]"
-    );
+    *out += &render!("python/records.py#message_end", sent);
     Ok(())
 }

@@ -1,25 +1,12 @@
 //! Places where reading a stream begins: a dictionary with one field for each that needs a value.
 
-use std::fmt::Write as _;
-use std::path::Path;
-
-use super::{docstring, formatted};
+use super::docstring;
 use crate::surface::{Surface, snake};
-
-const HEAD: &str = r#""""@generated from bindings-core/src/api by `make generate`: places where reading a stream begins."""
-
-from __future__ import annotations
-
-from datetime import datetime
-from typing import TYPE_CHECKING, Literal, TypeAlias, TypedDict
-
-if TYPE_CHECKING:
-    from typing_extensions import ReadOnly
-"#;
+use crate::template::render;
 
 /// The whole file.
-pub(crate) fn starts(surface: &Surface, root: &Path) -> Result<String, String> {
-    let (mut out, mut words, mut kinds) = (HEAD.to_owned(), Vec::new(), vec!["datetime"]);
+pub(super) fn starts(surface: &Surface) -> String {
+    let (mut out, mut words, mut kinds) = (render!("python/starts.py#head"), Vec::new(), vec!["datetime"]);
     for (name, place) in &surface.starts.variants {
         let word = snake(name);
         let Some(field) = place.fields.0.first() else {
@@ -33,15 +20,14 @@ pub(crate) fn starts(surface: &Surface, root: &Path) -> Result<String, String> {
         };
         let unit = "seconds since 1970, or a `datetime` with a time zone";
         let docs = docstring(&place.docs.replace("milliseconds since 1970", unit), &[], None, "    ");
-        let _ = writeln!(out, "\n\nclass {name}(TypedDict):\n    {docs}\n\n    {word}: ReadOnly[{kind}]");
+        out += &render!("python/starts.py#place", name, docs, word, kind);
         kinds.push(name);
     }
-    let _ = writeln!(
-        out,
-        "\n\n#: {} A `datetime` is one with a time zone.\nStart: TypeAlias = Literal[{}] | {}",
-        surface.starts.docs,
-        words.join(", "),
-        kinds.join(" | ")
+    out += &render!(
+        "python/starts.py#union",
+        docs = surface.starts.docs,
+        words = words.join(", "),
+        kinds = kinds.join(" | ")
     );
-    formatted(&out, "starts.py", root)
+    out
 }

@@ -8,28 +8,13 @@ use quote::ToTokens;
 use syn::parse::{Parse, ParseStream};
 use syn::{FnArg, Ident, ImplItem, Item, LitStr, Token};
 
-use super::native::{BASES, MATCHED, native};
+use super::native::{events, native};
 use super::{docstring, field_of, formatted, inside};
 use crate::read::docs;
 use crate::surface::{Member, Object, Surface, Union};
+use crate::template::render;
 
 const SOURCE: &str = "bindings-python/src";
-
-const HEAD: &str = r#""""@generated from the source of the native half by `make generate`. What `ponos` itself does not export is for it alone."""
-
-from asyncio import Future
-from types import GenericAlias
-from typing import Any, ClassVar, Generic, Literal, TypeAlias, TypeVar, final, overload
-
-from typing_extensions import Self, disjoint_base  # noqa: UP035 (as for 3.10)
-
-from .calls import DeliveryCalls
-from .record import Data
-from .records import Deleted, Gap
-
-_V = TypeVar("_V")
-_T = TypeVar("_T")
-"#;
 
 /// What else a class has, which is written in Python.
 const ALSO: &[(&str, &str)] =
@@ -40,11 +25,40 @@ const UNSEEN: &[&str] = &["__getnewargs__", "__reduce__", "__traverse__"];
 
 /// The whole file.
 pub(crate) fn stubs(surface: &Surface, root: &Path) -> Result<String, String> {
-    let (mut out, mut names) = (HEAD.to_owned(), Vec::new());
-    for (name, matched) in MATCHED {
-        described(&mut out, surface, name, matched)?;
-        names.push((*name).to_owned());
+    let (mut out, mut names) = (render!("python/stubs.pyi#head"), Vec::new());
+    for object in events(surface) {
+        described(&mut out, surface, object)?;
+        names.push(object.name.clone());
     }
+    let items = source(surface, root)?;
+    for item in &items {
+        names.extend(match item {
+            Item::Struct(item) if events(surface).any(|event| item.ident == event.name) => None,
+            Item::Struct(item) => class(&mut out, item, &items),
+            Item::Fn(item) if has(&item.attrs, "pyfunction") => {
+                function(&mut out, &item.attrs, &item.sig, "");
+                Some(item.sig.ident.to_string())
+            }
+            _ => None,
+        });
+    }
+    names.sort();
+    let _ = writeln!(out, "\n__all__ = {names:?}");
+    formatted(&out, "bindings-python/python/ponos/_ponos.pyi", root)
+}
+
+/// The stub of one class, for a module in which its base is generic already.
+pub(super) fn one(surface: &Surface, root: &Path, name: &str) -> Result<String, String> {
+    let (mut out, items) = (String::new(), source(surface, root)?);
+    let found = items.iter().find_map(|item| match item {
+        Item::Struct(item) if item.ident == name => class(&mut out, item, &items),
+        _ => None,
+    });
+    found.map(|_| out.replace(GENERIC, "")).ok_or_else(|| format!("{SOURCE} has no class {name}"))
+}
+
+/// The items of the native half.
+fn source(surface: &Surface, root: &Path) -> Result<Vec<Item>, String> {
     let read =
         |path: &Path| std::fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()));
     let folder = std::fs::read_dir(root.join(SOURCE)).map_err(|error| format!("{SOURCE}: {error}"))?;
@@ -59,20 +73,7 @@ pub(crate) fn stubs(surface: &Surface, root: &Path) -> Result<String, String> {
         }
         items.extend(syn::parse_file(&text).map_err(|error| format!("{}: {error}", path.display()))?.items);
     }
-    for item in &items {
-        names.extend(match item {
-            Item::Struct(item) if MATCHED.iter().any(|(known, _)| item.ident == known) => None,
-            Item::Struct(item) => class(&mut out, item, &items),
-            Item::Fn(item) if has(&item.attrs, "pyfunction") => {
-                function(&mut out, &item.attrs, &item.sig, "");
-                Some(item.sig.ident.to_string())
-            }
-            _ => None,
-        });
-    }
-    names.sort();
-    let _ = writeln!(out, "\n__all__ = {names:?}");
-    formatted(&out, "_ponos.pyi", root)
+    Ok(items)
 }
 
 /// The head of a class: what it is made of, and whether it may be inherited from.
@@ -92,10 +93,10 @@ fn head(out: &mut String, name: &str, base: Option<&str>, is_base: bool, is_gene
 const GENERIC: &str = "    def __class_getitem__(cls, key: Any) -> GenericAlias: ...\n";
 
 /// What is given many at once.
-fn described(out: &mut String, surface: &Surface, name: &str, matched: &[&str]) -> Result<(), String> {
-    let object = surface.object(name)?;
+fn described(out: &mut String, surface: &Surface, object: &Object) -> Result<(), String> {
+    let (name, matched) = (&object.name, object.marks.list("matched_by"));
     let kinds = surface.unions.get(&format!("Map{name}"));
-    head(out, name, None, BASES.contains(&name), true);
+    head(out, name, None, true, true);
     let docs = docstring(&object.docs, &[], None, "    ");
     let matched: Vec<String> = matched.iter().map(|name| format!("{name:?}")).collect();
     let _ = writeln!(out, "    {docs}\n\n{GENERIC}    __match_args__ = ({})", matched.join(", "));
@@ -108,7 +109,7 @@ fn described(out: &mut String, surface: &Surface, name: &str, matched: &[&str]) 
         let _ =
             writeln!(out, "    {}: {kind}\n    {}", field.name, docstring(&field.docs, &[], None, "    "));
     }
-    out.push_str("    def __copy__(self) -> Self: ...\n    def __new__(cls, packed: bytes, decode: object) -> Self: ...\n");
+    *out += &render!("python/stubs.pyi#copies");
     kinds.map_or(Ok(()), |kinds| narrowed(out, surface, object, kinds))
 }
 
@@ -120,10 +121,7 @@ fn narrowed(out: &mut String, surface: &Surface, object: &Object, kinds: &Union)
     for (variant, of) in &kinds.variants {
         let docs = docstring(&of.docs, &[], None, "    ");
         let kind = of.kind.as_deref().unwrap_or_default();
-        let _ = writeln!(
-            out,
-            "\n@final\nclass _{variant}{name}({name}[_V]):\n    {docs}\n\n    kind: Literal[{kind:?}]"
-        );
+        *out += &render!("python/stubs.pyi#narrowed", variant, name, docs, kind);
         // What may be absent is there, or is not, for the whole kind.
         for field in object.fields.shown().filter(|field| field.kind.starts_with("Option<")) {
             let sure = inside(&field.kind, "Option").unwrap_or_default().to_owned();
@@ -137,11 +135,7 @@ fn narrowed(out: &mut String, surface: &Surface, object: &Object, kinds: &Union)
         }
         all.push(format!("_{variant}{name}[_V]"));
     }
-    let _ = writeln!(
-        out,
-        "\n_Map{name}: TypeAlias = (  # noqa: PYI047 (`feeds` uses it)\n    {}\n)",
-        all.join(" | ")
-    );
+    *out += &render!("python/stubs.pyi#union", name, all = all.join(" | "));
     Ok(())
 }
 

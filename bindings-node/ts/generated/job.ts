@@ -1,0 +1,280 @@
+// @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
+
+import { addThrough } from "../enqueuing.js";
+import { Held, NATIVE, PARTS, VALUES } from "../held.js";
+import type { Content } from "../packed.js";
+import { type CallOptions, call, read } from "../queue.js";
+import type { Step } from "../step.js";
+import type * as Options from "./options.js";
+import type { CancelLevel } from "./words.js";
+
+/**
+ * A task that a handler runs. Its writes are refused if another worker has the task by then.
+ *
+ * If the task is not done when the handler returns, call `giveUp`, `postpone` or `leaveOpen` before.
+ */
+export class Job<T> extends Held<T> {
+  /** Returns the id of its task. */
+  get id(): string {
+    return read(this[NATIVE], "job.id");
+  }
+
+  /** Returns its kind. */
+  get kind(): string {
+    return read(this[NATIVE], "job.kind");
+  }
+
+  /** Returns its kind, under the name that an `Invocation` of a command has for it. */
+  get name(): string {
+    return read(this[NATIVE], "job.name");
+  }
+
+  /** Returns its payload. */
+  get payload(): T {
+    return this[VALUES].decode(read<Content>(this[NATIVE], "job.payload"));
+  }
+
+  /** Returns the version of its payload. */
+  get version(): number {
+    return read(this[NATIVE], "job.version");
+  }
+
+  /** Returns whether this run or an earlier one has stored a result under this name, by `remember`. */
+  remembers(name: string): boolean {
+    return read(this[NATIVE], "job.remembers", [name]);
+  }
+
+  /**
+   * Returns the result that `remember` has stored under this name.
+   *
+   * *Errors*: `not_found` if there is none.
+   */
+  recall(name: string): T {
+    return this[VALUES].decode(read<Content>(this[NATIVE], "job.recall", [name]));
+  }
+
+  /** Returns its key; empty if it has none. */
+  get key(): string {
+    return read(this[NATIVE], "job.key");
+  }
+
+  /** Returns its tenant; empty if it has none. */
+  get tenant(): string {
+    return read(this[NATIVE], "job.tenant");
+  }
+
+  /** Returns the number of this attempt, from 1: one more than the number of failures. */
+  get attempt(): number {
+    return read(this[NATIVE], "job.attempt");
+  }
+
+  /** Returns how many tasks of the batch succeeded, if this task was added to run after them. */
+  get batchSucceeded(): bigint {
+    return read(this[NATIVE], "job.batch_succeeded");
+  }
+
+  /** Returns how many tasks of the batch failed or were cancelled, if this task was added to run after them. */
+  get batchFailed(): bigint {
+    return read(this[NATIVE], "job.batch_failed");
+  }
+
+  /**
+   * Returns a fencing token: a number that is higher for each later run in the pool. Send it with writes to
+   * other systems. If they keep the highest one for each task or key, they can refuse writes of a worker that
+   * has lost the task.
+   */
+  get fence(): bigint {
+    return read(this[NATIVE], "job.fence");
+  }
+
+  /** Returns the headers that its task was added with, sorted by name. */
+  get headers(): [name: string, value: Uint8Array][] {
+    return read(this[NATIVE], "job.headers");
+  }
+
+  /** Returns the header of this name as text; empty if there is none. */
+  header(name: string): string {
+    return read(this[NATIVE], "job.header", [name]);
+  }
+
+  /** Returns the time until its `timeLimitMs` ends, if it has one. */
+  get timeLeftMs(): number | undefined {
+    const found = read<bigint | undefined>(this[NATIVE], "job.time_left");
+    return found === undefined ? undefined : Number(found) / 1e3;
+  }
+
+  /**
+   * Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"), the
+   * task was cancelled or its grace is over ("cancelled"), its time limit has ended ("deadline"), or the
+   * worker has lost it ("fenced").
+   *
+   * It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an
+   * effect that must not be repeated.
+   */
+  get stopReason(): CancelLevel | undefined {
+    return read(this[NATIVE], "job.stop_reason");
+  }
+
+  /**
+   * Returns the results of the tasks that it came `after`, or of its batch, in their order. There is nothing
+   * in the place of a task that has failed, was cancelled or has returned nothing.
+   *
+   * *Errors*: `fenced` if another worker has the task by now: stop; `closed`, `timeout`, `unavailable`.
+   * *Cost*: one round trip.
+   */
+  async results(options?: CallOptions): Promise<(T | undefined)[]> {
+    return (await call<(Content | undefined)[]>(this[NATIVE], "job.results", [], options)).map(
+      (each) => each && this[VALUES].decode(each),
+    );
+  }
+
+  /**
+   * Reports the progress of the task; `info` and `watchProgress` of the task show it.
+   *
+   * *Errors*: `fenced` if another worker has the task by now: stop; `invalid` above `max_value`; `closed`,
+   * `timeout`, `unavailable`.
+   * *Cost*: one round trip, which concurrent calls share.
+   */
+  async progress(text: string, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "job.progress", [text], options);
+  }
+
+  /**
+   * Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has
+   * the same tenant, if the options name none.
+   *
+   * *Errors*: `fenced` if another worker has the task by now: stop; those of the pool's `enqueue`.
+   * *Consistency*: when this returns, the child is stored. If this task is retried, it adds its children
+   * again: give each a `taskId` to get it once.
+   * *Cost*: one round trip.
+   */
+  enqueue(kind: string, payload: T, options?: Options.TaskOptions): Promise<string> {
+    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
+      return await call(this[NATIVE], "job.enqueue", [kind, this[VALUES].encode(payload)], options);
+    });
+  }
+
+  /**
+   * Stores the result of a finished part of the task, so that a retry can skip that part: see `remembers` and
+   * `recall`. `once` does all three.
+   *
+   * *Errors*: as `progress`.
+   * *Consistency*: it is kept until the task is done. If the worker dies before this returns, the part may run
+   * again.
+   * *Cost*: one round trip, which concurrent calls share.
+   */
+  async remember(name: string, result: T, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "job.remember", [name, this[VALUES].encode(result)], options);
+  }
+
+  /**
+   * Waits for the next message to a resident, and returns whether there is one. If not, the resident ends
+   * here, and its handler returns.
+   *
+   * Messages come in order. Several that wait are handed out one after the other, and count together: the
+   * answers and the kept state are stored with them, in one atomic step, when the handler asks for more. If
+   * the handler fails before that, its next run gets them again.
+   *
+   * *Errors*: `invalid` for a task that was not started by `dispatch`; `fenced` if another worker has the
+   * resident by now: that one gets the messages.
+   * *Cost*: one round trip, which concurrent calls share.
+   */
+  async receive(options?: CallOptions): Promise<boolean> {
+    return await call(this[NATIVE], "job.receive", [], options);
+  }
+
+  /**
+   * Ends the task with this result, together with a step on maps and streams: all is stored, or nothing. What
+   * the handler returns after that changes nothing.
+   *
+   * So the effects of a task are exact, however often it runs. The pool and all maps and streams of the step
+   * have to be in one scope.
+   *
+   * *Errors*: `fenced` if another worker has the task by now; `conflict` if a condition of the step does not
+   * hold; `invalid` if a part of the step is not in the scope of the pool; the errors of its parts. Then
+   * nothing was stored, and the task continues.
+   * *Cost*: one round trip.
+   *
+   * @example
+   * await job.doneWith("sold", new Step().map(stock.txn().incr("pens", -1)));
+   */
+  async doneWith(result: T, step: Step, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "job.done_with", [this[VALUES].encode(result), step[PARTS]], options);
+  }
+
+  /**
+   * Ends the messages that the resident has received so far, together with a step on maps and streams: the
+   * kept state, the answers and the step are stored, or nothing.
+   *
+   * *Errors*: as `doneWith`. After an error, `receive` returns the messages again.
+   */
+  async ackWith(step: Step, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "job.ack_with", [step[PARTS]], options);
+  }
+
+  /** Returns the payload of the last message to the resident. */
+  get message(): T {
+    return this[VALUES].decode(read<Content>(this[NATIVE], "job.message"));
+  }
+
+  /** Returns whether the last message is a request, which the resident has to `answer`. */
+  get asks(): boolean {
+    return read(this[NATIVE], "job.asks");
+  }
+
+  /**
+   * Answers the last message, if it was a request. The caller gets the answer when the handler receives the
+   * next message.
+   */
+  answer(payload: T): void {
+    read(this[NATIVE], "job.answer", [this[VALUES].encode(payload)]);
+  }
+
+  /** Keeps the state of the resident, together with the last message. Its next run gets it, on whatever worker. */
+  keep(state: T): void {
+    read(this[NATIVE], "job.keep", [this[VALUES].encode(state)]);
+  }
+
+  /** Returns the state that the resident has kept last, also in an earlier run; nothing if there is none. */
+  get kept(): T | undefined {
+    const found = read<Content | undefined>(this[NATIVE], "job.kept");
+    return found === undefined ? undefined : this[VALUES].decode(found);
+  }
+
+  /** Gives the task up for this reason when the handler returns or fails: it is not retried. */
+  giveUp(reason: string): void {
+    read(this[NATIVE], "job.give_up", [reason]);
+  }
+
+  /** Runs the task again after this time, when the handler has returned. This does not count as a retry. */
+  postpone(pauseMs: number): void {
+    read(this[NATIVE], "job.postpone", [pauseMs]);
+  }
+
+  /**
+   * Leaves the task open when the handler returns, and returns a token. Any program can then end the task with
+   * this token, by `complete` or `fail` of the pool. If that does not happen within this time, the task is
+   * retried.
+   */
+  leaveOpen(withinMs: number): string {
+    return read(this[NATIVE], "job.leave_open", [withinMs]);
+  }
+
+  /** Yields the messages to a resident, until it has to end here: see `receive`. */
+  async *[Symbol.asyncIterator](): AsyncGenerator<T, void, undefined> {
+    while (await this.receive()) yield this.message;
+  }
+
+  /**
+   * Calls a function and stores its result under a name. A retry of the task gets the stored result, and does
+   * not call it again.
+   *
+   * *Errors*: those of the function, and of `remember`.
+   * *Consistency*: if the worker dies before the result is stored, the function is called again.
+   * *Cost*: as `remember`; none in a retry.
+   */
+  async once<R extends T>(name: string, run: () => R | Promise<R>): Promise<R> {
+    if (!this.remembers(name)) await this.remember(name, await run());
+    return this.recall(name) as R;
+  }
+}

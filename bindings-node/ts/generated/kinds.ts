@@ -1,0 +1,49 @@
+// @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
+
+import type { HandlerContext, TaskHandler } from "../handling.js";
+import type { Job } from "./job.js";
+import type * as Options from "./options.js";
+import type { Pool } from "./pool.js";
+import type { Task } from "./task.js";
+
+/** A task whose result has a type of its own. */
+export type TypedTask<P, R> = Omit<Task<P>, "result"> & {
+  result(options?: Options.ResultOptions): Promise<R>;
+};
+
+/**
+ * A kind of task with the types of its payload and its result. Define it once, and use it where tasks are
+ * added and where they run. The types are for the compiler: values go through the codec of the pool.
+ *
+ * @example
+ * const send = new TaskKind<{ to: string }, number>("send");
+ * const mails = await client.pool("mails", { codec: json() });
+ * await using worker = await mails.work({ ...send.handler((mail) => mail.to.length) });
+ * const length: number = await (await send.enqueue(mails, { to: "ann" })).result();
+ */
+export class TaskKind<P, R = void> {
+  /** Takes the name that other programs and languages use for the kind. */
+  constructor(readonly name: string) {}
+
+  /** Makes a handler for this kind, to be spread into those of `pool.work`. */
+  handler(
+    run: (payload: P, job: Job<unknown>, context: HandlerContext) => R | Promise<R>,
+  ): Record<string, TaskHandler<unknown>> {
+    return { [this.name]: (job, context) => run(job.payload as P, job, context) };
+  }
+
+  /** Does `pool.enqueue` for this kind. */
+  enqueue(pool: Pool<unknown>, payload: P, options?: Options.TaskOptions): Promise<TypedTask<P, R>> {
+    return pool.enqueue(this.name, payload, options) as Promise<TypedTask<P, R>>;
+  }
+
+  /** Does `pool.dispatch` for this kind. */
+  dispatch(
+    pool: Pool<unknown>,
+    key: string,
+    payload: P,
+    options?: Options.DispatchOptions,
+  ): Promise<TypedTask<P, R>> {
+    return pool.dispatch(this.name, key, payload, options) as Promise<TypedTask<P, R>>;
+  }
+}

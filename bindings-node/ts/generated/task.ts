@@ -1,0 +1,139 @@
+// @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
+
+import { Held, NATIVE, VALUES } from "../held.js";
+import type { Content } from "../packed.js";
+import { type CallOptions, call, read } from "../queue.js";
+import type * as Options from "./options.js";
+import * as records from "./records.js";
+
+/**
+ * A task of a pool.
+ *
+ * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
+ * *Cost*: one round trip.
+ *
+ * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
+ */
+export class Task<T> extends Held<T> {
+  /** Returns its id, the same in all programs. */
+  get id(): string {
+    return read(this[NATIVE], "task.id");
+  }
+
+  /**
+   * Returns its state.
+   * *Cost*: one round trip; up to four if it waits, has failed or has reported progress.
+   */
+  async info(options?: CallOptions): Promise<records.TaskInfo> {
+    return records.taskInfo(await call(this[NATIVE], "task.info", [], options));
+  }
+
+  /**
+   * Waits until its handler has reported a progress other than the one that was seen, and returns it; empty
+   * text if the task has ended without one.
+   * *Consistency*: the latest report; earlier ones may be skipped.
+   * *Cost*: as `result`, and a round trip for each report.
+   */
+  async nextProgress(seen: string, options?: CallOptions): Promise<string> {
+    return await call(this[NATIVE], "task.next_progress", [seen], options);
+  }
+
+  /**
+   * Returns its payload, for example to export or correct a task that was given up.
+   *
+   * *Errors*: `not_found` if it is done: then only its result is kept.
+   */
+  async payload(options?: CallOptions): Promise<T> {
+    return this[VALUES].decode(await call<Content>(this[NATIVE], "task.payload", [], options));
+  }
+
+  /**
+   * Waits until it has ended, and returns what its handler returned.
+   *
+   * *Errors*: `conflict` if it was given up or cancelled, with the reason; `timeout` if the time to wait is
+   * over: the task goes on.
+   * *Cost*: a round trip, another when it has ended, and some while it runs, in case a message was lost: about
+   * 60 in the first hour.
+   */
+  async result(options?: Options.ResultOptions): Promise<T | undefined> {
+    const found = await call<Content | undefined>(this[NATIVE], "task.result", [], options);
+    return found === undefined ? undefined : this[VALUES].decode(found);
+  }
+
+  /** Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried. */
+  async cancel(options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "task.cancel", [], options);
+  }
+
+  /**
+   * Starts it again after it was given up or parked, with all its retries.
+   *
+   * *Errors*: `conflict` if it was not given up.
+   */
+  async resume(options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "task.resume", [], options);
+  }
+
+  /** Starts it again as `resume` does, with another payload. */
+  async resumeWith(payload: T, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "task.resume_with", [this[VALUES].encode(payload)], options);
+  }
+
+  /**
+   * Says why the task has not ended, and what would end the wait. If there are several causes, it names the
+   * first to remove.
+   *
+   * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
+   * *Cost*: about ten round trips.
+   */
+  async why(options?: CallOptions): Promise<records.Why> {
+    return records.why(await call(this[NATIVE], "task.why", [], options));
+  }
+
+  /**
+   * Returns the headers that it was added with, such as the context of its trace.
+   *
+   * *Errors*: `not_found` if it is done, or has ended long ago; `closed`, `timeout`, `unavailable`.
+   * *Cost*: one round trip.
+   */
+  async headers(options?: CallOptions): Promise<[name: string, value: Uint8Array][]> {
+    return await call(this[NATIVE], "task.headers", [], options);
+  }
+
+  /**
+   * Returns its attempts, oldest first: the last 20 that have failed, and the one that runs or has succeeded.
+   *
+   * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
+   * *Cost*: two round trips.
+   */
+  async attempts(options?: CallOptions): Promise<records.Attempt[]> {
+    return (await call<records.AttemptFields[]>(this[NATIVE], "task.attempts", [], options)).map(
+      records.attempt,
+    );
+  }
+
+  /**
+   * Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.
+   *
+   * *Errors*: `conflict` if it is neither delayed nor retrying.
+   */
+  async runNow(options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "task.run_now", [], options);
+  }
+
+  /**
+   * Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks
+   * that wait for it.
+   *
+   * *Errors*: `conflict` if it runs.
+   */
+  async delete(options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "task.delete", [], options);
+  }
+
+  /** Yields the progress that its handler reports, until the task has ended: see `nextProgress`. */
+  async *watchProgress(options?: CallOptions): AsyncGenerator<string, void, undefined> {
+    for (let seen = await this.nextProgress("", options); seen; seen = await this.nextProgress(seen, options))
+      yield seen;
+  }
+}

@@ -1,0 +1,84 @@
+"""@generated from the kinds of errors of the core by `make generate`: one class for each, by what a caller should do about it."""
+
+from __future__ import annotations
+
+import builtins
+
+from ..error import PonosError
+
+
+class InvalidError(PonosError, ValueError):
+    """The call itself is wrong: a bad name, size, option or URL, or a value of another type. Correct the call."""
+
+    kind = "invalid"
+
+
+class NotFoundError(PonosError):
+    """What was asked for does not exist."""
+
+    kind = "not_found"
+
+
+class ConflictError(PonosError):
+    """A condition of the write did not hold; nothing has changed. Read again and decide again."""
+
+    kind = "conflict"
+
+
+class ClosedError(PonosError):
+    """The client, the map or the stream is closed. Open it again."""
+
+    kind = "closed"
+
+
+class TimeoutError(PonosError, builtins.TimeoutError):
+    """The call took too long. If `maybe_applied` is true, read before you repeat a write that is not idempotent."""
+
+    kind = "timeout"
+
+
+class UnavailableError(PonosError, ConnectionError):
+    """The engine cannot be reached, or the connection was lost during the call. Local reads still work; try again
+    later. If `maybe_applied` is true, read before you repeat a write that is not idempotent.
+    """
+
+    kind = "unavailable"
+
+
+class QuorumError(PonosError):
+    """Not enough peers of a ring have answered in time. Try again, or ask for fewer; if `maybe_applied` is true,
+    read before you repeat a write that is not idempotent.
+    """
+
+    kind = "quorum"
+
+
+class LimitedError(PonosError):
+    """A limit was reached. Wait, or ask for less."""
+
+    kind = "limited"
+
+
+class FencedError(PonosError):
+    """Another consumer or worker owns the event or the task now. Stop working on it."""
+
+    kind = "fenced"
+
+
+class InternalError(PonosError):
+    """A bug in Ponos or in the engine. Please report it."""
+
+    kind = "internal"
+
+
+__all__ = [
+    "ClosedError",
+    "ConflictError",
+    "FencedError",
+    "InternalError",
+    "InvalidError",
+    "LimitedError",
+    "NotFoundError",
+    "QuorumError",
+    "UnavailableError",
+]

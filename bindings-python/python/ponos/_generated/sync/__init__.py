@@ -1,0 +1,1 @@
+"""@generated from bindings-core/src/api by `make generate`: import these names from `ponos.sync`."""

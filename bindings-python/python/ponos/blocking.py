@@ -1,0 +1,40 @@
+"""Where programs without an event loop meet the core: they wait for the answer, and handlers run in threads."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from threading import Thread
+from typing import Any, TypeVar
+
+from .handling import Handlers
+from .runtime import answer
+
+__all__ = ["Handled", "answer", "do", "is_due"]
+
+V = TypeVar("V")
+
+
+def do(wait: Callable[..., Any], *args: object) -> Any:
+    """Asks the core, and waits for the answer; Ctrl-C ends the call."""
+    return wait(*args)
+
+
+def is_due() -> bool:
+    """Whether others are to have their turn: threads have theirs anyway."""
+    return False
+
+
+class Handled(Handlers[V]):
+    """Has handlers called, by an event loop in a thread of its own."""
+
+    def __init__(self, *what: Any) -> None:
+        super().__init__(*what)
+        # Not one that the interpreter waits for at its end: its atexit ends the core first.
+        self._thread = Thread(target=asyncio.run, args=(self._run(),), name="ponos-serve", daemon=True)
+        self._thread.start()
+
+    def _until(self, op: str) -> None:
+        """Asks the core, and waits until no handler is called any more."""
+        do(self._ask, op)
+        self._thread.join()
