@@ -1,6 +1,7 @@
 """Other tasks, time-outs and Ctrl-C have their turn while a program awaits what is ready at once."""
 
 import asyncio
+import gc
 import signal
 import subprocess
 import sys
@@ -11,6 +12,16 @@ import pytest
 
 #: Seconds of work, of this thread alone: the loop may be kept from its turn for a fraction of it.
 WORK, SILENCE = 0.3, 0.05
+
+EVENTS = 5_000
+
+
+@pytest.fixture(autouse=True)
+def old_objects_frozen():
+    """A full collection of the objects of all earlier tests would take as long as SILENCE."""
+    gc.freeze()
+    yield
+    gc.unfreeze()
 
 
 def always():
@@ -58,14 +69,14 @@ async def publish(m, s):
         await s.info()
 
 
-async def again(feed):
+async def again(feed, count=EVENTS):
     """Goes through what is at hand, with other readers when these are at the end."""
     for _ in always():
         seen = 0
         async with feed() as items:
             async for _ in items:
                 seen += 1
-                if seen == EVENTS:
+                if seen == count:
                     break
 
 
@@ -74,7 +85,8 @@ async def read(m, s):
 
 
 async def merge(m, s):
-    await again(lambda: ponos.merge([s, s], from_="first", max_wait=0))
+    """One call sorts the whole backlog, and no turn can come within a call: so this backlog is short."""
+    await again(lambda: ponos.merge([s, s], from_={"last": 500}, max_wait=0), 1_000)
 
 
 async def watch(m, s):
@@ -100,7 +112,6 @@ async def acknowledge(m, s):
         await s.delete_group("g")
 
 
-EVENTS = 5_000
 STORIES = [write, write_in_many_tasks, read_at_the_engine, commit, publish]
 STORIES += [read, merge, watch, work_through_batches, acknowledge]
 
@@ -115,8 +126,8 @@ def test_all_else_has_its_turn(run, request, engine, story):
             m, s = await client.map("m", watch_queue=2 * EVENTS), await client.stream("s")
             for number in range(EVENTS // 1_000):
                 await s.publish_batch([ponos.Message("t", b"x")] * 1_000)
-                for key in range(1_000):
-                    await m.set(f"{number}-{key}", b"v")
+                if story is watch:
+                    await asyncio.gather(*(m.set(f"{number}-{key}", b"v") for key in range(1_000)))
             gaps = []
             listener = asyncio.create_task(listen(gaps))
             end = time.thread_time() + WORK
