@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what building and testing need beyond the four toolchains: redis-server, etcd, Prometheus, Chromium and openssl (by apt), the tools of
+# Installs what building and testing need beyond the four toolchains: a JDK, Maven, redis-server, etcd, Prometheus, Chromium and openssl (by apt), the tools of
 # tools/requirements.txt in .venv, the packages of bindings-node, tests/browser and tests/sidecar. Nothing else leaves this tree.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -88,6 +88,10 @@ node_packages() {
 }
 
 toolchains
+# Packages need no servers, which only apt can install.
+if [ "${1:-}" = packaging ]; then python_tools; node_packages bindings-node; exit; fi
+server javac default-jdk-headless
+server mvn maven
 server "${PONOS_REDIS_SERVER:-redis-server}" redis-server
 server redis-benchmark redis-tools
 server etcd etcd-server

@@ -30,6 +30,7 @@ pub fn all(root: &Path, work: Work, plan: &Plan) -> Vec<Peer> {
     let beside = match work {
         Work::Maps | Work::Calls => vec![pulse(&root, work), raw_redis(&root, work)],
         Work::Servers => vec![pulse(&root, work)],
+        Work::Jvm => vec![kotlin(&root)],
         Work::Operator => return Vec::new(),
         Work::Streams => vec![pulse(&root, work), raw_redis(&root, work), nats(&root)],
         Work::Pools => vec![pulse(&root, work), asynq(&root), bullmq(&root), arq(&root)],
@@ -93,6 +94,17 @@ fn apps(root: &Path, plan: &Plan) -> Vec<Peer> {
         ("pubsub", broker("Redis", "redis")),
     ];
     peers.into_iter().filter(|(app, _)| plan.has(app)).map(|(_, peer)| peer).collect()
+}
+
+fn kotlin(root: &Path) -> Peer {
+    let folder = root.join("target/installed/kotlin/bench");
+    let peer = Peer::new(
+        "ponos kotlin",
+        Path::new("java"),
+        &folder,
+        &["@options", "bench.CallsKt", "redis://127.0.0.1:{port}"],
+    );
+    Peer { needs: (folder, "make package"), ..peer }
 }
 
 fn olric(root: &Path) -> Peer {

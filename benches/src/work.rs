@@ -17,6 +17,8 @@ pub enum Work {
     Apps,
     /// What one caller of a package waits for, what calls of the user's code cost, and large payloads.
     Calls,
+    /// Calls through the Kotlin package.
+    Jvm,
     /// Sentinel, Cluster and confirmed writes beside a single server; one caller and many copies through Go.
     Servers,
     /// The dashboard on a large pool, and the cost of metrics.
@@ -25,7 +27,7 @@ pub enum Work {
 
 impl Work {
     /// All of them, in their order.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::Maps,
         Self::Streams,
         Self::Pools,
@@ -33,6 +35,7 @@ impl Work {
         Self::Rings,
         Self::Apps,
         Self::Calls,
+        Self::Jvm,
         Self::Servers,
         Self::Operator,
     ];
@@ -48,6 +51,7 @@ impl Work {
             Self::Rings => "ring",
             Self::Apps => "apps",
             Self::Calls => "calls",
+            Self::Jvm => "jvm",
             Self::Servers => "servers",
             Self::Operator => "operator",
         }
@@ -64,6 +68,7 @@ impl Work {
             Self::Rings => "rings",
             Self::Apps => "apps",
             Self::Calls => "calls",
+            Self::Jvm => "jvm",
             Self::Servers => "servers",
             Self::Operator => "operator",
         }
@@ -80,6 +85,7 @@ impl Work {
             Self::Rings => "bench rings",
             Self::Apps => "bench apps",
             Self::Calls => "bench calls",
+            Self::Jvm => "bench jvm",
             Self::Servers => "bench servers",
             Self::Operator => "bench operator",
         }
@@ -114,7 +120,7 @@ impl Plan {
         self.apps.is_empty() || self.apps.iter().any(|named| named == app)
     }
 
-    /// Reads `maps`, `streams`, `pools`, `queues`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
+    /// Reads `maps`, `streams`, `pools`, `queues`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
     /// number of rounds (default 5), in any order.
     ///
     /// # Errors
@@ -131,7 +137,7 @@ impl Plan {
                 (None, Ok(rounds @ 1..)) => plan.rounds = rounds,
                 _ => {
                     return Err(format!(
-                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `servers`, `operator`, `tables`, a language or a number of rounds"
+                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator`, `tables`, a language or a number of rounds"
                     ));
                 }
             }

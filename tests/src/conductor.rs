@@ -55,6 +55,9 @@ impl Stage {
     /// # Errors
     /// The first step that is not as expected, and how.
     pub async fn play(&mut self, scenario: &Scenario) -> Result<(), String> {
+        for driver in self.drivers.values_mut() {
+            driver.reset().await?;
+        }
         let login = |login: &str| self.url.replace("://", &format!("://{login}@"));
         let file = TemporaryFile::new();
         let urls = [

@@ -2,6 +2,7 @@
 
 mod apps;
 mod calls;
+mod jvm;
 mod map;
 mod operator;
 mod pool;
@@ -44,6 +45,7 @@ pub(crate) fn of(work: Work) -> &'static [Bar] {
         Work::Rings => ring::BARS,
         Work::Apps => apps::BARS,
         Work::Calls => calls::BARS,
+        Work::Jvm => jvm::BARS,
         Work::Servers => servers::BARS,
         Work::Operator => operator::BARS,
     }

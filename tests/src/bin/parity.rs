@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::{Command, ExitCode};
 
-use ponos_tests::driver::Language;
+use ponos_tests::driver::{Language, compile_kotlin};
 use ponos_tests::parity::{self, Table};
 use ponos_tests::report::Report;
 
@@ -20,7 +20,7 @@ fn main() -> ExitCode {
         if !wanted.is_empty() && !wanted.iter().any(|name| name == language.name()) {
             continue;
         }
-        let compared = names(language, &root).and_then(|names| {
+        let compared = names(language, &root, &table).and_then(|names| {
             println!("{}: {} public names", language.name(), names.len());
             let found = parity::differences(language.name(), &table, &names);
             if found.is_empty() { Ok(()) } else { Err(found.join("\n")) }
@@ -90,7 +90,7 @@ const RUST_FILES: &[&str] = &[
 ];
 
 /// The public names of a language's package.
-fn names(language: Language, root: &Path) -> Result<BTreeSet<String>, String> {
+fn names(language: Language, root: &Path, table: &Table) -> Result<BTreeSet<String>, String> {
     let installed = root.join("target/installed");
     let lines = |text: String| text.lines().map(str::to_owned).collect();
     match language {
@@ -110,6 +110,12 @@ fn names(language: Language, root: &Path) -> Result<BTreeSet<String>, String> {
             let copy = installed.join("node/names.mjs");
             std::fs::copy(root.join("tests/parity/names.mjs"), &copy).map_err(|error| error.to_string())?;
             said(Command::new("node").arg(copy)).map(lines)
+        }
+        // Its classes are generated whole, so only the names of the table can be wrong.
+        Language::Kotlin => {
+            let options = compile_kotlin(root, "driver", Path::new("tests/drivers/kotlin"))?;
+            let names = said(Command::new("java").args([&options, "driver.AnswersKt"])).map(lines)?;
+            Ok(&names & &table.names.values().filter_map(|row| row.get("kotlin").cloned()).collect())
         }
         Language::Go => {
             let mut doc = Command::new("go");

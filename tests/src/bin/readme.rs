@@ -7,6 +7,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
+use ponos_tests::driver::compile_kotlin;
 use ponos_tests::report::Report;
 
 /// Their blocks are files for frameworks, which `tools/runtimes.sh` and `tests/rings` run.
@@ -14,7 +15,7 @@ const FRAMEWORKS: [&str; 2] = ["docs/frameworks.md", "docs/limiter-recipes.md"];
 /// Its programs are the README's in the other languages, and print the same.
 const LANGUAGES: &str = "docs/languages.md";
 /// The kinds of blocks that are no programs. Any other kind is run, so a misspelt one fails.
-const NOT_PROGRAMS: [&str; 8] = ["", "text", "sh", "toml", "yaml", "json", "diff", "lua"];
+const NOT_PROGRAMS: [&str; 9] = ["", "xml", "text", "sh", "toml", "yaml", "json", "diff", "lua"];
 
 struct Block {
     /// `page:line`.
@@ -28,7 +29,7 @@ fn main() -> ExitCode {
     let root = std::env::var("PONOS_ROOT").unwrap_or_else(|_| ".".to_owned());
     std::env::set_current_dir(root).expect("PONOS_ROOT is a folder");
     let installed = fs::canonicalize("target/installed").expect("`make package` has run");
-    for language in ["python", "node", "go"] {
+    for language in ["python", "node", "go", "kotlin"] {
         let folder = installed.join(language).join("snippets");
         drop(fs::remove_dir_all(&folder));
         fs::create_dir(folder).expect("the package of each language is installed");
@@ -48,6 +49,12 @@ fn main() -> ExitCode {
         files.iter().filter(|file| file.extension().is_some_and(|each| each == extension)).collect()
     };
     report.add("types of TypeScript", compile_typescript(&installed, &with("mts")));
+    if !with("kt").is_empty() {
+        report.add(
+            "types of Kotlin",
+            compile_kotlin(Path::new("."), "docs", &installed.join("kotlin/snippets")).map(drop),
+        );
+    }
     std::thread::scope(|scope| {
         let mypy = scope.spawn(|| check_python(&installed, &with("py")));
         for (block, file) in all.iter().zip(&files) {
@@ -102,9 +109,16 @@ fn save(installed: &Path, block: &Block) -> PathBuf {
         "js" if !block.place.starts_with(LANGUAGES) => format!("node/snippets/{name}.mjs"),
         "js" | "ts" => format!("node/snippets/{name}.mts"),
         "go" => format!("go/snippets/{name}.go"),
+        "kotlin" => format!("kotlin/snippets/{name}.kt"),
         _ => return PathBuf::new(),
     });
-    fs::write(&file, &block.text).expect("the folder can be written to");
+    // All programs of Kotlin are compiled together, so each gets a package.
+    let head = if block.language == "kotlin" {
+        format!("@file:JvmName(\"Main\") package {name}; ")
+    } else {
+        String::new()
+    };
+    fs::write(&file, head + &block.text).expect("the folder can be written to");
     file
 }
 
@@ -117,6 +131,10 @@ fn run(installed: &Path, block: &Block, file: &Path) -> Result<(), String> {
         "go" => {
             command.env("GOENV", installed.join("go/goenv")).current_dir(installed.join("go"));
             command.args(["go", "run"]).arg(file)
+        }
+        "kotlin" => {
+            let options = format!("@{}", installed.join("kotlin/docs/options").display());
+            command.args(["java", &options]).arg(file.with_extension("Main").file_name().unwrap_or_default())
         }
         "rust" => {
             let here = std::env::current_exe().map_err(|error| error.to_string())?;

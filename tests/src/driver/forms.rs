@@ -51,6 +51,11 @@ impl Forms {
         known.unwrap_or("bytes").to_owned()
     }
 
+    pub(super) fn clear(&self) {
+        self.opened.lock().clear();
+        self.events.lock().clear();
+    }
+
     /// Notes what a step is about to open.
     pub(super) fn opens(&self, name: &str, codec: String, scope: &Value) {
         self.opened.lock().insert(name.to_owned(), Opened { codec, scope: scope.clone() });

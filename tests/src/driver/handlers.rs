@@ -34,6 +34,12 @@ impl Handlers {
         json!({"value": seen})
     }
 
+    pub(super) fn clear(&self) {
+        self.seen.lock().clear();
+        self.held.lock().clear();
+        self.stateful.lock().clear();
+    }
+
     fn hold(&self, worker: &str, job: &str) {
         self.held.lock().entry(worker.to_owned()).or_default().push_back(job.to_owned());
         self.holds.notify_waiters();

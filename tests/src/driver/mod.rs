@@ -1,4 +1,4 @@
-//! Drivers: programs in four languages that do what a request says.
+//! Drivers: programs in each language that do what a request says.
 //!
 //! A step names an operation and gives its arguments by the names of the description, times in milliseconds with `_ms`
 //! behind the name. A value is text, `{"hex"}`, or anything if the codec is JSON. The answer has the fields of a record;
@@ -11,9 +11,10 @@ mod session;
 
 use std::collections::HashMap;
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::process::Child;
 use tokio::task::JoinHandle;
@@ -22,7 +23,7 @@ use forms::Forms;
 use session::{Outcome, PATIENCE, Session};
 
 pub use forms::{from_hex, hex};
-pub use program::Program;
+pub use program::{Program, compile_kotlin};
 
 /// The languages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -35,11 +36,13 @@ pub enum Language {
     Node,
     /// The Go module, through a file-system proxy.
     Go,
+    /// The jar, installed by Maven.
+    Kotlin,
 }
 
 impl Language {
     /// All of them.
-    pub const ALL: [Self; 4] = [Self::Rust, Self::Python, Self::Node, Self::Go];
+    pub const ALL: [Self; 5] = [Self::Rust, Self::Python, Self::Node, Self::Go, Self::Kotlin];
 
     /// Its name in paths and on the command line.
     #[must_use]
@@ -49,7 +52,13 @@ impl Language {
             Self::Python => "python",
             Self::Node => "node",
             Self::Go => "go",
+            Self::Kotlin => "kotlin",
         }
+    }
+
+    /// Whether its driver gets transactions, steps and messages as lists, and the scope as an option, as the core does.
+    const fn takes_lists(self) -> bool {
+        matches!(self, Self::Rust | Self::Kotlin)
     }
 }
 
@@ -89,6 +98,8 @@ pub struct Driver {
     session: Arc<Session>,
     /// Requests of streams that wait while other steps are done.
     asked: HashMap<String, JoinHandle<Result<Outcome, String>>>,
+    /// Where it waits for the next scenario, if it is used again.
+    idle: Weak<Mutex<Vec<Self>>>,
 }
 
 impl Driver {
@@ -97,13 +108,28 @@ impl Driver {
     /// # Errors
     /// Why it does not start.
     pub fn start(program: &Program) -> Result<Self, String> {
+        if let Some(driver) = program.idle.lock().pop() {
+            return Ok(driver);
+        }
         let language = program.language;
         let mut child = program.command().spawn().map_err(|error| format!("{}: {error}", language.name()))?;
         let (Some(requests), Some(answers)) = (child.stdin.take(), child.stdout.take()) else {
             return Err("a driver without pipes".to_owned());
         };
         let session = Session::new(Forms::new(language, program.operations.clone()), requests, answers);
-        Ok(Self { language, child, session, asked: HashMap::new() })
+        Ok(Self { language, child, session, asked: HashMap::new(), idle: Arc::downgrade(&program.idle) })
+    }
+
+    /// Waits until a JVM has started, or has closed the objects of its last scenario. Other drivers are new, and start quickly.
+    ///
+    /// # Errors
+    /// If the driver dies or is silent.
+    pub async fn reset(&mut self) -> Result<(), String> {
+        if self.language == Language::Kotlin {
+            self.asked.drain().for_each(|(_, asked)| asked.abort());
+            self.session.reset().await.map_err(|what| format!("the kotlin driver {what}"))?;
+        }
+        Ok(())
     }
 
     /// Does one step and waits for the answer, or for the error.
@@ -176,11 +202,16 @@ impl Driver {
         self.child.kill().await.map_err(|error| format!("the {} driver: {error}", self.language.name()))
     }
 
-    /// Lets it end by itself, as a program does at the end of its input.
+    /// Lets it end by itself, as a program does at the end of its input. A JVM is kept for the next scenario instead.
     ///
     /// # Errors
     /// If it hangs or fails.
     pub async fn finish(mut self) -> Result<(), String> {
+        if let (Language::Kotlin, Some(idle)) = (self.language, self.idle.upgrade()) {
+            self.reset().await?;
+            idle.lock().push(self);
+            return Ok(());
+        }
         self.session.end().await;
         let name = self.language.name();
         match tokio::time::timeout(PATIENCE, self.child.wait()).await {

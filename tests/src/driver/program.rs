@@ -4,10 +4,11 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::Arc;
 
+use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::process::Command;
 
-use super::Language;
+use super::{Driver, Language};
 
 /// The driver of a language, built against the installed package.
 #[derive(Clone, Debug)]
@@ -18,6 +19,8 @@ pub struct Program {
     command: Vec<PathBuf>,
     /// What operations take and give.
     pub(super) operations: Arc<Value>,
+    /// Drivers that have played a scenario, and can play another.
+    pub(super) idle: Arc<Mutex<Vec<Driver>>>,
 }
 
 impl Program {
@@ -43,16 +46,20 @@ impl Program {
                 vec!["node".into(), folder.join("driver.mjs")]
             }
             Language::Go => vec![go(root, &existing(installed.join("go"))?)?],
+            Language::Kotlin => {
+                let options = compile_kotlin(root, "driver", Path::new("tests/drivers/kotlin"))?;
+                vec!["java".into(), options.into(), "driver.DriverKt".into()]
+            }
         };
         let operations = operations(root)?;
-        Ok(Self { language, command, operations })
+        Ok(Self { language, command, operations, idle: Arc::default() })
     }
 
     /// The same one, started by another command.
     #[must_use]
     pub fn after(&self, words: &[&str]) -> Self {
         let command = words.iter().map(PathBuf::from).chain(self.command.iter().cloned()).collect();
-        Self { command, ..self.clone() }
+        Self { command, idle: Arc::default(), ..self.clone() }
     }
 
     /// The command that starts it, with pipes.
@@ -111,4 +118,20 @@ fn go(root: &Path, installed: &Path) -> Result<PathBuf, String> {
         .status()
         .map_err(|error| format!("go: {error}"))?;
     if built.success() { Ok(program) } else { Err("the go driver does not build".to_owned()) }
+}
+
+/// Compiles a folder of Kotlin against the installed jar, and returns the argument by which `java` finds it.
+///
+/// # Errors
+/// If the jar is not installed, or the folder does not compile.
+pub fn compile_kotlin(root: &Path, name: &str, sources: &Path) -> Result<String, String> {
+    let options = existing(root.join("target/installed/kotlin"))?.join(name).join("options");
+    let status = std::process::Command::new(root.join("tools/kotlin.sh"))
+        .args(["compile", name])
+        .arg(sources)
+        .status();
+    match status.map_err(|error| format!("tools/kotlin.sh: {error}"))?.success() {
+        true => Ok(format!("@{}", options.display())),
+        false => Err(format!("{} does not compile", sources.display())),
+    }
 }

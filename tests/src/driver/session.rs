@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{ChildStdin, ChildStdout};
 use tokio::sync::oneshot;
+use tokio::task::JoinSet;
 
 use super::forms::Forms;
 use super::handlers::Handlers;
@@ -34,6 +35,8 @@ pub(crate) type Outcome = Result<Value, Value>;
 pub(super) struct Session {
     pub(super) forms: Forms,
     pub(super) handlers: Handlers,
+    /// The calls of handlers that are being answered.
+    handling: Mutex<JoinSet<()>>,
     requests: tokio::sync::Mutex<Option<ChildStdin>>,
     number: AtomicU64,
     /// Who waits for the answers, by their numbers; nobody when the driver has ended.
@@ -45,6 +48,7 @@ impl Session {
         let session = Arc::new(Self {
             forms,
             handlers: Handlers::default(),
+            handling: Mutex::default(),
             requests: tokio::sync::Mutex::new(Some(requests)),
             number: AtomicU64::new(0),
             waiting: Mutex::new(Some(HashMap::new())),
@@ -59,7 +63,9 @@ impl Session {
         while let Ok(Some(line)) = lines.next_line().await {
             let said: Value = serde_json::from_str(&line).unwrap_or_else(|_| json!({"error": line}));
             if said["called"].is_string() {
-                tokio::spawn(self.clone().handle(said));
+                let mut handling = self.handling.lock();
+                while handling.try_join_next().is_some() {}
+                handling.spawn(self.clone().handle(said));
                 continue;
             }
             let number = said["id"].as_u64().unwrap_or_default();
@@ -69,6 +75,16 @@ impl Session {
             }
         }
         *self.waiting.lock() = None;
+    }
+
+    /// Lets the driver close all that it has opened, and forgets it.
+    pub(super) async fn reset(&self) -> Result<(), String> {
+        self.request(json!({"do": "reset"})).await?.map_err(|error| error.to_string())?;
+        let mut handling = std::mem::take(&mut *self.handling.lock());
+        handling.shutdown().await;
+        self.handlers.clear();
+        self.forms.clear();
+        Ok(())
     }
 
     /// Ends the input of the driver, and so the driver.

@@ -11,10 +11,11 @@ use crate::surface::{Object, Operation, Surface};
 pub(crate) const OTHERS: &str = "docs/names.toml";
 
 /// The languages, as the page has them.
-const LANGUAGES: [(&str, &str); 4] = [("rust", "Rust"), ("python", "Python"), ("node", "Node"), ("go", "Go")];
+const LANGUAGES: [(&str, &str); 5] =
+    [("rust", "Rust"), ("python", "Python"), ("node", "Node"), ("go", "Go"), ("kotlin", "Kotlin")];
 
 const HEAD: &str = "# Operations\n\n<!-- Generated from bindings-core/src/api by make generate; do not edit. -->\n\n\
-    Every operation, and its name in the four languages. Its errors, consistency and cost are in the documentation of each method.\n";
+    Every operation, and its name in each language. Its errors, consistency and cost are in the documentation of each method.\n";
 
 /// The names of all operations.
 pub(crate) struct Names<'a> {
@@ -47,7 +48,7 @@ impl<'a> Names<'a> {
     }
 
     /// All public operations, each with its object and its names in the order of the languages.
-    fn all(&self) -> impl Iterator<Item = (Option<&Object>, &Operation, [String; 4])> {
+    fn all(&self) -> impl Iterator<Item = (Option<&Object>, &Operation, [String; 5])> {
         let public = self.surface.operations().filter(|(_, operation)| operation.public);
         public
             .map(|(object, it)| (object, it, LANGUAGES.map(|(language, _)| self.name(language, object, it))))
@@ -63,6 +64,11 @@ impl<'a> Names<'a> {
             ("rust", class) => {
                 let options = if operation.calls_with { "_with" } else { "" };
                 (class, "::", format!("{function}{options}"))
+            }
+            ("kotlin", class) => {
+                let class = class
+                    .map_or_else(|| "Ponos".to_owned(), |class| crate::kotlin::class(self.surface, class));
+                return format!("{class}.{}", camel(&operation.function));
             }
             ("node", class) => (class, ".", camel(function)),
             ("go", class) => (class, ".", camel(&format!("_{function}"))),
@@ -86,7 +92,7 @@ impl<'a> Names<'a> {
                 of = Some(title);
                 let _ = writeln!(
                     out,
-                    "\n## {title}\n\n| what it does | Rust | Python | Node | Go |\n|---|---|---|---|---|"
+                    "\n## {title}\n\n| what it does | Rust | Python | Node | Go | Kotlin |\n|---|---|---|---|---|---|"
                 );
             }
             // The page names the method of one event.

@@ -105,7 +105,8 @@ impl Forms {
 
     /// The value of an entry, if that is given whole.
     fn entry(&self, given: &Value, codec: &str) -> Value {
-        let value = self.field(given, "value").filter(|_| self.language == Language::Go);
+        let value =
+            self.field(given, "value").filter(|_| matches!(self.language, Language::Go | Language::Kotlin));
         self.read_value(value.unwrap_or(given), self.field(given, "shape"), codec)
     }
 
@@ -167,6 +168,7 @@ impl Forms {
             Language::Rust | Language::Python => called == name,
             // With the unit of a time behind it.
             Language::Node => snake(called.strip_suffix("Ms").unwrap_or(called)) == name,
+            Language::Kotlin => snake(called) == name,
             Language::Go => called.eq_ignore_ascii_case(&name.replace('_', "")),
         };
         given.as_object()?.iter().find(|(called, _)| is_it(called)).map(|(_, found)| found)

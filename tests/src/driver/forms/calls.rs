@@ -26,30 +26,43 @@ impl Forms {
         let operation = operation.replace("snapshot.", "map.");
         let codec = self.codec(on, args);
         let with = With { on, codec: &codec };
-        if operation == "map.txn" && self.language != Language::Rust {
+        if operation == "map.txn" && !self.language.takes_lists() {
             return self.then(self.txn(args, with), "txn.commit", vec![]);
         }
         let mut given = self.arguments(&operation, args, with);
-        if self.language != Language::Rust {
-            let handler = json!({"handler": name});
-            match &*operation {
-                "stream.serve" => given.insert(1, handler),
-                "pool.work" | "store.register" | "store.define" => {
-                    let kinds = given[0].as_array().into_iter().flatten().filter_map(Value::as_str);
-                    given[0] = kinds.map(|kind| (kind.to_owned(), handler.clone())).collect();
-                }
-                _ => {}
-            }
-        }
+        self.add_handlers(&operation, &mut given, name);
         let first = self.pairs(&["operations", &operation, "arguments"]).first().map(|(_, kind)| *kind);
         // Events and steps have methods; only the core has operations on what has given them.
-        let is_method = first == Some("Ticket") || operation == "step.commit";
+        let is_method =
+            first == Some("Ticket") || operation == "step.commit" && self.language != Language::Kotlin;
         let on = match self.language {
             _ if on.is_empty() && !is_method => Value::Null,
-            Language::Python | Language::Node | Language::Go if is_method => given.remove(0),
+            Language::Python | Language::Node | Language::Go | Language::Kotlin if is_method => {
+                given.remove(0)
+            }
             _ => json!({"object": on}),
         };
         self.invoked(&operation, on, given)
+    }
+
+    /// Gives handlers to an operation that calls them. Kotlin has them after the options.
+    fn add_handlers(&self, operation: &str, given: &mut Vec<Value>, name: &str) {
+        let by_kind = |kinds: &Value, handler: Value| -> Value {
+            let kinds = kinds.as_array().into_iter().flatten().filter_map(Value::as_str);
+            kinds.map(|kind| (kind.to_owned(), handler.clone())).collect()
+        };
+        let has_kinds = ["pool.work", "store.register", "store.define"].contains(&operation);
+        match self.language {
+            Language::Rust => {}
+            Language::Kotlin if operation == "stream.serve" => given[1]["handler"] = name.into(),
+            Language::Kotlin if has_kinds => {
+                let kinds = given.remove(0);
+                given[0]["handlers"] = by_kind(&kinds, name.into());
+            }
+            _ if operation == "stream.serve" => given.insert(1, json!({"handler": name})),
+            _ if has_kinds => given[0] = by_kind(&given[0], json!({"handler": name})),
+            _ => {}
+        }
     }
 
     /// A call with the options among the arguments.
@@ -108,8 +121,8 @@ impl Forms {
         let found = found(name, kind, args).map(|given| self.read(kind, given, with));
         match (name, kind) {
             // What other languages give by themselves.
-            ("codec" | "untold", _) if self.language != Language::Rust => None,
-            ("codec", _) => Some(Some(with.codec.into())),
+            ("untold", _) if self.language != Language::Rust => None,
+            ("codec", _) => self.language.takes_lists().then(|| Some(with.codec.into())),
             ("compare", _) => Some(Some(self.read(kind, args.get("when").unwrap_or(&json!([])), with))),
             (_, "Start") if self.language == Language::Go => {
                 Some(found.map(|start| super::go::options([("from", kind, start)].into_iter())[0].take()))
@@ -120,7 +133,7 @@ impl Forms {
                 Language::Go => Some(json!([""])),
                 // What comes behind it has its place.
                 Language::Node => args.get("start").map(|_| "*".into()),
-                Language::Python => None,
+                Language::Python | Language::Kotlin => None,
             })),
             _ => Some(found),
         }
@@ -129,12 +142,12 @@ impl Forms {
     /// The options that are given, by their names.
     fn options(&self, operation: &str, args: &Value, with: With<'_>) -> Value {
         let mut known = self.pairs(&["operations", operation, "options"]);
-        if self.language != Language::Rust {
+        if !self.language.takes_lists() {
             known.push(("codec", "String"));
         }
         let scope = self.opened.lock().get(with.on).map(|opened| opened.scope.clone()).unwrap_or_default();
         let found = |name, kind| match name {
-            "scope" => Some(&scope).filter(|scope| self.language == Language::Rust && scope.is_string()),
+            "scope" => Some(&scope).filter(|scope| self.language.takes_lists() && scope.is_string()),
             _ => found(name, kind, args),
         };
         let given = known
@@ -201,7 +214,7 @@ impl Forms {
 
     /// An event to be published: what it has by names, in Rust as a call has it.
     fn message(&self, given: &Value, with: With<'_>) -> Value {
-        if self.language == Language::Rust {
+        if self.language.takes_lists() {
             return self.arguments("stream.publish", given, with).into();
         }
         let known = ["arguments", "options"].map(|part| self.pairs(&["operations", "stream.publish", part]));
@@ -248,6 +261,8 @@ impl Forms {
         match self.language {
             Language::Go => STANDARD.encode(bytes).into(),
             Language::Rust => hex(&bytes),
+            Language::Kotlin if codec == "bytes" || from_hex(given).is_some() => hex(&bytes),
+            Language::Kotlin => json!({ codec: given }),
             _ if codec == "bytes" && given.is_string() => hex(&bytes),
             _ => given.clone(),
         }
@@ -269,6 +284,7 @@ impl Forms {
             Language::Python => Named::Python.option(name),
             Language::Node if kind == "bool" => Named::Node.flag(&Named::Node.spelled(name)),
             Language::Node => Named::Node.spelled(name),
+            Language::Kotlin => Named::Kotlin.spelled(name),
             Language::Go => name.replace('_', ""),
         }
     }

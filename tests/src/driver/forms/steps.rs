@@ -1,4 +1,4 @@
-//! Transactions and steps: put together call by call, in Rust given as lists.
+//! Transactions and steps: put together call by call, in Rust and Kotlin given as lists.
 
 use serde_json::{Value, json};
 
@@ -48,7 +48,7 @@ impl Forms {
             let codec = self.codec(&on, &Value::Null);
             let with = With { on: &on, codec: &codec };
             maps.push(match self.language {
-                Language::Rust => {
+                Language::Rust | Language::Kotlin => {
                     let branches = [("Compare[]", "when"), ("Part[]", "then"), ("Part[]", "otherwise")];
                     let branch = |(kind, name)| self.read(kind, part.get(name).unwrap_or(&json!([])), with);
                     [vec![json!({"object": on})], branches.map(branch).to_vec()].concat().into()
@@ -62,7 +62,7 @@ impl Forms {
             streams.push((json!({"object": on}), messages));
         }
         match self.language {
-            Language::Rust => {
+            Language::Rust | Language::Kotlin => {
                 let streams = streams.into_iter().map(|(on, messages)| json!([on, messages]));
                 maps.into_iter().chain(streams).collect()
             }

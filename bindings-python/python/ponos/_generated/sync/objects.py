@@ -3921,7 +3921,7 @@ class Stream(Held[V]):
             parcels = client.stream("parcels", codec=ponos.json)
             sent = threading.Event()
 
-            def send(event: ponos.Delivery[object]) -> None:
+            def send(event: ponos.sync.Delivery[object]) -> None:
                 print("send", event.value)
                 sent.set()
 

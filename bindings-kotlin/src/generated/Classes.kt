@@ -1,0 +1,6337 @@
+// @generated from bindings-core/src/api by `make generate`: the classes and their operations.
+
+package ponos
+
+import java.nio.file.Path
+import java.time.Instant
+import kotlin.coroutines.CoroutineContext
+import kotlin.coroutines.EmptyCoroutineContext
+import kotlin.time.Duration
+import kotlin.time.Duration.Companion.milliseconds
+
+/** Opens clients and rings. */
+public object Ponos {
+    /**
+     * Opens a client of the engine that the URL names. "memory://name" keeps the data in this process; it
+     * lasts until the last client of that name is closed, or dropped with all its maps and streams.
+     * "redis://user:password@host:6379/0" is a Redis server; use "rediss://" for TLS, and
+     * "unix:///run/redis.sock?db=0" for a socket. The address of any node of a Redis Cluster opens the
+     * cluster; "redis+sentinel://host1,host2/name" follows the primary that sentinels name.
+     *
+     * The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in
+     * bytes) and "log_len"; for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert"
+     * and "key"; for memory also "clock=test", see `advance`. User, password and parameters can be given
+     * as options instead. With "confirm=replica" a write returns when a replica has it.
+     *
+     * Errors: [PonosException.Invalid] for a bad URL, an unknown parameter or a refused login;
+     * [PonosException.Unavailable] or [PonosException.Timeout] if the engine does not answer in time.
+     *
+     * Cost: two connections to a primary, however many maps and streams are opened.
+     *
+     * @param user The ACL user.
+     * @param password The password.
+     * @param timeout How long a call may take. Default: 5 s.
+     * @param connectTimeout How long the first connection may take. Default: 5 s.
+     * @param maxValue The largest value in bytes. Default: 1 MiB.
+     * @param logLen How many log entries the engine keeps for each map. A client that was disconnected for
+     * longer has to load the map again. Default: 10,000.
+     * @param prefix The prefix of every key and channel in Redis. Default: "ponos:".
+     * @param tls Whether to encrypt the connection: "redis://" with it is the same as "rediss://".
+     * Default: as the URL says.
+     * @param ca A PEM file with the certificate authorities to trust instead of the public ones, or with
+     * the server's own certificate.
+     * @param cert A PEM file with the certificate of this client; needs `key`.
+     * @param key A PEM file with the private key of the certificate.
+     * @param sentinelPassword The password of the sentinels, if it is not that of the servers.
+     */
+    public suspend fun open(
+        url: String,
+        user: String? = null,
+        password: String? = null,
+        timeout: Duration? = null,
+        connectTimeout: Duration? = null,
+        maxValue: Int? = null,
+        logLen: Long? = null,
+        prefix: String? = null,
+        tls: Boolean? = null,
+        ca: Path? = null,
+        cert: Path? = null,
+        key: Path? = null,
+        sentinelPassword: String? = null,
+    ): Client {
+        val arguments = ponos.ffi.OpenArguments(
+            url = url,
+            user = user,
+            password = password,
+            timeout = timeout?.let { it.lower() },
+            connectTimeout = connectTimeout?.let { it.lower() },
+            maxValue = maxValue?.let { it.toLong() },
+            logLen = logLen,
+            prefix = prefix,
+            tls = tls,
+            ca = ca?.let { it.toString() },
+            cert = cert?.let { it.toString() },
+            key = key?.let { it.toString() },
+            sentinelPassword = sentinelPassword,
+        )
+        return Client(keptUntilClosed(call { ponos.ffi.open(arguments) }))
+    }
+
+    /**
+     * Makes this process a peer of a ring. "ring://127.0.0.1:7400/name" says where the peer listens, and
+     * the name of the ring. Give all peers the same list of `peers`: the ring begins when more than half
+     * of them are there.
+     *
+     * A peer without a list begins a ring alone, unless others contact it within two seconds that know its
+     * ring: so the first peer can be restarted as it was started. At port 0 it does not wait. If two rings
+     * of one name meet, they become one: the ring that began first takes in the peers of the other, with
+     * all that they have. Of a key that both have, the later "set" counts; what an "incr" or a condition
+     * has created in the later ring does not replace what the other one has.
+     *
+     * The list can also have "dns:peers.example:7400" for all addresses of a host name,
+     * "srv:_ring._tcp.peers.example" for the hosts and ports of a service by its SRV records
+     * ("…@10.0.0.1:8600" names a name server that knows them, such as Consul's), and "file:/etc/peers" for
+     * a file with an address in each line; they are looked up every two seconds. Then "min_members" in the
+     * URL says how many peers begin the ring: more than half of all.
+     *
+     * With a registry in the list, the ring also replaces dead members by itself: "k8s:app=shop" for the
+     * pods with these labels, "etcd:10.0.0.9:2379" or "zk:10.0.0.9:2181". The guide has their logins, and
+     * the parameters "lost" and "evict".
+     *
+     * The URL can have parameters after "?": "peers=10.0.0.5:7400,10.0.0.6:7400", "min_members", "secret",
+     * "old_secret", "advertise", "copies" (on how many peers each key is kept, default 3), "partitions",
+     * "id" (the name of this peer, if its address can change), "zone", "weight", "timeout",
+     * "join_timeout", "leave_timeout", "max_value" and "max_memory" (about how much the keys of this peer
+     * may take before writes are refused, such as "512MB"). With "ca", "cert" and "key" (PEM files)
+     * connections are encrypted, and each peer shows a certificate that the authority "ca" has signed.
+     *
+     * Errors: [PonosException.Invalid] for a bad URL or file of peers, or if the address is in use;
+     * [PonosException.Unavailable] if the peer is not in a ring after 30 seconds: the message says who was
+     * not there, or why it has refused.
+     *
+     * Consistency: when this returns, the peer is a member and takes calls; it gets the keys that it has
+     * to keep later: see `ready` of its status.
+     *
+     * Cost: a connection to and from each peer.
+     *
+     * @param peers Where the other peers are: addresses such as "10.0.0.5:7400".
+     * @param secret A secret that all peers of the ring have. It is needed if other machines can reach
+     * this peer.
+     * @param advertise Where others reach this peer, if it listens at "0.0.0.0".
+     * @param oldSecret The secret that some peers still have, while the ring changes to `secret`.
+     * @param registryPassword The password of "registry_user" in etcd or ZooKeeper.
+     */
+    public suspend fun joinRing(
+        url: String,
+        peers: List<String> = emptyList(),
+        secret: String? = null,
+        advertise: String? = null,
+        oldSecret: String? = null,
+        registryPassword: String? = null,
+    ): Ring {
+        val arguments = ponos.ffi.JoinRingArguments(
+            url = url,
+            peers = peers,
+            secret = secret,
+            advertise = advertise,
+            oldSecret = oldSecret,
+            registryPassword = registryPassword,
+        )
+        return Ring(keptUntilClosed(call { ponos.ffi.joinRing(arguments) }))
+    }
+
+    /**
+     * Connects to a ring as a client, which holds no data and does not listen. It is no member: nothing
+     * moves when it comes or goes. "ring://10.0.0.5:7400/name" names any member and the ring; `peers` may
+     * name more, or take its place: "ring:///name?peers=k8s:app=shop". It needs the secret or the
+     * certificates of the ring.
+     *
+     * Errors: [PonosException.Invalid] for a bad URL; [PonosException.Unavailable] if no ring is found
+     * within 30 seconds.
+     *
+     * Consistency: its calls are as those of a peer.
+     *
+     * Cost: a connection to each member.
+     *
+     * @param peers Where the other peers are: addresses such as "10.0.0.5:7400".
+     * @param secret A secret that all peers of the ring have. It is needed if other machines can reach
+     * this peer.
+     * @param advertise Where others reach this peer, if it listens at "0.0.0.0".
+     * @param oldSecret The secret that some peers still have, while the ring changes to `secret`.
+     * @param registryPassword The password of "registry_user" in etcd or ZooKeeper.
+     */
+    public suspend fun connectRing(
+        url: String,
+        peers: List<String> = emptyList(),
+        secret: String? = null,
+        advertise: String? = null,
+        oldSecret: String? = null,
+        registryPassword: String? = null,
+    ): Ring {
+        val arguments = ponos.ffi.ConnectRingArguments(
+            url = url,
+            peers = peers,
+            secret = secret,
+            advertise = advertise,
+            oldSecret = oldSecret,
+            registryPassword = registryPassword,
+        )
+        return Ring(keptUntilClosed(call { ponos.ffi.connectRing(arguments) }))
+    }
+
+    /**
+     * Reads several streams as one, ordered by time. The streams may belong to several clients, and each
+     * has its own codec.
+     *
+     * An event waits until all other streams have shown a later one, but at most `maxWait`. An event that
+     * comes too late for its place is delivered at once, and marked as `late`.
+     *
+     * Errors: [PonosException.Invalid] for no streams or a bad `maxWait`; otherwise as `reader`.
+     *
+     * Consistency: the order is that of the engine's clock; with several engines, each event has the time
+     * of its own engine.
+     *
+     * Cost: a round trip for each stream to open, then that of a reader for each; up to 10,000 events wait
+     * in memory.
+     *
+     * @param from Where to start. Default: with events that are published from now on.
+     * @param topics Patterns of the topics to read. `*` matches one level, `>` all that follow. Default:
+     * all topics.
+     * @param replay Replays past events at their original pace, multiplied by this factor: 2 is twice as
+     * fast. Default: as fast as possible.
+     * @param maxWait How long an event may wait for earlier events of the other streams. Default: 50 ms.
+     */
+    public suspend fun <T : Any> merge(
+        streams: List<Stream<out T>>,
+        from: Start? = null,
+        topics: List<String> = emptyList(),
+        replay: Double? = null,
+        maxWait: Duration? = null,
+    ): MergedReader<T> {
+        val arguments = ponos.ffi.StreamMergeArguments(
+            streams = streams.map { it.handle },
+            from = from?.let { it.raw },
+            topics = topics,
+            replay = replay,
+            maxWait = maxWait?.let { it.lower() },
+        )
+        return MergedReader<T>(call { ponos.ffi.streamMerge(arguments) }, streams.map { it.codec })
+    }
+
+    /** The version of the library. */
+    public val version: String get() = now { ponos.ffi.version() }
+}
+
+/** A client of an engine. It opens maps and streams, which share its connections. */
+public class Client internal constructor(
+    internal val handle: ponos.ffi.ClientHandle,
+) {
+    /**
+     * Sends a request to the engine, and returns how long the answer took.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun ping(): Duration {
+        val answer = call { handle.ping() }
+        return answer.milliseconds
+    }
+
+    /**
+     * Asks the server what it promises about stored data: persistence, replicas and eviction.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip to each primary.
+     */
+    public suspend fun durability(): Durability {
+        val answer = call { handle.durability() }
+        return answer.lift()
+    }
+
+    /**
+     * Logs in again, with a new password or as another user, while maps and streams stay open. It holds
+     * for all connections, also later ones. A user without a name is "default".
+     *
+     * Use it for passwords and tokens that expire: log in before that, or when `status` becomes "refused".
+     *
+     * Errors: [PonosException.Invalid] if the server refuses the login, or if the engine has no users:
+     * then nothing has changed; [PonosException.Closed]; [PonosException.Timeout] if the server cannot be
+     * reached: then the client logs in when it is back.
+     *
+     * Cost: a round trip for each of the two connections.
+     */
+    public suspend fun authenticate(
+        user: String,
+        password: String,
+    ) {
+        val arguments = ponos.ffi.ClientAuthenticateArguments(
+            user = user,
+            password = password,
+        )
+        call { handle.authenticate(arguments) }
+    }
+
+    /**
+     * Serves the dashboard of all maps, streams and pools of the engine, and returns its URL. It runs in
+     * the background until the client is closed, and does not keep the program from ending.
+     *
+     * Errors: [PonosException.Invalid] if the address is in use, if other machines could reach it without
+     * a password, or for a bad option; [PonosException.Closed].
+     *
+     * Cost: none while no page is open.
+     *
+     * @param listen The address, as "host:port"; port 0 is any free one. Default: "127.0.0.1:7667".
+     * @param user The user of the login. Default: any.
+     * @param password The password of the login, of at least 8 characters. It is needed unless the address
+     * is a loopback address.
+     * @param readOnly Whether it refuses all changes.
+     * @param hidePayloads Whether payloads, results, progress, headers and values are neither shown nor
+     * searched. Errors, ids and keys still are.
+     * @param pathPrefix The path under which a proxy passes requests on, such as "/ops/ponos".
+     * @param proxyHost The host name of a proxy on this machine that has a login of its own. Without a
+     * password, only requests for this name and for loopback names are answered.
+     */
+    public suspend fun dashboard(
+        listen: String? = null,
+        user: String? = null,
+        password: String? = null,
+        readOnly: Boolean = false,
+        hidePayloads: Boolean = false,
+        pathPrefix: String? = null,
+        proxyHost: String? = null,
+    ): String {
+        val arguments = ponos.ffi.ClientDashboardArguments(
+            listen = listen,
+            user = user,
+            password = password,
+            readOnly = readOnly,
+            hidePayloads = hidePayloads,
+            pathPrefix = pathPrefix,
+            proxyHost = proxyHost,
+        )
+        return call { handle.dashboard(arguments) }
+    }
+
+    /** Returns whether the client reaches its engine, as far as it knows. */
+    public val status: ClientStatus
+        get() = ClientStatus.entries[now { handle.status() }.ordinal]
+
+    /** Waits until the status is another than this. */
+    internal suspend fun statusAfter(
+        known: ClientStatus,
+    ): ClientStatus {
+        val answer = call { handle.statusAfter(ponos.ffi.ClientStatus.entries[known.ordinal]) }
+        return ClientStatus.entries[answer.ordinal]
+    }
+
+    /**
+     * Moves the clock of this process forward, so that a test does not have to wait. Before this returns,
+     * everything that is due by then has happened, in order: keys expire, delays, backoff, timeouts and
+     * `ackWait` end. Time also passes by itself.
+     *
+     * All open clients of the process share this clock, so run tests that move it one at a time. A store
+     * that is opened later begins with the true time.
+     *
+     * Errors: [PonosException.Invalid] if the client was not opened with "memory://?clock=test".
+     *
+     * Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for
+     * each task that starts.
+     */
+    public suspend fun advance(
+        by: Duration,
+    ) {
+        call { handle.advance(by.lower()) }
+    }
+
+    /**
+     * Opens a map: subscribes to its changes and loads its entries. A map that does not exist is empty;
+     * the first write creates it. If this client opens the same name again, it gets the same local copy.
+     *
+     * Errors: [PonosException.Invalid] for a bad name (empty, over 200 bytes, with control characters or
+     * braces), if the map has another codec, or if this client has it open with other options;
+     * [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Consistency: the map shows at least every write that had returned in any process.
+     *
+     * Cost: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500
+     * to 1,000 if the engine is embedded), plus its key and value.
+     *
+     * @param ordered Keeps the keys sorted in a second index. Then `prefix` and `range` do not have to
+     * search all keys, but each change takes about 3 µs longer.
+     * @param watchQueue How many events may wait for a slow watcher. After that, waiting events of the
+     * same key are merged. Default: 4,096.
+     * @param scope The scope of the map. Maps and streams of one scope can be changed together in one
+     * atomic step.
+     */
+    public suspend fun <T : Any> map(
+        name: String,
+        codec: Codec<T>,
+        ordered: Boolean = false,
+        watchQueue: Int? = null,
+        scope: String = Unset.TEXT,
+    ): PonosMap<T> {
+        val arguments = ponos.ffi.ClientMapArguments(
+            name = name,
+            codec = codec.name,
+            ordered = ordered,
+            watchQueue = watchQueue?.let { it.toLong() },
+            scope = Unset.orNull(scope),
+        )
+        val answer = call { handle.map(arguments) }
+        return PonosMap(answer, codec)
+    }
+
+    /**
+     * Opens a stream. The first publish or the first sink creates it. If this client opens the same name
+     * again, it gets the same stream.
+     *
+     * Errors: [PonosException.Invalid] for a bad name (empty, over 200 bytes, with control characters or
+     * braces), if the stream has another codec, or if this client has it open with other options;
+     * [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: two round trips; up to 1 MiB of memory for the latest events.
+     *
+     * @param maxLen How many events the stream keeps: when this client publishes, it trims older ones.
+     * Default: 1,000,000.
+     * @param maxBytes How many bytes of events the stream keeps. Default: 256 MiB.
+     * @param maxAge How long events are kept. Older ones are removed at the next publish. Default: for
+     * ever.
+     * @param whenBehind What happens if the stream is full and a group has not acknowledged the oldest
+     * events. `keep` (the default) keeps them, up to four times the limits; then a publish fails with
+     * [PonosException.Limited]. `skip` removes them, and the group gets a gap. `reject` keeps them, and a
+     * publish fails with [PonosException.Limited] at once.
+     * @param inspect It is opened as an operator's tool needs it: only if it exists, whatever options and
+     * codec it has, and also by a user who may only read.
+     * @param scope The scope of the stream. Maps and streams of one scope can be changed together in one
+     * atomic step.
+     */
+    public suspend fun <T : Any> stream(
+        name: String,
+        codec: Codec<T>,
+        maxLen: Long? = null,
+        maxBytes: Long? = null,
+        maxAge: Duration? = null,
+        whenBehind: WhenBehind? = null,
+        inspect: Boolean = false,
+        scope: String = Unset.TEXT,
+    ): Stream<T> {
+        val arguments = ponos.ffi.ClientStreamArguments(
+            name = name,
+            codec = codec.name,
+            maxLen = maxLen,
+            maxBytes = maxBytes,
+            maxAge = maxAge?.let { it.lower() },
+            whenBehind = whenBehind?.let { ponos.ffi.WhenBehind.entries[it.ordinal] },
+            inspect = inspect,
+            scope = Unset.orNull(scope),
+        )
+        val answer = call { handle.stream(arguments) }
+        return Stream(answer, codec)
+    }
+
+    /**
+     * Opens a worker pool, and creates it if it does not exist. If one client opens a name twice, it gets
+     * the same pool.
+     *
+     * Errors: [PonosException.Invalid] for a bad name (as for streams), another codec than the pool has,
+     * or other options than it was created with; [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Cost: two round trips.
+     *
+     * @param slots Into how many slots its keys are divided, a power of two. Each slot has one worker for
+     * each kind. Default: 1,024.
+     * @param lease How long a worker keeps its tasks without a heartbeat. Default: 5 s.
+     * @param inspect It is opened as an operator's tool needs it: only if it exists, whatever options and
+     * codec it has, and also by a user who may only read.
+     * @param scope The scope of the pool.
+     */
+    public suspend fun <T : Any> pool(
+        name: String,
+        codec: Codec<T>,
+        slots: Int? = null,
+        lease: Duration? = null,
+        inspect: Boolean = false,
+        scope: String = Unset.TEXT,
+    ): Pool<T> {
+        val arguments = ponos.ffi.ClientPoolArguments(
+            name = name,
+            codec = codec.name,
+            slots = slots?.let { it.toLong() },
+            lease = lease?.let { it.lower() },
+            inspect = inspect,
+            scope = Unset.orNull(scope),
+        )
+        val answer = call { handle.pool(arguments) }
+        return Pool(answer, codec)
+    }
+
+    /**
+     * Deletes a map without opening it, whatever its codec or format; returns whether it existed.
+     *
+     * Errors: [PonosException.Invalid] for a bad name; [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Cost: three round trips.
+     *
+     * @param inScope The scope that it was opened in. Default: it was opened by the client itself.
+     */
+    public suspend fun destroyMap(
+        name: String,
+        inScope: String? = null,
+    ): Boolean {
+        val arguments = ponos.ffi.ClientDestroyMapArguments(
+            name = name,
+            inScope = inScope,
+        )
+        return call { handle.destroyMap(arguments) }
+    }
+
+    /**
+     * Deletes a stream with its groups without opening it, whatever its codec or format; returns whether
+     * it existed.
+     *
+     * Errors: [PonosException.Invalid] for a bad name; [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Cost: three round trips.
+     *
+     * @param inScope The scope that it was opened in. Default: it was opened by the client itself.
+     */
+    public suspend fun destroyStream(
+        name: String,
+        inScope: String? = null,
+    ): Boolean {
+        val arguments = ponos.ffi.ClientDestroyStreamArguments(
+            name = name,
+            inScope = inScope,
+        )
+        return call { handle.destroyStream(arguments) }
+    }
+
+    /**
+     * Deletes a pool with its tasks, schedules and limits without opening it, whatever its options or
+     * format; returns whether it existed. It closes the pool in this client. Stop its other workers first:
+     * a worker creates the pool again.
+     *
+     * Errors: [PonosException.Invalid] for a bad name; [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Cost: two round trips.
+     *
+     * @param inScope The scope that it was opened in. Default: it was opened by the client itself.
+     */
+    public suspend fun destroyPool(
+        name: String,
+        inScope: String? = null,
+    ): Boolean {
+        val arguments = ponos.ffi.ClientDestroyPoolArguments(
+            name = name,
+            inScope = inScope,
+        )
+        return call { handle.destroyPool(arguments) }
+    }
+
+    /**
+     * Closes the connections, and all maps and streams of this client; waits for calls that are under way.
+     * A second call does nothing.
+     */
+    public suspend fun close() {
+        closing(handle) { handle.closeObject() }
+    }
+
+    /**
+     * Lists the maps, streams and pools of all scopes, sorted by scope and name.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: a round trip for each 1,000 keys of each primary, also those of other programs.
+     */
+    public suspend fun objects(): Listing {
+        val answer = call { handle.objects() }
+        return answer.lift()
+    }
+
+    /**
+     * Checks the version, eviction, memory, persistence and replicas of each primary. The embedded engine
+     * has no findings.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip to each primary.
+     */
+    public suspend fun check(): List<Finding> {
+        val answer = call { handle.check() }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Returns the codec of a map and how many keys it has, without opening it. A map without a scope is in
+     * that of its own name.
+     *
+     * Errors: [PonosException.NotFound] if there is no such map; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun mapInfo(
+        scope: String,
+        name: String,
+    ): MapInfo {
+        val arguments = ponos.ffi.ClientMapInfoArguments(
+            scope = scope,
+            name = name,
+        )
+        val answer = call { handle.mapInfo(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Reads a page of the entries of a map, without opening it.
+     *
+     * Errors: as `mapInfo`; [PonosException.Invalid] for a bad option.
+     *
+     * Consistency: a key that exists from the first page to the last is on at least one.
+     *
+     * Cost: a few round trips; a page looks at up to about 10,000 entries.
+     *
+     * @param pattern A pattern of keys: "*" stands for any characters, "?" for one. A key without these is
+     * read without a scan. Default: all.
+     * @param cursor The cursor of the page before. Default: the first page.
+     * @param max About how many entries a page has. Default: 100.
+     */
+    public suspend fun mapEntries(
+        scope: String,
+        name: String,
+        pattern: String? = null,
+        cursor: String? = null,
+        max: Int? = null,
+    ): MapPage {
+        val arguments = ponos.ffi.ClientMapEntriesArguments(
+            scope = scope,
+            name = name,
+            pattern = pattern,
+            cursor = cursor,
+            max = max?.let { it.toLong() },
+        )
+        val answer = call { handle.mapEntries(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
+     *
+     * Errors: [PonosException.NotFound] for an empty scope; [PonosException.Invalid] if the file exists or
+     * cannot be written, or the engine is embedded; [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed
+     * meanwhile.
+     *
+     * Cost: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
+     */
+    public suspend fun exportScope(
+        scope: String,
+        path: Path,
+    ): Transfer {
+        val arguments = ponos.ffi.ClientExportScopeArguments(
+            scope = scope,
+            path = path.toString(),
+        )
+        val answer = call { handle.exportScope(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Sets a key of a map without opening it. The codec of the map has to be able to read the bytes.
+     *
+     * Errors: as `mapInfo`; [PonosException.Invalid] for a bad key or size.
+     *
+     * Cost: three round trips.
+     *
+     * @param ttl How long the entry lives. Default: for ever.
+     */
+    public suspend fun mapSet(
+        scope: String,
+        name: String,
+        key: String,
+        value: ByteArray,
+        ttl: Duration? = null,
+    ) {
+        val arguments = ponos.ffi.ClientMapSetArguments(
+            scope = scope,
+            name = name,
+            key = key,
+            value = value,
+            ttl = ttl?.let { it.lower() },
+        )
+        call { handle.mapSet(arguments) }
+    }
+
+    /**
+     * Deletes a key of a map without opening it; returns whether it was there.
+     *
+     * Errors: as `mapSet`.
+     *
+     * Cost: three round trips.
+     */
+    public suspend fun mapDelete(
+        scope: String,
+        name: String,
+        key: String,
+    ): Boolean {
+        val arguments = ponos.ffi.ClientMapDeleteArguments(
+            scope = scope,
+            name = name,
+            key = key,
+        )
+        return call { handle.mapDelete(arguments) }
+    }
+
+    /**
+     * Fills an empty scope from an export, which may be of another scope or prefix.
+     *
+     * Errors: [PonosException.Conflict] if the scope is not empty; [PonosException.Invalid] for a file
+     * that is no export, is truncated or damaged, or whose objects changed during the export;
+     * [PonosException.Limited], [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Consistency: all objects appear at once, or none.
+     *
+     * Cost: as `exportScope`.
+     *
+     * @param force Imports also if objects changed during the export. Default: such an export is refused.
+     */
+    public suspend fun importScope(
+        scope: String,
+        path: Path,
+        force: Boolean = false,
+    ): Transfer {
+        val arguments = ponos.ffi.ClientImportScopeArguments(
+            scope = scope,
+            path = path.toString(),
+            force = force,
+        )
+        val answer = call { handle.importScope(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Returns the counters and histograms of this client as text for Prometheus.
+     *
+     * Errors: only with those of the server: [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Cost: none; with those of the server a scan of its keys, and some round trips for each object.
+     *
+     * @param server Those of all pools, streams and maps of the server. They are the same in every
+     * process, so let only one export them.
+     * @param tenants The same, and the tasks of each tenant.
+     */
+    public suspend fun metrics(
+        server: Boolean = false,
+        tenants: Boolean = false,
+    ): String {
+        val arguments = ponos.ffi.ClientMetricsArguments(
+            server = server,
+            tenants = tenants,
+        )
+        return call { handle.metrics(arguments) }
+    }
+
+    /**
+     * Serves the metrics at "host:port", without a login, and returns their URL. This runs in the
+     * background until the client is closed, also while handlers keep the program busy.
+     *
+     * Errors: [PonosException.Invalid] if the address is wrong or in use; [PonosException.Closed].
+     *
+     * @param server Those of all pools, streams and maps of the server. They are the same in every
+     * process, so let only one export them.
+     * @param tenants The same, and the tasks of each tenant.
+     */
+    public suspend fun serveMetrics(
+        listen: String,
+        server: Boolean = false,
+        tenants: Boolean = false,
+    ): String {
+        val arguments = ponos.ffi.ClientServeMetricsArguments(
+            listen = listen,
+            server = server,
+            tenants = tenants,
+        )
+        return call { handle.serveMetrics(arguments) }
+    }
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Client) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "Client(${handle.objectName()})"
+}
+
+/**
+ * A replicated map. Reads use the local copy and do not fail; writes are atomic operations at the
+ * engine.
+ *
+ * Each write is one atomic operation at the engine. It is applied at most once, even if the client has
+ * to retry it. When it returns, reads in this process show it; other processes see it when the change
+ * arrives.
+ *
+ * Errors: [PonosException.Invalid] for a bad key (empty, over 64 KiB) or value (over `maxValue`),
+ * [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+ *
+ * Cost: one round trip; on Redis, concurrent writes share it.
+ */
+public class PonosMap<T : Any> internal constructor(
+    internal val handle: ponos.ffi.MapHandle,
+    codec: Codec<T>,
+) : MapReads<T>(handle.asReads(), codec) {
+    /** The name that it was opened with. */
+    public val name: String get() = handle.objectName()
+
+    /**
+     * Sets a key. An earlier time to live of the key ends, unless a new one is given.
+     *
+     * Errors: [PonosException.Conflict] if the condition does not hold; then nothing has changed.
+     *
+     * @param ifPresent Only if the key is present.
+     * @param ifRevision Only if this revision was the last to change the key.
+     * @param ifValue Only if the key has exactly this value.
+     * @param ifAbsent Only if the key is absent.
+     * @param ttl How long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for
+     * ever.
+     */
+    public suspend fun set(
+        key: String,
+        value: T,
+        ifPresent: Boolean = false,
+        ifRevision: Long = Unset.NUMBER,
+        ifValue: T? = null,
+        ifAbsent: Boolean = false,
+        ttl: Duration? = null,
+    ): Written<T> {
+        val arguments = ponos.ffi.MapSetArguments(
+            key = key,
+            value = codec.write(value),
+            ifPresent = ifPresent,
+            ifRevision = Unset.orNull(ifRevision),
+            ifValue = ifValue?.let { codec.write(it) },
+            ifAbsent = ifAbsent,
+            ttl = ttl?.let { it.lower() },
+        )
+        val answer = call { handle.set(arguments) }
+        return answer.lift(codec)
+    }
+
+    /**
+     * Removes a key. If it is absent, nothing changes.
+     *
+     * Errors: [PonosException.Conflict] if the condition does not hold; then nothing has changed.
+     *
+     * @param ifPresent Only if the key is present.
+     * @param ifRevision Only if this revision was the last to change the key.
+     * @param ifValue Only if the key has exactly this value.
+     */
+    public suspend fun delete(
+        key: String,
+        ifPresent: Boolean = false,
+        ifRevision: Long = Unset.NUMBER,
+        ifValue: T? = null,
+    ): Written<T> {
+        val arguments = ponos.ffi.MapDeleteArguments(
+            key = key,
+            ifPresent = ifPresent,
+            ifRevision = Unset.orNull(ifRevision),
+            ifValue = ifValue?.let { codec.write(it) },
+        )
+        val answer = call { handle.delete(arguments) }
+        return answer.lift(codec)
+    }
+
+    /**
+     * Adds to an integer counter, which is stored as decimal text. An absent key counts as 0. The time to
+     * live stays as it is.
+     *
+     * Errors: [PonosException.Conflict] if the result would exceed a limit or 64 bits; then nothing has
+     * changed; [PonosException.Invalid] if the value is not an integer.
+     *
+     * @param min The smallest result that is allowed.
+     * @param max The largest result that is allowed.
+     */
+    public suspend fun incr(
+        key: String,
+        by: Long = 1,
+        min: Long? = null,
+        max: Long? = null,
+    ): Counted {
+        val arguments = ponos.ffi.MapIncrArguments(
+            key = key,
+            by = by,
+            min = min,
+            max = max,
+        )
+        val answer = call { handle.incr(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Adds to a floating-point counter, which is stored as decimal text. An absent key counts as 0. The
+     * time to live stays as it is.
+     *
+     * Errors: [PonosException.Conflict] if the result would exceed a limit or not be finite;
+     * [PonosException.Invalid] if the given number is not finite or the value is not a number.
+     *
+     * @param min The smallest result that is allowed.
+     * @param max The largest result that is allowed.
+     */
+    public suspend fun incrFloat(
+        key: String,
+        by: Double,
+        min: Double? = null,
+        max: Double? = null,
+    ): CountedFloat {
+        val arguments = ponos.ffi.MapIncrFloatArguments(
+            key = key,
+            by = by,
+            min = min,
+            max = max,
+        )
+        val answer = call { handle.incrFloat(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Appends items to a list. An absent key counts as an empty list. Only the new items are sent.
+     *
+     * Errors: [PonosException.Invalid] if there are no items, if the value is not a list, or if it would
+     * become larger than `maxValue`.
+     */
+    public suspend fun listAppend(
+        key: String,
+        items: List<T>,
+    ): Edited {
+        val arguments = ponos.ffi.MapListAppendArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        val answer = call { handle.listAppend(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Appends only those items that the list does not contain yet.
+     *
+     * Errors: as `listAppend`.
+     */
+    public suspend fun listAppendUnique(
+        key: String,
+        items: List<T>,
+    ): Edited {
+        val arguments = ponos.ffi.MapListAppendUniqueArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        val answer = call { handle.listAppendUnique(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Removes every occurrence of the items from a list. If the list is empty then, the key is deleted.
+     *
+     * Errors: [PonosException.Invalid] if there are no items, or if the value is not a list.
+     *
+     * Cost: the engine searches the whole list.
+     */
+    public suspend fun listRemove(
+        key: String,
+        items: List<T>,
+    ): Edited {
+        val arguments = ponos.ffi.MapListRemoveArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        val answer = call { handle.listRemove(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Adds members to a set. An absent key counts as an empty set.
+     *
+     * Errors: [PonosException.Invalid] if there are no members, if the value is not a set, or if it would
+     * become larger than `maxValue`.
+     */
+    public suspend fun setAdd(
+        key: String,
+        items: List<T>,
+    ): Edited {
+        val arguments = ponos.ffi.MapSetAddArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        val answer = call { handle.setAdd(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Removes members from a set. If the set is empty then, the key is deleted.
+     *
+     * Errors: [PonosException.Invalid] if there are no members, or if the value is not a set.
+     *
+     * Cost: the engine searches the whole set.
+     */
+    public suspend fun setRemove(
+        key: String,
+        items: List<T>,
+    ): Edited {
+        val arguments = ponos.ffi.MapSetRemoveArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        val answer = call { handle.setRemove(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Gives an entry a new time to live, counted from now, or none. If the key is absent, nothing changes.
+     * Watchers get no event, because the value stays the same.
+     */
+    public suspend fun touch(
+        key: String,
+        ttl: Duration? = null,
+    ): Written<T> {
+        val arguments = ponos.ffi.MapTouchArguments(
+            key = key,
+            ttl = ttl?.let { it.lower() },
+        )
+        val answer = call { handle.touch(arguments) }
+        return answer.lift(codec)
+    }
+
+    /** Removes all keys in one atomic step. */
+    public suspend fun clear(): Written<T> {
+        val answer = call { handle.clear() }
+        return answer.lift(codec)
+    }
+
+    /**
+     * Deletes the map at the engine, with its entries, its log and its codec. The next write creates it
+     * again, with a new generation. Maps that are open stay usable.
+     */
+    public suspend fun destroy(): Written<T> {
+        val answer = call { handle.destroyObject() }
+        return answer.lift(codec)
+    }
+
+    /**
+     * Does the first operations if all conditions hold, otherwise the second ones; all in one atomic step.
+     *
+     * Errors: [PonosException.Invalid] if it is empty, has over 1,000 parts, or a part is bad;
+     * [PonosException.Conflict] or [PonosException.Invalid] if an operation is refused: then nothing has
+     * changed.
+     *
+     * Consistency: all of it has one revision, and no reader sees only a part of it.
+     */
+    public suspend fun txn(
+        build: Txn<T>.() -> Unit,
+    ): TxnDone {
+        val txn = Txn(codec).apply(build)
+        val arguments = ponos.ffi.MapTxnArguments(
+            compare = txn.compare,
+            then = txn.then,
+            otherwise = txn.otherwise,
+        )
+        val answer = call { handle.txn(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Reads the entry of a key from the engine instead of the local copy.
+     *
+     * Errors: [PonosException.Invalid] for a bad key, [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Consistency: linearizable with all writes.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun getLatest(
+        key: String,
+    ): Entry<T>? {
+        val answer = call { handle.getLatest(key) }
+        return answer?.let { it.lift(codec) }
+    }
+
+    /**
+     * Waits until the local copy has every write that the engine had accepted before this call; returns
+     * the revision of the copy.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Consistency: later reads show every write that had returned in any process before the call.
+     *
+     * Cost: one round trip, more if changes were missed.
+     */
+    public suspend fun sync(): Long {
+        return call { handle.sync() }
+    }
+
+    /**
+     * Waits until the local copy has reached this revision, or a later generation of the map; returns the
+     * revision of the copy. Use it when another process has told you the revision of its write.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout].
+     *
+     * Cost: none if the copy is there already.
+     */
+    public suspend fun waitFor(
+        revision: Long,
+    ): Long {
+        return call { handle.waitFor(revision) }
+    }
+
+    /**
+     * Waits for writes that are under way, ends the watchers and stops updates. Reads still work and show
+     * the last state. This closes the map everywhere in this client. A second call does nothing.
+     */
+    public suspend fun close() {
+        closing(handle) { handle.closeObject() }
+    }
+
+    /**
+     * Watches the changes of the keys that match a filter: a key, or a pattern such as "btc*". No change
+     * is missed after this returns.
+     *
+     * Consistency: when an event arrives, the local copy already shows its change.
+     *
+     * Cost: no round trip.
+     *
+     * @param from `now` (the default), `snapshot` for an event for each entry first, or a position: then
+     * the changes after it.
+     */
+    public fun watch(
+        filter: KeyFilter = KeyFilter.ALL,
+        from: WatchStart? = null,
+    ): Watcher<T> {
+        val arguments = ponos.ffi.MapWatchArguments(
+            filter = filter.parts,
+            start = from?.let { it.raw },
+        )
+        val answer = now { handle.watch(arguments) }
+        return Watcher(answer, codec)
+    }
+
+    /** Returns whether the local copy is up to date. */
+    public val status: Status
+        get() = now { handle.status() }.lift()
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): PonosMap<V> = PonosMap(handle, codec.inPlaceOf(this.codec))
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (PonosMap<T>) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "PonosMap(${handle.objectName()})"
+}
+
+/**
+ * The local copy of a map, or a snapshot of it.
+ *
+ * Consistency: the result shows one revision.
+ *
+ * Cost: no round trip.
+ */
+public open class MapReads<T : Any> internal constructor(
+    private val handle: ponos.ffi.ReadsHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /**
+     * Returns the map as it is now; the snapshot never changes.
+     *
+     * Cost: O(1), but the snapshot keeps its entries in memory.
+     */
+    public fun snapshot(): MapReads<T> {
+        val answer = now { handle.snapshot() }
+        return MapReads(answer, codec)
+    }
+
+    /**
+     * Returns the position of the last change that the local copy shows. A watch that starts there, also
+     * in another process, gets all later changes.
+     */
+    public val position: String
+        get() = now { handle.position() }.lift()
+
+    /** The generation. A new one begins when the map is deleted, or when the server may have lost changes. */
+    public val generation: Long
+        get() = now { handle.position() }.generation
+
+    /** The last change of that generation. */
+    public val revision: Long
+        get() = now { handle.position() }.revision
+
+    /**
+     * Returns the value of a key, or nothing if it is absent. Each language has a faster way of its own
+     * for this.
+     */
+    public operator fun get(
+        key: String,
+    ): T? {
+        val answer = now { handle.get(key) }
+        return answer?.let { codec.read(it) }
+    }
+
+    /**
+     * Returns the value of a key with its revision, its shape and the end of its time to live, or nothing
+     * if it is absent. Unlike `get`, it decodes the value again in each call.
+     */
+    public fun entry(
+        key: String,
+    ): Entry<T>? {
+        val answer = now { handle.entry(key) }
+        return answer?.let { it.lift(codec) }
+    }
+
+    /** Returns whether a key is present. */
+    public operator fun contains(
+        key: String,
+    ): Boolean {
+        return now { handle.contains(key) }
+    }
+
+    /** Returns the number of keys. */
+    public val size: Int
+        get() = now { handle.size() }.asCount()
+
+    /** Returns all keys, in no particular order. */
+    public val keys: List<String>
+        get() = now { handle.keys() }
+
+    /** Returns all entries, in no particular order. */
+    public val entries: Map<String, Entry<T>>
+        get() = now { handle.entries() }.lift(codec)
+
+    /**
+     * Returns the entries whose keys begin with a prefix, sorted by key.
+     *
+     * Consistency: all from one revision.
+     *
+     * Cost: O(keys), or O(log keys + results) if the map was opened with `ordered`.
+     */
+    public fun prefix(
+        prefix: String,
+    ): Map<String, Entry<T>> {
+        val answer = now { handle.prefix(prefix) }
+        return answer.lift(codec)
+    }
+
+    /**
+     * Returns the entries from `start` (included) to `end` (excluded), sorted by the UTF-8 bytes of the
+     * keys. Both may be left out. Consistency and cost are those of `prefix`.
+     */
+    public fun range(
+        start: String? = null,
+        end: String? = null,
+    ): Map<String, Entry<T>> {
+        val arguments = ponos.ffi.MapRangeArguments(
+            start = start,
+            end = end,
+        )
+        val answer = now { handle.range(arguments) }
+        return answer.lift(codec)
+    }
+
+    override fun toString(): String = "MapReads(${handle.objectName()})"
+}
+
+/**
+ * The changes of a map, in order, with their data and without gaps, until the map or the watcher is
+ * closed.
+ *
+ * It records changes from the moment it is created, not from the first read. If the program is slow
+ * and more than `watchQueue` events wait, events of the same key are merged into one. No change is
+ * lost silently.
+ */
+public class Watcher<T : Any> internal constructor(
+    internal val handle: ponos.ffi.WatcherHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) : Feed<Event<T>>(readsAhead = true) {
+    /** Waits until there is something to take, or the end. */
+    override suspend fun wait(
+        max: Int,
+    ) {
+        call { handle.wait(max.toLong()) }
+    }
+
+    /** Returns the events that are there, without waiting; nothing at the end. */
+    override fun take(
+        max: Int,
+    ): List<Event<T>>? {
+        val answer = now { handle.take(max.toLong()) }
+        return answer?.let { it.map { it.lift(codec) } }
+    }
+
+    /** Stops watching. */
+    public fun close() {
+        isClosed = true
+        now { handle.closeObject() }
+    }
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Watcher<T>) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "Watcher(${handle.objectName()})"
+}
+
+/**
+ * Keys with several values, which the peers of a ring keep together.
+ *
+ * A write replaces the values that it has seen. If two programs write a key at the same time, the key
+ * keeps both values until a program replaces them with one. In other stores, one of the two writes
+ * would win. A key can also be a set: `add` and `remove` change one value, whatever others do
+ * meanwhile.
+ *
+ * No write needs the others to agree. So with `answers` of 1, both sides of a split network take
+ * writes, and nothing of them is lost when it heals.
+ */
+public class Multistore<T : Any> internal constructor(
+    internal val handle: ponos.ffi.MultistoreHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /** The name that it was opened with. */
+    public val name: String get() = handle.objectName()
+
+    /**
+     * Returns the values of a key, each once; none if it is absent.
+     *
+     * Errors: [PonosException.Invalid] for a bad key (empty, over 64 KiB); [PonosException.Quorum] if not
+     * enough peers answer in time; [PonosException.Closed].
+     *
+     * Consistency: shows every write that had returned.
+     *
+     * Cost: one round trip to the peers that keep the key.
+     *
+     * @param answers How many peers have to answer. With fewer than most, a read may show an older value
+     * for a moment. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun get(
+        key: String,
+        answers: Int? = null,
+        level: Consistency? = null,
+        timeout: Duration? = null,
+    ): List<T> {
+        val arguments = ponos.ffi.MultistoreGetArguments(
+            key = key,
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.get(arguments) }
+        return answer.map { codec.read(it) }
+    }
+
+    /**
+     * Returns the values of a key with their versions. If several programs have written one value, it is
+     * there several times.
+     *
+     * Errors: as `get`.
+     *
+     * Consistency: as `get`.
+     *
+     * Cost: as `get`.
+     *
+     * @param answers How many peers have to answer. With fewer than most, a read may show an older value
+     * for a moment. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun entries(
+        key: String,
+        answers: Int? = null,
+        level: Consistency? = null,
+        timeout: Duration? = null,
+    ): List<StoreEntry<T>> {
+        val arguments = ponos.ffi.MultistoreEntriesArguments(
+            key = key,
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.entries(arguments) }
+        return answer.map { it.lift(codec) }
+    }
+
+    /**
+     * Returns the sum of a counter; 0 if the key is absent.
+     *
+     * Errors: as `get`; [PonosException.Invalid] if a value of the key is no whole number.
+     *
+     * Consistency: as `get`.
+     *
+     * Cost: as `get`.
+     *
+     * @param answers How many peers have to answer. With fewer than most, a read may show an older value
+     * for a moment. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun count(
+        key: String,
+        answers: Int? = null,
+        level: Consistency? = null,
+        timeout: Duration? = null,
+    ): Long {
+        val arguments = ponos.ffi.MultistoreCountArguments(
+            key = key,
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            timeout = timeout?.let { it.lower() },
+        )
+        return call { handle.count(arguments) }
+    }
+
+    /**
+     * Returns the values of up to 1,000 keys, with their versions: those of the keys that follow `after`
+     * in the ring's order, or of the first ones if it is "". Give the last key of a page to get the next
+     * one. An empty page is the end.
+     *
+     * Errors: [PonosException.Quorum] if not enough peers answer in time; [PonosException.Closed].
+     *
+     * Consistency: all values of a key are in one page. A key that is there all the time is listed. If it
+     * is written meanwhile, it may be shown as it was before or after.
+     *
+     * Cost: one round trip to all peers.
+     */
+    public suspend fun page(
+        after: String,
+    ): List<StoreEntry<T>> {
+        val answer = call { handle.page(after) }
+        return answer.map { it.lift(codec) }
+    }
+
+    /**
+     * Sets a key: this value takes the place of those that you have `seen`, by default of all that the key
+     * has now.
+     *
+     * Errors: [PonosException.Invalid] for a bad key or a value over "max_value"; [PonosException.Limited]
+     * if the key has 1,000 values, or 64 MiB of them, and would get one more, or if a peer that keeps it
+     * has reached its "max_memory"; [PonosException.Quorum] if not enough peers answer in time: the write
+     * may still be applied then; [PonosException.Closed].
+     *
+     * Consistency: a value that somebody else writes at the same time stays beside this one.
+     *
+     * Cost: one round trip to the peers that keep the key with `seen`, two without.
+     *
+     * @param ttl The time to live. Default: for ever.
+     * @param seen The versions of the values that you have seen: exactly these are replaced. Default: all
+     * that the key has now, which costs a read.
+     * @param answers How many peers have to have it. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param standIn Other peers may stand in for those that do not answer. The write is safe then, but a
+     * read may miss it for a while.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun set(
+        key: String,
+        value: T,
+        ttl: Duration? = null,
+        seen: List<String> = Unset.LIST,
+        answers: Int? = null,
+        level: Consistency? = null,
+        standIn: Boolean = false,
+        timeout: Duration? = null,
+    ): Kept {
+        val arguments = ponos.ffi.MultistoreSetArguments(
+            key = key,
+            value = codec.write(value),
+            ttl = ttl?.let { it.lower() },
+            seen = Unset.orNull(seen),
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            standIn = standIn,
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.set(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Removes the values that you have `seen`, by default all that the key has now.
+     *
+     * Errors: as `set`.
+     *
+     * Consistency: as `set`.
+     *
+     * Cost: as `set`.
+     *
+     * @param seen The versions of the values that you have seen: exactly these are replaced. Default: all
+     * that the key has now, which costs a read.
+     * @param answers How many peers have to have it. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param standIn Other peers may stand in for those that do not answer. The write is safe then, but a
+     * read may miss it for a while.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun delete(
+        key: String,
+        seen: List<String> = Unset.LIST,
+        answers: Int? = null,
+        level: Consistency? = null,
+        standIn: Boolean = false,
+        timeout: Duration? = null,
+    ): Kept {
+        val arguments = ponos.ffi.MultistoreDeleteArguments(
+            key = key,
+            seen = Unset.orNull(seen),
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            standIn = standIn,
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.delete(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Adds a value to those of a key, unless it is among them.
+     *
+     * Errors: as `set`.
+     *
+     * Consistency: if somebody removes the same value at the same time, it stays.
+     *
+     * Cost: two round trips to the peers that keep the key.
+     *
+     * @param answers How many peers have to have it. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param standIn Other peers may stand in for those that do not answer. The write is safe then, but a
+     * read may miss it for a while.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun add(
+        key: String,
+        value: T,
+        answers: Int? = null,
+        level: Consistency? = null,
+        standIn: Boolean = false,
+        timeout: Duration? = null,
+    ): Kept {
+        val arguments = ponos.ffi.MultistoreAddArguments(
+            key = key,
+            value = codec.write(value),
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            standIn = standIn,
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.add(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Adds to a counter, and returns its sum as this peer knows it. An absent key counts as 0.
+     *
+     * The key has several numbers as its values, and the counter is their sum. Each process that counts
+     * keeps one of them, or some if it counts several times at once; they stay when it has ended. Do not
+     * set such a key; `delete` sets it back to 0.
+     *
+     * Errors: as `set`; [PonosException.Invalid] if a value of the key is no whole number;
+     * [PonosException.Conflict] if the sum would have more than 64 bits.
+     *
+     * Consistency: nothing that was added is lost, on whatever side of a split. If somebody deletes the
+     * key at the same time, this may stay with all that the process has added.
+     *
+     * Cost: two round trips to the peers that keep the key.
+     *
+     * @param answers How many peers have to have it. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param standIn Other peers may stand in for those that do not answer. The write is safe then, but a
+     * read may miss it for a while.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun incr(
+        key: String,
+        by: Long = 1,
+        answers: Int? = null,
+        level: Consistency? = null,
+        standIn: Boolean = false,
+        timeout: Duration? = null,
+    ): Long {
+        val arguments = ponos.ffi.MultistoreIncrArguments(
+            key = key,
+            by = by,
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            standIn = standIn,
+            timeout = timeout?.let { it.lower() },
+        )
+        return call { handle.incr(arguments) }
+    }
+
+    /**
+     * Removes a value from those of a key. If it is not among them, nothing changes.
+     *
+     * Errors: as `set`.
+     *
+     * Consistency: as `add`.
+     *
+     * Cost: two round trips to the peers that keep the key.
+     *
+     * @param answers How many peers have to have it. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param standIn Other peers may stand in for those that do not answer. The write is safe then, but a
+     * read may miss it for a while.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun remove(
+        key: String,
+        value: T,
+        answers: Int? = null,
+        level: Consistency? = null,
+        standIn: Boolean = false,
+        timeout: Duration? = null,
+    ): Kept {
+        val arguments = ponos.ffi.MultistoreRemoveArguments(
+            key = key,
+            value = codec.write(value),
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            standIn = standIn,
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.remove(arguments) }
+        return answer.lift()
+    }
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): Multistore<V> = Multistore(handle, codec.inPlaceOf(this.codec))
+
+    override fun toString(): String = "Multistore(${handle.objectName()})"
+}
+
+/**
+ * A worker pool. Programs add tasks to it, and workers, in the same or in other programs, run them.
+ *
+ * An accepted task runs until it has ended, as long as there is a worker with a handler for its kind.
+ * Two workers never own a task at the same time: a worker that cannot reach the engine stops its
+ * handlers before others take over. After a failure, or the death of its worker, a handler starts
+ * again (at least once), but only the result of one run counts.
+ *
+ * Errors: [PonosException.Invalid] for a bad name or a payload over `maxValue`;
+ * [PonosException.NotFound] if the task has ended long ago; [PonosException.Closed],
+ * [PonosException.Timeout], [PonosException.Unavailable].
+ *
+ * Errors: [PonosException.Invalid] for a bad name, state or cursor, or an empty filter;
+ * [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+ */
+public class Pool<T : Any> internal constructor(
+    internal val handle: ponos.ffi.PoolHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /** The name that it was opened with. */
+    public val name: String get() = handle.objectName()
+
+    /**
+     * Adds a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
+     *
+     * Errors: [PonosException.Conflict] if its `unique` name is taken; [PonosException.Limited] if too
+     * many wait; [PonosException.NotFound] if a task in `after` is not kept any more.
+     *
+     * Consistency: when this returns, the task is stored until it has ended. If the error says
+     * `maybeApplied`, call it again with the same `taskId`.
+     *
+     * Cost: one round trip, which concurrent calls share; about 400 bytes at the engine, plus the payload.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default: a
+     * random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting.
+     * @param delay How long to wait before it may start.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not.
+     * @param debounce How long it waits for another task with its `unique` name. That one is not refused:
+     * it replaces the payload, and the wait begins again.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
+    public suspend fun enqueue(
+        kind: String,
+        payload: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): Task<T> {
+        val arguments = ponos.ffi.PoolEnqueueArguments(
+            kind = kind,
+            payload = codec.write(payload),
+            taskId = taskId,
+            key = key,
+            atOnce = atOnce?.let { it.toLong() },
+            tenant = tenant,
+            priority = priority?.let { it.toLong() },
+            delay = delay?.let { it.lower() },
+            notBefore = notBefore?.let { it.lower() },
+            expires = expires?.let { it.lower() },
+            timeLimit = timeLimit?.let { it.lower() },
+            retries = retries?.let { it.toLong() },
+            retryAfter = retryAfter?.let { it.lower() },
+            unique = unique,
+            uniqueUntilStart = uniqueUntilStart,
+            uniqueFor = uniqueFor?.let { it.lower() },
+            debounce = debounce?.let { it.lower() },
+            debounceMax = debounceMax?.let { it.lower() },
+            park = park,
+            version = version?.let { it.toLong() },
+            waitForRoom = waitForRoom?.let { it.lower() },
+            after = after,
+            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
+            anyWorker = anyWorker,
+            headers = headers.lower(),
+            keepResult = keepResult,
+        )
+        val answer = call { handle.enqueue(arguments) }
+        return Task(answer, codec)
+    }
+
+    /** As `enqueue` with a name, for a kind that has types of its own. */
+    public suspend fun <P : Any, R : Any> enqueue(
+        kind: TaskKind<P, R>,
+        payload: P,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): Task<R> =
+        withCodec(kind.payload).enqueue(
+            kind.name,
+            payload,
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers,
+            keepResult,
+        ).withCodec(kind.result)
+
+    /**
+     * Adds 1 to 1,000 tasks of a kind in one atomic step: all or none. The `taskId` is the id of them
+     * together; `unique` and `after` do not apply.
+     *
+     * Errors: as `enqueue`. [PonosException.Invalid] also for another number of tasks, or more than 8 MiB;
+     * [PonosException.Limited] if a tenant or a kind may not have so many more waiting tasks.
+     *
+     * Consistency: as `enqueue`.
+     *
+     * Cost: one round trip for all.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default: a
+     * random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting.
+     * @param delay How long to wait before it may start.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not.
+     * @param debounce How long it waits for another task with its `unique` name. That one is not refused:
+     * it replaces the payload, and the wait begins again.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
+    public suspend fun enqueueMany(
+        kind: String,
+        payloads: List<T>,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): Batch {
+        val arguments = ponos.ffi.PoolEnqueueManyArguments(
+            kind = kind,
+            payloads = payloads.map { codec.write(it) },
+            taskId = taskId,
+            key = key,
+            atOnce = atOnce?.let { it.toLong() },
+            tenant = tenant,
+            priority = priority?.let { it.toLong() },
+            delay = delay?.let { it.lower() },
+            notBefore = notBefore?.let { it.lower() },
+            expires = expires?.let { it.lower() },
+            timeLimit = timeLimit?.let { it.lower() },
+            retries = retries?.let { it.toLong() },
+            retryAfter = retryAfter?.let { it.lower() },
+            unique = unique,
+            uniqueUntilStart = uniqueUntilStart,
+            uniqueFor = uniqueFor?.let { it.lower() },
+            debounce = debounce?.let { it.lower() },
+            debounceMax = debounceMax?.let { it.lower() },
+            park = park,
+            version = version?.let { it.toLong() },
+            waitForRoom = waitForRoom?.let { it.lower() },
+            after = after,
+            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
+            anyWorker = anyWorker,
+            headers = headers.lower(),
+            keepResult = keepResult,
+        )
+        val answer = call { handle.enqueueMany(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Adds tasks as `enqueueMany` does, and one of the kind `then` that starts when all of them have
+     * ended. `batchSucceeded` and `batchFailed` tell its handler how they ended, and `results` what they
+     * returned.
+     *
+     * Errors: as `enqueueMany`.
+     *
+     * Cost: one round trip for all.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default: a
+     * random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting.
+     * @param delay How long to wait before it may start.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not.
+     * @param debounce How long it waits for another task with its `unique` name. That one is not refused:
+     * it replaces the payload, and the wait begins again.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
+    public suspend fun enqueueBatch(
+        kind: String,
+        payloads: List<T>,
+        then: String,
+        thenPayload: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): Batch {
+        val arguments = ponos.ffi.PoolEnqueueBatchArguments(
+            kind = kind,
+            payloads = payloads.map { codec.write(it) },
+            then = then,
+            thenPayload = codec.write(thenPayload),
+            taskId = taskId,
+            key = key,
+            atOnce = atOnce?.let { it.toLong() },
+            tenant = tenant,
+            priority = priority?.let { it.toLong() },
+            delay = delay?.let { it.lower() },
+            notBefore = notBefore?.let { it.lower() },
+            expires = expires?.let { it.lower() },
+            timeLimit = timeLimit?.let { it.lower() },
+            retries = retries?.let { it.toLong() },
+            retryAfter = retryAfter?.let { it.lower() },
+            unique = unique,
+            uniqueUntilStart = uniqueUntilStart,
+            uniqueFor = uniqueFor?.let { it.lower() },
+            debounce = debounce?.let { it.lower() },
+            debounceMax = debounceMax?.let { it.lower() },
+            park = park,
+            version = version?.let { it.toLong() },
+            waitForRoom = waitForRoom?.let { it.lower() },
+            after = after,
+            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
+            anyWorker = anyWorker,
+            headers = headers.lower(),
+            keepResult = keepResult,
+        )
+        val answer = call { handle.enqueueBatch(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Ends a task that its handler left open, with this result. Any program can do this, once. If the
+     * handler has not returned yet, this waits for it.
+     *
+     * Errors: [PonosException.Conflict] if the task is not open any more.
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun complete(
+        token: String,
+        result: T,
+    ) {
+        val arguments = ponos.ffi.PoolCompleteArguments(
+            token = token,
+            result = codec.write(result),
+        )
+        call { handle.complete(arguments) }
+    }
+
+    /**
+     * Reports that a task failed that its handler left open. It is retried, as after a failure of the
+     * handler.
+     *
+     * Errors: [PonosException.Conflict] if nobody waits for that any more.
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun fail(
+        token: String,
+        reason: String,
+    ) {
+        val arguments = ponos.ffi.PoolFailArguments(
+            token = token,
+            reason = reason,
+        )
+        call { handle.fail(arguments) }
+    }
+
+    /**
+     * Starts a resident: a task that stays, with one handler in the whole pool for its key. It runs until
+     * it is stopped, or its handler returns. If its worker dies, it continues on another one, with the
+     * state that it has kept.
+     *
+     * Errors: [PonosException.Conflict] if the key has a resident.
+     *
+     * Consistency: as `enqueue`.
+     *
+     * Cost: one round trip.
+     *
+     * @param taskId Its id. If it is started again with the same id, it is the same resident. Default: a
+     * random id.
+     * @param tenant The tenant, such as a customer, that it belongs to.
+     * @param retryAfter The pause before its handler starts again after its first failure. It doubles with
+     * each failure, up to 5 minutes. Default: 1 s.
+     * @param moves When it may move to another worker because workers have joined: always (`always`, the
+     * default: its handler gets no more messages), while it waits for a message (`idle`), or never
+     * (`never`). When its worker closes, it moves in any case.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param waitForStart How long the call waits for a worker to start it. After a timeout it is still
+     * stored, and starts later. Default: the call returns as soon as it is stored.
+     */
+    public suspend fun dispatch(
+        kind: String,
+        key: String,
+        payload: T,
+        taskId: String? = null,
+        tenant: String? = null,
+        retryAfter: Duration? = null,
+        moves: Moves? = null,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        waitForStart: Duration? = null,
+    ): Task<T> {
+        val arguments = ponos.ffi.PoolDispatchArguments(
+            kind = kind,
+            key = key,
+            payload = codec.write(payload),
+            taskId = taskId,
+            tenant = tenant,
+            retryAfter = retryAfter?.let { it.lower() },
+            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
+            version = version?.let { it.toLong() },
+            waitForRoom = waitForRoom?.let { it.lower() },
+            waitForStart = waitForStart?.let { it.lower() },
+        )
+        val answer = call { handle.dispatch(arguments) }
+        return Task(answer, codec)
+    }
+
+    /** As `dispatch` with a name, for a kind that has types of its own. */
+    public suspend fun <P : Any, R : Any> dispatch(
+        kind: TaskKind<P, R>,
+        key: String,
+        payload: P,
+        taskId: String? = null,
+        tenant: String? = null,
+        retryAfter: Duration? = null,
+        moves: Moves? = null,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        waitForStart: Duration? = null,
+    ): Task<R> =
+        withCodec(kind.payload).dispatch(
+            kind.name,
+            key,
+            payload,
+            taskId,
+            tenant,
+            retryAfter,
+            moves,
+            version,
+            waitForRoom,
+            waitForStart,
+        ).withCodec(kind.result)
+
+    /**
+     * Makes the residents of a kind match these keys: starts the missing ones with this payload, and stops
+     * all others of this tenant. Without keys it stops all.
+     *
+     * Call it from the handler of a schedule to follow a list that changes. A key is skipped while its
+     * resident is still stopping, or is of another kind.
+     *
+     * Consistency: not atomic; after an error, call it again.
+     *
+     * Cost: it reads all residents of the pool; then a `stop` or a `dispatch` for each difference.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun reconcile(
+        kind: String,
+        keys: List<String>,
+        payload: T,
+        tenant: String? = null,
+    ): Reconciled {
+        val arguments = ponos.ffi.PoolReconcileArguments(
+            kind = kind,
+            keys = keys,
+            payload = codec.write(payload),
+            tenant = tenant,
+        )
+        val answer = call { handle.reconcile(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Sends a message to the resident of a key. It gets all messages in order, each once.
+     *
+     * Errors: [PonosException.NotFound] if there is none; [PonosException.Conflict] if it was stopped;
+     * [PonosException.Limited] if too many messages wait for it.
+     *
+     * Consistency: when this returns, the message is stored until the resident has processed it.
+     *
+     * Cost: one round trip, which concurrent calls share.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun notify(
+        key: String,
+        payload: T,
+        tenant: String? = null,
+    ) {
+        val arguments = ponos.ffi.PoolNotifyArguments(
+            key = key,
+            payload = codec.write(payload),
+            tenant = tenant,
+        )
+        call { handle.notify(arguments) }
+    }
+
+    /**
+     * Sends a request to the resident of a key, and returns its answer.
+     *
+     * Errors: as `notify`; [PonosException.NotFound] also if it gives no answer; [PonosException.Timeout]
+     * if no answer came in this time.
+     *
+     * Cost: as `notify`, and the time of the resident.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun ask(
+        key: String,
+        payload: T,
+        within: Duration,
+        tenant: String? = null,
+    ): T {
+        val arguments = ponos.ffi.PoolAskArguments(
+            key = key,
+            payload = codec.write(payload),
+            within = within.lower(),
+            tenant = tenant,
+        )
+        val answer = call { handle.ask(arguments) }
+        return codec.read(answer)
+    }
+
+    /**
+     * Stops the resident of a key, after it has processed all earlier messages. A handler that does not
+     * ask for messages is cancelled after the `grace` of its worker.
+     *
+     * Errors: [PonosException.NotFound] if there is none.
+     *
+     * Cost: as `notify`.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun stop(
+        key: String,
+        tenant: String? = null,
+    ) {
+        val arguments = ponos.ffi.PoolStopArguments(
+            key = key,
+            tenant = tenant,
+        )
+        call { handle.stop(arguments) }
+    }
+
+    /**
+     * Creates a schedule, which adds a task of this kind at each of its times, however many workers there
+     * are. It replaces its tenant's schedule of the same name. The same call again changes nothing, so a
+     * program can make it at each start.
+     *
+     * Errors: [PonosException.Invalid] without `cron` and `every`, for an invalid expression, or for an
+     * unknown `zone`; [PonosException.Conflict] if it has a higher `scheduleVersion`.
+     *
+     * Consistency: it adds tasks while there is a worker.
+     *
+     * Cost: one round trip, and four for each task.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default: a
+     * random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting.
+     * @param delay How long to wait before it may start.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not.
+     * @param debounce How long it waits for another task with its `unique` name. That one is not refused:
+     * it replaces the payload, and the wait begins again.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     * @param cron A cron expression: minute, hour, day of the month, month, day of the week. With six
+     * fields, the first is for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W",
+     * "FRI#2" and "5L", or be "@daily" or "@every 90s".
+     * @param zone The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin".
+     * Default: UTC.
+     * @param skipMissingHour A time that the clocks of `zone` jump over has no task. Default: its task is
+     * added at the moment of the change.
+     * @param repeatDoubleHour A time that the clocks of `zone` show twice has two tasks. Default: only the
+     * first time has one.
+     * @param every The time between two tasks, instead of `cron`.
+     * @param catchUp What to do about tasks that were missed while no worker ran: add none of them
+     * (`skip`, the default), one (`once`), or all (`all`).
+     * @param overlap What to do if the previous task has not ended: skip the next one (`skip`, the
+     * default), let it wait (`queue`), cancel the previous one (`cancel`), or run both (`allow`).
+     * @param scheduleVersion The version of the schedule. A lower one cannot replace it, so old programs
+     * do not undo a change during a rolling deploy. Default: 0.
+     * @param paused It is paused.
+     */
+    public suspend fun schedule(
+        name: String,
+        kind: String,
+        payload: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+        cron: String? = null,
+        zone: String? = null,
+        skipMissingHour: Boolean = false,
+        repeatDoubleHour: Boolean = false,
+        every: Duration? = null,
+        catchUp: CatchUp? = null,
+        overlap: Overlap? = null,
+        scheduleVersion: Int? = null,
+        paused: Boolean = false,
+    ) {
+        val arguments = ponos.ffi.PoolScheduleArguments(
+            name = name,
+            kind = kind,
+            payload = codec.write(payload),
+            taskId = taskId,
+            key = key,
+            atOnce = atOnce?.let { it.toLong() },
+            tenant = tenant,
+            priority = priority?.let { it.toLong() },
+            delay = delay?.let { it.lower() },
+            notBefore = notBefore?.let { it.lower() },
+            expires = expires?.let { it.lower() },
+            timeLimit = timeLimit?.let { it.lower() },
+            retries = retries?.let { it.toLong() },
+            retryAfter = retryAfter?.let { it.lower() },
+            unique = unique,
+            uniqueUntilStart = uniqueUntilStart,
+            uniqueFor = uniqueFor?.let { it.lower() },
+            debounce = debounce?.let { it.lower() },
+            debounceMax = debounceMax?.let { it.lower() },
+            park = park,
+            version = version?.let { it.toLong() },
+            waitForRoom = waitForRoom?.let { it.lower() },
+            after = after,
+            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
+            anyWorker = anyWorker,
+            headers = headers.lower(),
+            keepResult = keepResult,
+            cron = cron,
+            zone = zone,
+            skipMissingHour = skipMissingHour,
+            repeatDoubleHour = repeatDoubleHour,
+            every = every?.let { it.lower() },
+            catchUp = catchUp?.let { ponos.ffi.CatchUp.entries[it.ordinal] },
+            overlap = overlap?.let { ponos.ffi.Overlap.entries[it.ordinal] },
+            scheduleVersion = scheduleVersion?.let { it.toLong() },
+            paused = paused,
+        )
+        call { handle.schedule(arguments) }
+    }
+
+    /**
+     * Adds the tasks of a schedule for past times, from the start to before the end. The id of each ends
+     * with "@" and its time in milliseconds since 1970. They run one after the other, unless the schedule
+     * allows overlap. A schedule with `every` has no times before it was set.
+     *
+     * Errors: [PonosException.NotFound] if there is none; [PonosException.Invalid] for more than 1,000
+     * times.
+     *
+     * Consistency: not atomic; a time whose task is still kept gets no second one; see `keepDone` of the
+     * workers.
+     *
+     * Cost: one round trip, and one for each task.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun backfill(
+        name: String,
+        start: Instant,
+        end: Instant,
+        tenant: String? = null,
+    ): Batch {
+        val arguments = ponos.ffi.PoolBackfillArguments(
+            name = name,
+            start = start.lower(),
+            end = end.lower(),
+            tenant = tenant,
+        )
+        val answer = call { handle.backfill(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Removes a schedule, and its task if that has not started.
+     *
+     * Errors: [PonosException.NotFound] if there is none.
+     *
+     * Cost: one round trip.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun unschedule(
+        name: String,
+        tenant: String? = null,
+    ) {
+        val arguments = ponos.ffi.PoolUnscheduleArguments(
+            name = name,
+            tenant = tenant,
+        )
+        call { handle.unschedule(arguments) }
+    }
+
+    /**
+     * Limits the tasks of a tenant. This replaces all earlier limits of the tenant. A task that waits for
+     * a limit does not fail.
+     *
+     * Consistency: when this returns, no worker starts anything that exceeds it; running tasks continue.
+     * The same limits again change nothing.
+     *
+     * Cost: one round trip.
+     *
+     * @param running How many may run at the same time. Default: no limit.
+     * @param waiting How many may wait; further tasks are refused. Default: no limit.
+     * @param rate How many may start in each `period`. Starts are evenly spaced, unless `burst` allows
+     * more. Default: no limit.
+     * @param period The period of `rate`. Default: 1 s.
+     * @param share The share of a tenant, relative to the other tenants. Default: 1.
+     * @param paused It is paused.
+     * @param burst How many may start at once under a `rate`, after a quiet time. Default: 1.
+     */
+    public suspend fun limitTenant(
+        tenant: String,
+        running: Long? = null,
+        waiting: Long? = null,
+        rate: Int? = null,
+        period: Duration? = null,
+        share: Int? = null,
+        paused: Boolean = false,
+        burst: Int? = null,
+    ) {
+        val arguments = ponos.ffi.PoolLimitTenantArguments(
+            tenant = tenant,
+            running = running,
+            waiting = waiting,
+            rate = rate?.let { it.toLong() },
+            period = period?.let { it.lower() },
+            share = share?.let { it.toLong() },
+            paused = paused,
+            burst = burst?.let { it.toLong() },
+        )
+        call { handle.limitTenant(arguments) }
+    }
+
+    /**
+     * Limits the tasks of a kind, as `limitTenant` does.
+     *
+     * @param running How many may run at the same time. Default: no limit.
+     * @param waiting How many may wait; further tasks are refused. Default: no limit.
+     * @param rate How many may start in each `period`. Starts are evenly spaced, unless `burst` allows
+     * more. Default: no limit.
+     * @param period The period of `rate`. Default: 1 s.
+     * @param share The share of a tenant, relative to the other tenants. Default: 1.
+     * @param paused It is paused.
+     * @param burst How many may start at once under a `rate`, after a quiet time. Default: 1.
+     */
+    public suspend fun limitKind(
+        kind: String,
+        running: Long? = null,
+        waiting: Long? = null,
+        rate: Int? = null,
+        period: Duration? = null,
+        share: Int? = null,
+        paused: Boolean = false,
+        burst: Int? = null,
+    ) {
+        val arguments = ponos.ffi.PoolLimitKindArguments(
+            kind = kind,
+            running = running,
+            waiting = waiting,
+            rate = rate?.let { it.toLong() },
+            period = period?.let { it.lower() },
+            share = share?.let { it.toLong() },
+            paused = paused,
+            burst = burst?.let { it.toLong() },
+        )
+        call { handle.limitKind(arguments) }
+    }
+
+    /**
+     * Limits the tasks of a key, as `limitTenant` does. It applies to tasks that are added while the key
+     * has a limit. Without options it removes the limit.
+     *
+     * @param running How many may run at the same time. Default: no limit.
+     * @param waiting How many may wait; further tasks are refused. Default: no limit.
+     * @param rate How many may start in each `period`. Starts are evenly spaced, unless `burst` allows
+     * more. Default: no limit.
+     * @param period The period of `rate`. Default: 1 s.
+     * @param share The share of a tenant, relative to the other tenants. Default: 1.
+     * @param paused It is paused.
+     * @param burst How many may start at once under a `rate`, after a quiet time. Default: 1.
+     */
+    public suspend fun limitKey(
+        key: String,
+        running: Long? = null,
+        waiting: Long? = null,
+        rate: Int? = null,
+        period: Duration? = null,
+        share: Int? = null,
+        paused: Boolean = false,
+        burst: Int? = null,
+    ) {
+        val arguments = ponos.ffi.PoolLimitKeyArguments(
+            key = key,
+            running = running,
+            waiting = waiting,
+            rate = rate?.let { it.toLong() },
+            period = period?.let { it.lower() },
+            share = share?.let { it.toLong() },
+            paused = paused,
+            burst = burst?.let { it.toLong() },
+        )
+        call { handle.limitKey(arguments) }
+    }
+
+    /**
+     * Limits how many tasks and residents may wait in the whole pool. It counts those that are added while
+     * the pool has a limit. Without options it removes the limit.
+     *
+     * Consistency: when this returns, it holds for all programs; only schedules and retries may exceed it.
+     *
+     * Cost: one round trip.
+     *
+     * @param waiting How many may wait; further tasks are refused. Default: no limit.
+     */
+    public suspend fun limitQueue(
+        waiting: Long? = null,
+    ) {
+        val arguments = ponos.ffi.PoolLimitQueueArguments(
+            waiting = waiting,
+        )
+        call { handle.limitQueue(arguments) }
+    }
+
+    /**
+     * Resumes the tasks in a state (`dead`, `parked` or `retrying`), at most `max`, and returns how many.
+     *
+     * Errors: [PonosException.Invalid] for another state.
+     *
+     * Consistency: not atomic; a task is skipped if it has changed meanwhile, or if its unique name is
+     * taken.
+     *
+     * Cost: that of `tasks`, and one round trip for each.
+     */
+    public suspend fun resumeAll(
+        state: TaskState,
+        max: Int,
+    ): Int {
+        val arguments = ponos.ffi.PoolResumeAllArguments(
+            state = ponos.ffi.TaskState.entries[state.ordinal],
+            max = max.toLong(),
+        )
+        val answer = call { handle.resumeAll(arguments) }
+        return answer.asCount()
+    }
+
+    /**
+     * Assigns a tenant to a group of workers: from now on, only workers of this group run its new tasks
+     * and residents. The group "default" serves all tenants that were never assigned.
+     *
+     * The tasks and residents that the tenant has already stay with its old group; its schedules add tasks
+     * to the new one. If the group has no workers, tasks wait for one: `counts` returns how many, and
+     * `workers` which groups have workers.
+     *
+     * Consistency: when this returns, no program adds a task of the tenant to another group.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun assignTenant(
+        tenant: String,
+        group: String,
+    ) {
+        val arguments = ponos.ffi.PoolAssignTenantArguments(
+            tenant = tenant,
+            group = group,
+        )
+        call { handle.assignTenant(arguments) }
+    }
+
+    /**
+     * Closes all workers of the pool, in all programs, and waits until they have ended. Tasks that wait
+     * are kept, and run when there are workers again.
+     */
+    public suspend fun shutdown() {
+        call { handle.shutdown() }
+    }
+
+    /**
+     * Returns the task with this id, which any program may have added.
+     *
+     * Errors: [PonosException.Invalid] if this is not the id of a task.
+     *
+     * Cost: none; the first call on the task shows whether it exists.
+     */
+    public fun task(
+        id: String,
+    ): Task<T> {
+        val answer = now { handle.task(id) }
+        return Task(answer, codec)
+    }
+
+    /**
+     * Returns the resident of a key, whether it runs or waits for a worker.
+     *
+     * Errors: [PonosException.NotFound] if there is none; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun resident(
+        key: String,
+        tenant: String? = null,
+    ): Task<T> {
+        val arguments = ponos.ffi.PoolResidentArguments(
+            key = key,
+            tenant = tenant,
+        )
+        val answer = call { handle.resident(arguments) }
+        return Task(answer, codec)
+    }
+
+    /**
+     * Returns the tasks in a state, at most `max`; for example those that were given up (`dead`).
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Consistency: each task as it was at some moment of the search.
+     *
+     * Cost: a few round trips for some hundreds, however many other tasks there are.
+     */
+    public suspend fun tasks(
+        state: TaskState,
+        max: Int,
+    ): List<TaskInfo> {
+        val arguments = ponos.ffi.PoolTasksArguments(
+            state = ponos.ffi.TaskState.entries[state.ordinal],
+            max = max.toLong(),
+        )
+        val answer = call { handle.tasks(arguments) }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Returns the state of a schedule.
+     *
+     * Errors: [PonosException.NotFound] if there is none; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun scheduleInfo(
+        name: String,
+        tenant: String? = null,
+    ): ScheduleInfo {
+        val arguments = ponos.ffi.PoolScheduleInfoArguments(
+            name = name,
+            tenant = tenant,
+        )
+        val answer = call { handle.scheduleInfo(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Returns the schedules of all tenants, sorted by name.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Consistency: each as it was at some moment of the search.
+     *
+     * Cost: two round trips for some hundreds.
+     */
+    public suspend fun schedules(): List<ScheduleInfo> {
+        val answer = call { handle.schedules() }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Returns the number of tasks of each tenant, and that of each kind. So each task is counted twice.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun counts(): List<TaskCount> {
+        val answer = call { handle.counts() }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Returns how many tasks are due and have not started, and how long the oldest has waited: for each
+     * tenant, kind and priority, sorted by these.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Consistency: each task as it was at some moment of the search.
+     *
+     * Cost: it reads all waiting tasks without their payloads, some hundreds at a time; `counts` takes one
+     * round trip.
+     */
+    public suspend fun backlog(): List<Backlog> {
+        val answer = call { handle.backlog() }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Returns the workers of the pool in all programs. One that died is listed until its lease ends.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: three round trips.
+     */
+    public suspend fun workers(): List<WorkerInfo> {
+        val answer = call { handle.workers() }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Starts a worker: it runs tasks with these handlers, one for each kind, until it is closed. What a
+     * handler returns is the result of the task; if it fails, the task is retried. Any number of programs
+     * can do this, also with handlers for other kinds. A task without a key starts on any worker that has
+     * room.
+     *
+     * Errors: [PonosException.Invalid] without handlers; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Consistency: at least once: the tasks of a killed program run elsewhere after the lease.
+     *
+     * Cost: some round trips to join; an idle worker sends about one command a second. It holds only the
+     * tasks that it runs.
+     *
+     * @param concurrency How many tasks it runs at the same time. Default: 64.
+     * @param grace How long running handlers may continue when the worker closes, or a resident has to
+     * move or stop, before they are cancelled. Default: 30 s.
+     * @param weight Its share of the keys, and of the tasks while several workers have room. Default: 1.
+     * @param group The group of workers that it belongs to. It runs only tasks of the tenants that this
+     * group serves: see `assignTenant`. Default: "default".
+     * @param versions The versions of payloads that it runs, for each kind one or a range: "send=2",
+     * "resize=0-3". Other versions wait for another worker. Default: all.
+     * @param keepDone How many tasks that are done or cancelled the pool keeps, with their results: the
+     * newest ones, this number times its `slots`. Default: 100.
+     * @param keepDoneFor How long it keeps tasks that are done or cancelled. Default: one day.
+     * @param keepDead How many dead letters the pool keeps: the newest ones, this number times its
+     * `slots`. Default: 1,000.
+     * @param keepDeadFor How long it keeps dead letters. Default: 14 days.
+     * @param maxBlocked How long a handler may block the thread that calls all handlers, before other
+     * workers take over. This worker joins again when it is free. Default: 10 min.
+     * @param defaults Defaults for the tasks of some kinds, by kind: `retries`, `retryAfter`, `timeLimit`
+     * and `keepResult`. They apply whichever program adds a task, unless it gives its own.
+     * @param context Added to the context of each handler. Default: threads of `Dispatchers.IO`, as many as are needed.
+     */
+    public suspend fun work(
+        concurrency: Int? = null,
+        grace: Duration? = null,
+        weight: Int? = null,
+        group: String? = null,
+        versions: List<String> = emptyList(),
+        keepDone: Int? = null,
+        keepDoneFor: Duration? = null,
+        keepDead: Int? = null,
+        keepDeadFor: Duration? = null,
+        maxBlocked: Duration? = null,
+        defaults: Map<String, KindOptions> = emptyMap(),
+        context: CoroutineContext = EmptyCoroutineContext,
+        handlers: Handlers<PonosJob<T>, T>.() -> Unit,
+    ): Worker {
+        val table = Handlers(codec) { PonosJob(it, codec) }.apply(handlers)
+        val arguments = ponos.ffi.PoolWorkArguments(
+            kinds = table.names,
+            concurrency = concurrency?.let { it.toLong() },
+            grace = grace?.let { it.lower() },
+            weight = weight?.let { it.toLong() },
+            group = group,
+            versions = versions,
+            keepDone = keepDone?.let { it.toLong() },
+            keepDoneFor = keepDoneFor?.let { it.lower() },
+            keepDead = keepDead?.let { it.toLong() },
+            keepDeadFor = keepDeadFor?.let { it.lower() },
+            maxBlocked = maxBlocked?.let { it.lower() },
+            defaults = defaults.mapValues { it.value.lower() },
+        )
+        return call { Worker(handle.work(arguments).also { runTasks(it, context, table) }) }
+    }
+
+    /**
+     * Closes the pool in this client, with its workers. Tasks that wait are kept. A second call does
+     * nothing.
+     */
+    public suspend fun close() {
+        closing(handle) { handle.closeObject() }
+    }
+
+    /**
+     * Returns the settings of the pool, and for each kind how many tasks are in each state.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: twelve round trips and one for each long queue, however many tasks there are.
+     */
+    public suspend fun info(): PoolInfo {
+        val answer = call { handle.info() }
+        return answer.lift()
+    }
+
+    /**
+     * Returns a page of the tasks that match a filter. They come state by state; those that have ended
+     * come newest first.
+     *
+     * Errors: [PonosException.Invalid] for a wrong cursor; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Consistency: a task that changes its state meanwhile may come twice or not at all.
+     *
+     * Cost: two to four round trips for each 250 tasks that it looks at. A state, a full id, and the time
+     * of an end narrow the search without a scan.
+     *
+     * @param state Their state.
+     * @param kind Their kind.
+     * @param tenant Their tenant.
+     * @param key Their key.
+     * @param taskId The id of a task, or the own id that it was enqueued with.
+     * @param error A part of a line of their last error, in upper or lower case. The indented lines of a
+     * stack are not searched.
+     * @param payload A part of their payload as it is stored. A task that is done has none.
+     * @param worker The id of the worker that runs them, or has done them.
+     * @param since The earliest time at which they have ended or were parked, or else were enqueued.
+     * @param until The latest such time.
+     * @param cursor Where an earlier call with the same filter has stopped.
+     * @param scan After about how many tasks the call returns with a cursor, also if none has matched. So
+     * a caller can show progress and stop. Default: no limit.
+     * @param max How many tasks a page has at most. Default: 100.
+     */
+    public suspend fun find(
+        state: TaskState? = null,
+        kind: String? = null,
+        tenant: String? = null,
+        key: String? = null,
+        taskId: String? = null,
+        error: String? = null,
+        payload: String? = null,
+        worker: String? = null,
+        since: Instant? = null,
+        until: Instant? = null,
+        cursor: String? = null,
+        scan: Int? = null,
+        max: Int? = null,
+    ): TaskPage {
+        val arguments = ponos.ffi.PoolFindArguments(
+            state = state?.let { ponos.ffi.TaskState.entries[it.ordinal] },
+            kind = kind,
+            tenant = tenant,
+            key = key,
+            taskId = taskId,
+            error = error,
+            payload = payload,
+            worker = worker,
+            since = since?.let { it.lower() },
+            until = until?.let { it.lower() },
+            cursor = cursor,
+            scan = scan?.let { it.toLong() },
+            max = max?.let { it.toLong() },
+        )
+        val answer = call { handle.find(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Returns the next page of the pool's feed: the tasks that became done, dead, parked or cancelled, in
+     * the order of time.
+     *
+     * Errors: as `find`.
+     *
+     * Consistency: a cursor stays valid across restarts. A task is left out if it was resumed, or is no
+     * longer kept.
+     *
+     * Cost: seven round trips for up to 250 tasks; while it waits, it polls up to four times a second.
+     *
+     * @param cursor The cursor of the page before. Default: the feed begins now.
+     * @param wait How long to wait if no task has ended. Default: not at all.
+     */
+    public suspend fun events(
+        cursor: String? = null,
+        wait: Duration? = null,
+    ): TaskPage {
+        val arguments = ponos.ffi.PoolEventsArguments(
+            cursor = cursor,
+            wait = wait?.let { it.lower() },
+        )
+        val answer = call { handle.events(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Says what keeps the tasks of a key waiting: why the task that holds the key has not ended, or its
+     * resident.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: about ten round trips; if no task of this tenant holds the key, a scan of the tasks that have
+     * not ended.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun whyKey(
+        key: String,
+        tenant: String? = null,
+    ): Why {
+        val arguments = ponos.ffi.PoolWhyKeyArguments(
+            key = key,
+            tenant = tenant,
+        )
+        val answer = call { handle.whyKey(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Returns all limits and pauses that are set.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: three round trips for some hundreds.
+     */
+    public suspend fun limits(): List<LimitInfo> {
+        val answer = call { handle.limits() }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Returns the payload of a schedule's tasks.
+     *
+     * Errors: [PonosException.NotFound] if there is no such schedule; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun schedulePayload(
+        name: String,
+        tenant: String? = null,
+    ): T {
+        val arguments = ponos.ffi.PoolSchedulePayloadArguments(
+            name = name,
+            tenant = tenant,
+        )
+        val answer = call { handle.schedulePayload(arguments) }
+        return codec.read(answer)
+    }
+
+    /**
+     * Retries the dead and parked tasks that match, oldest first. With the state "retrying" or "delayed",
+     * it runs those now.
+     *
+     * Consistency: not atomic. Tasks that are enqueued or fail again meanwhile are left alone.
+     *
+     * Cost: that of `find`, and a round trip for about 20 changes.
+     *
+     * @param state Their state.
+     * @param kind Their kind.
+     * @param tenant Their tenant.
+     * @param key Their key.
+     * @param taskId The id of a task, or the own id that it was enqueued with.
+     * @param error A part of a line of their last error, in upper or lower case. The indented lines of a
+     * stack are not searched.
+     * @param payload A part of their payload as it is stored. A task that is done has none.
+     * @param worker The id of the worker that runs them, or has done them.
+     * @param since The earliest time at which they have ended or were parked, or else were enqueued.
+     * @param until The latest such time.
+     * @param cursor Where an earlier call with the same filter has stopped.
+     * @param scan After about how many tasks the call returns with a cursor, also if none has matched. So
+     * a caller can show progress and stop. Default: no limit.
+     * @param dryRun The tasks are only counted.
+     * @param all The filter may be empty. So a value that is missing by mistake does not change the whole
+     * pool.
+     */
+    public suspend fun resumeWhere(
+        state: TaskState? = null,
+        kind: String? = null,
+        tenant: String? = null,
+        key: String? = null,
+        taskId: String? = null,
+        error: String? = null,
+        payload: String? = null,
+        worker: String? = null,
+        since: Instant? = null,
+        until: Instant? = null,
+        cursor: String? = null,
+        scan: Int? = null,
+        dryRun: Boolean = false,
+        all: Boolean = false,
+    ): BulkResult {
+        val arguments = ponos.ffi.PoolResumeWhereArguments(
+            state = state?.let { ponos.ffi.TaskState.entries[it.ordinal] },
+            kind = kind,
+            tenant = tenant,
+            key = key,
+            taskId = taskId,
+            error = error,
+            payload = payload,
+            worker = worker,
+            since = since?.let { it.lower() },
+            until = until?.let { it.lower() },
+            cursor = cursor,
+            scan = scan?.let { it.toLong() },
+            dryRun = dryRun,
+            all = all,
+        )
+        val answer = call { handle.resumeWhere(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Cancels the tasks that match and have not ended.
+     *
+     * Consistency: as `resumeWhere`.
+     *
+     * @param state Their state.
+     * @param kind Their kind.
+     * @param tenant Their tenant.
+     * @param key Their key.
+     * @param taskId The id of a task, or the own id that it was enqueued with.
+     * @param error A part of a line of their last error, in upper or lower case. The indented lines of a
+     * stack are not searched.
+     * @param payload A part of their payload as it is stored. A task that is done has none.
+     * @param worker The id of the worker that runs them, or has done them.
+     * @param since The earliest time at which they have ended or were parked, or else were enqueued.
+     * @param until The latest such time.
+     * @param cursor Where an earlier call with the same filter has stopped.
+     * @param scan After about how many tasks the call returns with a cursor, also if none has matched. So
+     * a caller can show progress and stop. Default: no limit.
+     * @param dryRun The tasks are only counted.
+     * @param all The filter may be empty. So a value that is missing by mistake does not change the whole
+     * pool.
+     */
+    public suspend fun cancelWhere(
+        state: TaskState? = null,
+        kind: String? = null,
+        tenant: String? = null,
+        key: String? = null,
+        taskId: String? = null,
+        error: String? = null,
+        payload: String? = null,
+        worker: String? = null,
+        since: Instant? = null,
+        until: Instant? = null,
+        cursor: String? = null,
+        scan: Int? = null,
+        dryRun: Boolean = false,
+        all: Boolean = false,
+    ): BulkResult {
+        val arguments = ponos.ffi.PoolCancelWhereArguments(
+            state = state?.let { ponos.ffi.TaskState.entries[it.ordinal] },
+            kind = kind,
+            tenant = tenant,
+            key = key,
+            taskId = taskId,
+            error = error,
+            payload = payload,
+            worker = worker,
+            since = since?.let { it.lower() },
+            until = until?.let { it.lower() },
+            cursor = cursor,
+            scan = scan?.let { it.toLong() },
+            dryRun = dryRun,
+            all = all,
+        )
+        val answer = call { handle.cancelWhere(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Deletes the tasks that match. The filter needs an id, or a state other than "running".
+     *
+     * Consistency: as `resumeWhere`.
+     *
+     * @param state Their state.
+     * @param kind Their kind.
+     * @param tenant Their tenant.
+     * @param key Their key.
+     * @param taskId The id of a task, or the own id that it was enqueued with.
+     * @param error A part of a line of their last error, in upper or lower case. The indented lines of a
+     * stack are not searched.
+     * @param payload A part of their payload as it is stored. A task that is done has none.
+     * @param worker The id of the worker that runs them, or has done them.
+     * @param since The earliest time at which they have ended or were parked, or else were enqueued.
+     * @param until The latest such time.
+     * @param cursor Where an earlier call with the same filter has stopped.
+     * @param scan After about how many tasks the call returns with a cursor, also if none has matched. So
+     * a caller can show progress and stop. Default: no limit.
+     * @param dryRun The tasks are only counted.
+     * @param all The filter may be empty. So a value that is missing by mistake does not change the whole
+     * pool.
+     */
+    public suspend fun deleteWhere(
+        state: TaskState? = null,
+        kind: String? = null,
+        tenant: String? = null,
+        key: String? = null,
+        taskId: String? = null,
+        error: String? = null,
+        payload: String? = null,
+        worker: String? = null,
+        since: Instant? = null,
+        until: Instant? = null,
+        cursor: String? = null,
+        scan: Int? = null,
+        dryRun: Boolean = false,
+        all: Boolean = false,
+    ): BulkResult {
+        val arguments = ponos.ffi.PoolDeleteWhereArguments(
+            state = state?.let { ponos.ffi.TaskState.entries[it.ordinal] },
+            kind = kind,
+            tenant = tenant,
+            key = key,
+            taskId = taskId,
+            error = error,
+            payload = payload,
+            worker = worker,
+            since = since?.let { it.lower() },
+            until = until?.let { it.lower() },
+            cursor = cursor,
+            scan = scan?.let { it.toLong() },
+            dryRun = dryRun,
+            all = all,
+        )
+        val answer = call { handle.deleteWhere(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Pauses the pool, a kind or a tenant. Its limits stay as they are, and setting them does not end the
+     * pause.
+     *
+     * Consistency: when this returns, no worker claims such a task; running tasks continue.
+     *
+     * Cost: one round trip.
+     *
+     * @param kind The kind.
+     * @param tenant The tenant.
+     */
+    public suspend fun pause(
+        kind: String? = null,
+        tenant: String? = null,
+    ) {
+        val arguments = ponos.ffi.PoolPauseArguments(
+            kind = kind,
+            tenant = tenant,
+        )
+        call { handle.pause(arguments) }
+    }
+
+    /**
+     * Ends a pause, also one that was set with a limit. The other limits stay, and so do pauses of other
+     * kinds and tenants.
+     *
+     * @param kind The kind.
+     * @param tenant The tenant.
+     */
+    public suspend fun resume(
+        kind: String? = null,
+        tenant: String? = null,
+    ) {
+        val arguments = ponos.ffi.PoolResumeArguments(
+            kind = kind,
+            tenant = tenant,
+        )
+        call { handle.resume(arguments) }
+    }
+
+    /**
+     * Pauses a schedule, also if a program declares it again. Runs in between are not made up for.
+     *
+     * Errors: [PonosException.NotFound] if there is none.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun pauseSchedule(
+        name: String,
+        tenant: String? = null,
+    ) {
+        val arguments = ponos.ffi.PoolPauseScheduleArguments(
+            name = name,
+            tenant = tenant,
+        )
+        call { handle.pauseSchedule(arguments) }
+    }
+
+    /**
+     * Ends the pause of a schedule, also one that it was declared with.
+     *
+     * Errors: [PonosException.NotFound] if there is none.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun resumeSchedule(
+        name: String,
+        tenant: String? = null,
+    ) {
+        val arguments = ponos.ffi.PoolResumeScheduleArguments(
+            name = name,
+            tenant = tenant,
+        )
+        call { handle.resumeSchedule(arguments) }
+    }
+
+    /**
+     * Adds a task of a schedule now, also if the schedule is paused. Its next run stays as it is.
+     *
+     * Errors: [PonosException.NotFound] if there is none.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun trigger(
+        name: String,
+        tenant: String? = null,
+    ): Task<T> {
+        val arguments = ponos.ffi.PoolTriggerArguments(
+            name = name,
+            tenant = tenant,
+        )
+        val answer = call { handle.trigger(arguments) }
+        return Task(answer, codec)
+    }
+
+    /**
+     * Closes the worker with this id, in any program: it takes nothing new, and its handlers have their
+     * grace. This does not wait.
+     *
+     * Errors: [PonosException.NotFound] if there is no such worker.
+     */
+    public suspend fun drain(
+        worker: String,
+    ) {
+        call { handle.drain(worker) }
+    }
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): Pool<V> = Pool(handle, codec.inPlaceOf(this.codec))
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Pool<T>) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "Pool(${handle.objectName()})"
+}
+
+/**
+ * A task of a pool.
+ *
+ * Errors: [PonosException.NotFound] if it has ended long ago; [PonosException.Closed],
+ * [PonosException.Timeout], [PonosException.Unavailable].
+ *
+ * Cost: one round trip.
+ *
+ * Errors: [PonosException.NotFound] if it has ended long ago; [PonosException.Closed],
+ * [PonosException.Timeout], [PonosException.Unavailable].
+ */
+public class Task<T : Any> internal constructor(
+    internal val handle: ponos.ffi.TaskHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /** Returns its id, the same in all programs. */
+    public val id: String
+        get() = now { handle.id() }
+
+    /**
+     * Returns its state.
+     *
+     * Cost: one round trip; up to four if it waits, has failed or has reported progress.
+     */
+    public suspend fun info(): TaskInfo {
+        val answer = call { handle.info() }
+        return answer.lift()
+    }
+
+    /**
+     * Waits until its handler has reported a progress other than the one that was seen, and returns it;
+     * empty text if the task has ended without one.
+     *
+     * Consistency: the latest report; earlier ones may be skipped.
+     *
+     * Cost: as `result`, and a round trip for each report.
+     */
+    public suspend fun nextProgress(
+        seen: String,
+    ): String {
+        return call { handle.nextProgress(seen) }
+    }
+
+    /**
+     * Returns its payload, for example to export or correct a task that was given up.
+     *
+     * Errors: [PonosException.NotFound] if it is done: then only its result is kept.
+     */
+    public suspend fun payload(): T {
+        val answer = call { handle.payload() }
+        return codec.read(answer)
+    }
+
+    /**
+     * Waits until it has ended, and returns what its handler returned.
+     *
+     * Errors: [PonosException.Conflict] if it was given up or cancelled, with the reason;
+     * [PonosException.Timeout] if the time to wait is over: the task goes on.
+     *
+     * Cost: a round trip, another when it has ended, and some while it runs, in case a message was lost:
+     * about 60 in the first hour.
+     *
+     * @param timeout How long the call waits at most. The task goes on after that. Default: no limit.
+     */
+    public suspend fun result(
+        timeout: Duration? = null,
+    ): T? {
+        val arguments = ponos.ffi.TaskResultArguments(
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.result(arguments) }
+        return answer?.let { codec.read(it) }
+    }
+
+    /**
+     * Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not
+     * retried.
+     */
+    public suspend fun cancel() {
+        call { handle.cancel() }
+    }
+
+    /**
+     * Starts it again after it was given up or parked, with all its retries.
+     *
+     * Errors: [PonosException.Conflict] if it was not given up.
+     */
+    public suspend fun resume() {
+        call { handle.resume() }
+    }
+
+    /** Starts it again as `resume` does, with another payload. */
+    public suspend fun resumeWith(
+        payload: T,
+    ) {
+        call { handle.resumeWith(codec.write(payload)) }
+    }
+
+    /**
+     * Says why the task has not ended, and what would end the wait. If there are several causes, it names
+     * the first to remove.
+     *
+     * Errors: [PonosException.NotFound] if it has ended long ago; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: about ten round trips.
+     */
+    public suspend fun why(): Why {
+        val answer = call { handle.why() }
+        return answer.lift()
+    }
+
+    /**
+     * Returns the headers that it was added with, such as the context of its trace.
+     *
+     * Errors: [PonosException.NotFound] if it is done, or has ended long ago; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun headers(): Headers {
+        val answer = call { handle.headers() }
+        return answer.let(::Headers)
+    }
+
+    /**
+     * Returns its attempts, oldest first: the last 20 that have failed, and the one that runs or has
+     * succeeded.
+     *
+     * Errors: [PonosException.NotFound] if it has ended long ago; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun attempts(): List<Attempt> {
+        val answer = call { handle.attempts() }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.
+     *
+     * Errors: [PonosException.Conflict] if it is neither delayed nor retrying.
+     */
+    public suspend fun runNow() {
+        call { handle.runNow() }
+    }
+
+    /**
+     * Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are
+     * tasks that wait for it.
+     *
+     * Errors: [PonosException.Conflict] if it runs.
+     */
+    public suspend fun delete() {
+        call { handle.delete() }
+    }
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): Task<V> = Task(handle, codec.inPlaceOf(this.codec))
+
+    override fun toString(): String = "Task($id)"
+}
+
+/**
+ * This process as a peer of a ring. Each key is kept on several peers, and any peer takes any call.
+ * Peers can come, go and die while the ring works: the others make new copies.
+ */
+public class Ring internal constructor(
+    internal val handle: ponos.ffi.RingHandle,
+) {
+    /**
+     * Opens a store of this name: a part of the ring's keys with names of its own.
+     *
+     * Errors: [PonosException.Invalid] for a bad name (empty, over 200 bytes, with control characters or
+     * braces).
+     *
+     * Cost: none.
+     *
+     * @param answers How many peers have to answer each call that says nothing else. Default: most of
+     * those that keep the key.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param copies On how many peers each key of a store is kept, up to the "copies" of the ring, which
+     * is the default. Stores of one name with different numbers have no keys in common.
+     */
+    public suspend fun <T : Any> store(
+        name: String,
+        codec: Codec<T>,
+        answers: Int? = null,
+        level: Consistency? = null,
+        copies: Int? = null,
+    ): Store<T> {
+        val arguments = ponos.ffi.RingStoreArguments(
+            name = name,
+            codec = codec.name,
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            copies = copies?.let { it.toLong() },
+        )
+        val answer = call { handle.store(arguments) }
+        return Store(answer, codec)
+    }
+
+    /**
+     * Serves the dashboard of the ring, and returns its URL. It shows members, partitions and hand-overs,
+     * until this peer has ended.
+     *
+     * Errors: [PonosException.Invalid] if the address is in use, if other machines could reach it without
+     * a password, or for a bad option; [PonosException.Closed].
+     *
+     * Cost: none while no page is open.
+     *
+     * @param listen The address, as "host:port"; port 0 is any free one. Default: "127.0.0.1:7667".
+     * @param user The user of the login. Default: any.
+     * @param password The password of the login, of at least 8 characters. It is needed unless the address
+     * is a loopback address.
+     * @param readOnly Whether it refuses all changes.
+     * @param hidePayloads Whether payloads, results, progress, headers and values are neither shown nor
+     * searched. Errors, ids and keys still are.
+     * @param pathPrefix The path under which a proxy passes requests on, such as "/ops/ponos".
+     * @param proxyHost The host name of a proxy on this machine that has a login of its own. Without a
+     * password, only requests for this name and for loopback names are answered.
+     */
+    public suspend fun dashboard(
+        listen: String? = null,
+        user: String? = null,
+        password: String? = null,
+        readOnly: Boolean = false,
+        hidePayloads: Boolean = false,
+        pathPrefix: String? = null,
+        proxyHost: String? = null,
+    ): String {
+        val arguments = ponos.ffi.RingDashboardArguments(
+            listen = listen,
+            user = user,
+            password = password,
+            readOnly = readOnly,
+            hidePayloads = hidePayloads,
+            pathPrefix = pathPrefix,
+            proxyHost = proxyHost,
+        )
+        return call { handle.dashboard(arguments) }
+    }
+
+    /**
+     * Opens a store of this name whose keys can have several values. It has nothing in common with a
+     * `store` of the same name.
+     *
+     * Errors: [PonosException.Invalid] for a bad name (empty, over 200 bytes, with control characters or
+     * braces).
+     *
+     * Cost: none.
+     *
+     * @param answers How many peers have to answer each call that says nothing else. Default: most of
+     * those that keep the key.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param copies On how many peers each key of a store is kept, up to the "copies" of the ring, which
+     * is the default. Stores of one name with different numbers have no keys in common.
+     */
+    public suspend fun <T : Any> multistore(
+        name: String,
+        codec: Codec<T>,
+        answers: Int? = null,
+        level: Consistency? = null,
+        copies: Int? = null,
+    ): Multistore<T> {
+        val arguments = ponos.ffi.RingMultistoreArguments(
+            name = name,
+            codec = codec.name,
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            copies = copies?.let { it.toLong() },
+        )
+        val answer = call { handle.multistore(arguments) }
+        return Multistore(answer, codec)
+    }
+
+    /**
+     * Where others reach this peer: with the port that it has got, if the URL has port 0. A client has
+     * none: "".
+     */
+    public val address: String
+        get() = now { handle.address() }
+
+    /**
+     * Returns who is in the ring, and how much this peer has.
+     *
+     * Errors: [PonosException.Closed].
+     *
+     * Cost: none.
+     */
+    public suspend fun status(): RingStatus {
+        val answer = call { handle.status() }
+        return answer.lift()
+    }
+
+    /**
+     * Returns the events whose numbers are above `after`, and waits if there is none yet. Give 0 first,
+     * and then the number of the last event that you have got.
+     *
+     * Errors: [PonosException.Closed].
+     *
+     * Consistency: as this peer sees the ring, ten times a second. It remembers 1,000 events: if the
+     * numbers have a gap, read the status.
+     *
+     * Cost: none.
+     */
+    public suspend fun events(
+        after: Long,
+    ): List<RingEvent> {
+        val answer = call { handle.events(after) }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Returns the owners of each partition, in the order of the partitions. During a hand-over these are
+     * the new owners.
+     *
+     * Errors: [PonosException.Closed].
+     *
+     * Consistency: as this peer knows the ring.
+     *
+     * Cost: none.
+     */
+    public suspend fun layout(): List<Owners> {
+        val answer = call { handle.layout() }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Declares peers permanently lost, by their addresses, so that a ring goes on without those that its
+     * status lists in `waitingFor`. Otherwise it waits for them: they could still be there, in another
+     * part of a split network. If you can, start a lost peer again at its address instead: then the ring
+     * goes on by itself.
+     *
+     * Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two
+     * for one key only the later one will count.
+     *
+     * Errors: [PonosException.Invalid] if one of them is no member, or has sent a heartbeat in the last
+     * two seconds; [PonosException.Unavailable] if the other members do not agree within 30 seconds: all
+     * that are left have to answer; [PonosException.Closed].
+     *
+     * Consistency: when this returns, the ring takes calls again. Keys that only the lost peers had are
+     * lost.
+     *
+     * Cost: as long as the others need to copy what they lack.
+     */
+    public suspend fun declareLost(
+        peers: List<String>,
+    ) {
+        call { handle.declareLost(peers) }
+    }
+
+    /**
+     * Leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last
+     * peer of a ring takes the data with it. The peer takes calls until the others have its keys. Then new
+     * reads and writes fail, and it waits for those in flight.
+     *
+     * Errors: [PonosException.Closed] if it has left already; [PonosException.Timeout] after
+     * "leave_timeout" of the URL (default 25 seconds): the peer has ended then, as if it had died.
+     *
+     * Cost: as long as the others need to copy the keys of this peer. It does not wait for a dead peer
+     * that the ring can do without.
+     */
+    public suspend fun leave() {
+        call { handle.leave() }
+    }
+
+    /**
+     * Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is
+     * logged.
+     */
+    public suspend fun quit() {
+        closing(handle) { handle.quit() }
+    }
+
+    /**
+     * Ends this peer at once, as if it had died: the others make new copies of what it had after 30
+     * seconds. A second call does nothing.
+     */
+    public suspend fun close() {
+        closing(handle) { handle.closeObject() }
+    }
+
+    /**
+     * Opens the channel of this name, for messages between peers and for their announcements. All handles
+     * of a peer share one inbox.
+     *
+     * Errors: [PonosException.Invalid] for a bad name (empty, over 200 bytes, with control characters or
+     * braces); [PonosException.Limited] for more than 1,024 channels; [PonosException.Closed].
+     *
+     * Cost: none.
+     */
+    public suspend fun <T : Any> channel(
+        name: String,
+        codec: Codec<T>,
+    ): PonosChannel<T> {
+        val arguments = ponos.ffi.RingChannelArguments(
+            name = name,
+            codec = codec.name,
+        )
+        val answer = call { handle.channel(arguments) }
+        return PonosChannel(answer, codec)
+    }
+
+    /**
+     * Opens a rate limiter that gives each key a count of tokens per period. Peers and clients that open
+     * the same name share the tokens.
+     *
+     * Errors: [PonosException.Invalid] for a bad name, or if the count, the period or the burst is zero.
+     *
+     * Cost: none.
+     *
+     * @param burst How many tokens a key can take at once, after a quiet time. Default: the count.
+     * @param mode When the state of a key is copied. Use "exact" for quotas. Default: "fast".
+     * @param lease This peer takes tokens of busy keys in advance, and hands them out without a round
+     * trip. The total is never exceeded, but a short window may be, by the leased tokens.
+     * @param whenDown The answer during an outage. Default: "fail".
+     * @param timeout How long a decision may take before it counts as an outage. Default: the "timeout" of
+     * the ring, 5 s.
+     */
+    public suspend fun limiter(
+        name: String,
+        count: Int,
+        per: Duration,
+        burst: Int? = null,
+        mode: Mode? = null,
+        lease: Boolean = false,
+        whenDown: WhenDown? = null,
+        timeout: Duration? = null,
+    ): Limiter {
+        val arguments = ponos.ffi.RingLimiterArguments(
+            name = name,
+            count = count.toLong(),
+            per = per.lower(),
+            burst = burst?.let { it.toLong() },
+            mode = mode?.let { ponos.ffi.Mode.entries[it.ordinal] },
+            lease = lease,
+            whenDown = whenDown?.let { ponos.ffi.WhenDown.entries[it.ordinal] },
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.limiter(arguments) }
+        return Limiter(answer)
+    }
+
+    /**
+     * Takes tokens of several keys or limiters, all or nothing. Each part is a limiter, a key and a cost,
+     * which is 1 if it is left out.
+     *
+     * Errors: [PonosException.Invalid] without parts; those of a limiter's `take`.
+     *
+     * Consistency: after a refusal the other parts are refunded, so concurrent calls may miss those tokens
+     * for a moment. They stay taken if this call is cancelled.
+     *
+     * Cost: that of one `take`, or of two with a refund.
+     */
+    public suspend fun takeAll(
+        parts: List<Take>,
+    ): Decision {
+        val answer = call { handle.takeAll(parts.map { it.raw }) }
+        return answer.lift()
+    }
+
+    /**
+     * Opens publish and subscribe under this name, which is a namespace of topics.
+     *
+     * Errors: [PonosException.Invalid] for a bad name; [PonosException.Timeout] if a new peer does not
+     * learn the subscriptions in time; [PonosException.Closed].
+     *
+     * Cost: a round trip to all peers, the first time.
+     */
+    public suspend fun <T : Any> pubsub(
+        name: String,
+        codec: Codec<T>,
+    ): PubSub<T> {
+        val arguments = ponos.ffi.RingPubsubArguments(
+            name = name,
+            codec = codec.name,
+        )
+        val answer = call { handle.pubsub(arguments) }
+        return PubSub(answer, codec)
+    }
+
+    /**
+     * Returns the metrics of the ring as this peer sees it, and of its own calls, as text for Prometheus.
+     *
+     * Errors: [PonosException.Closed].
+     *
+     * Cost: none.
+     */
+    public suspend fun metrics(): String {
+        return call { handle.metrics() }
+    }
+
+    /**
+     * Serves the metrics at "host:port", without a login, until this peer has ended. Returns their URL.
+     *
+     * Errors: [PonosException.Invalid] if the address is wrong or in use; [PonosException.Closed].
+     */
+    public suspend fun serveMetrics(
+        listen: String,
+    ): String {
+        return call { handle.serveMetrics(listen) }
+    }
+
+    /** Runs [block], and then [quit], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Ring) -> R): R = endAfter({ quit() }) { block(this) }
+
+    override fun toString(): String = "Ring($address)"
+}
+
+/**
+ * Keys and values that the peers of a ring keep together.
+ *
+ * A write returns when most of the peers that keep the key have it, and a read asks as many. So each
+ * read shows the last write that had returned in any process, and a write survives as long as one peer
+ * that has it does.
+ */
+public class Store<T : Any> internal constructor(
+    internal val handle: ponos.ffi.StoreHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /** The name that it was opened with. */
+    public val name: String get() = handle.objectName()
+
+    /**
+     * Returns the value of a key; nothing if it is absent.
+     *
+     * Errors: [PonosException.Invalid] for a bad key (empty, over 64 KiB); [PonosException.Quorum] if not
+     * enough peers answer in time; [PonosException.Closed].
+     *
+     * Consistency: shows every write that had returned.
+     *
+     * Cost: one round trip to the peers that keep the key.
+     *
+     * @param minVersion A version of the key that a write or a read has returned: this read shows that one
+     * or a newer one, also with few `answers`. If the peers that answer are behind, most peers are asked,
+     * and then all: up to three reads. If none has it the error is `quorum`, unless the version is more
+     * than five minutes old: the key may have been deleted since, and the read returns what the peers
+     * have.
+     * @param answers How many peers have to answer. With fewer than most, a read may show an older value
+     * for a moment. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun get(
+        key: String,
+        minVersion: String? = null,
+        answers: Int? = null,
+        level: Consistency? = null,
+        timeout: Duration? = null,
+    ): T? {
+        val arguments = ponos.ffi.StoreGetArguments(
+            key = key,
+            minVersion = minVersion,
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.get(arguments) }
+        return answer?.let { codec.read(it) }
+    }
+
+    /**
+     * Returns the value of a key with its version; nothing if it is absent.
+     *
+     * Errors: as `get`.
+     *
+     * Consistency: as `get`.
+     *
+     * Cost: as `get`.
+     *
+     * @param minVersion A version of the key that a write or a read has returned: this read shows that one
+     * or a newer one, also with few `answers`. If the peers that answer are behind, most peers are asked,
+     * and then all: up to three reads. If none has it the error is `quorum`, unless the version is more
+     * than five minutes old: the key may have been deleted since, and the read returns what the peers
+     * have.
+     * @param answers How many peers have to answer. With fewer than most, a read may show an older value
+     * for a moment. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun entry(
+        key: String,
+        minVersion: String? = null,
+        answers: Int? = null,
+        level: Consistency? = null,
+        timeout: Duration? = null,
+    ): StoreEntry<T>? {
+        val arguments = ponos.ffi.StoreEntryArguments(
+            key = key,
+            minVersion = minVersion,
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.entry(arguments) }
+        return answer?.let { it.lift(codec) }
+    }
+
+    /**
+     * Returns which peers keep a key, or will do so as soon as they have their copies. The key need not be
+     * there.
+     *
+     * Errors: [PonosException.Invalid] for a bad key; [PonosException.Closed].
+     *
+     * Consistency: as this peer knows the ring.
+     *
+     * Cost: none.
+     *
+     * @param live Only those that have sent a heartbeat in the last two seconds. Default: false.
+     */
+    public suspend fun owners(
+        key: String,
+        live: Boolean? = null,
+    ): Owners {
+        val arguments = ponos.ffi.StoreOwnersArguments(
+            key = key,
+            live = live,
+        )
+        val answer = call { handle.owners(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Returns those of up to 1,000 keys that are there, with their values and versions.
+     *
+     * Errors: as `get`. If one key cannot be read, there is an error for all.
+     *
+     * Consistency: as `get` for each key; others may write some of them between the reads.
+     *
+     * Cost: that of one `get`: the keys are asked for together.
+     *
+     * @param answers How many peers have to answer. With fewer than most, a read may show an older value
+     * for a moment. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun getMany(
+        keys: List<String>,
+        answers: Int? = null,
+        level: Consistency? = null,
+        timeout: Duration? = null,
+    ): List<StoreEntry<T>> {
+        val arguments = ponos.ffi.StoreGetManyArguments(
+            keys = keys,
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.getMany(arguments) }
+        return answer.map { it.lift(codec) }
+    }
+
+    /**
+     * Returns how many keys the store has in the whole ring.
+     *
+     * Errors: [PonosException.Quorum] if not enough peers answer in time; [PonosException.Closed].
+     *
+     * Consistency: keys that are written meanwhile may be counted or not.
+     *
+     * Cost: it lists all keys, with one round trip to all peers for each 1,000.
+     */
+    public suspend fun count(): Int {
+        val answer = call { handle.count() }
+        return answer.asCount()
+    }
+
+    /**
+     * Returns how many bytes the keys and values of the store have in the whole ring. Copies are not
+     * counted.
+     *
+     * Errors: as `count`.
+     *
+     * Consistency: as `count`.
+     *
+     * Cost: it reads all values, with one round trip to all peers for each 1,000 keys or megabyte.
+     */
+    public suspend fun totalBytes(): Long {
+        return call { handle.totalBytes() }
+    }
+
+    /**
+     * Returns up to 1,000 keys with their values and versions: those that follow the key `after` in the
+     * ring's order, or the first ones if it is "". Give the last key of a page to get the next one. An
+     * empty page is the end.
+     *
+     * Errors: [PonosException.Quorum] if not enough peers answer in time; [PonosException.Closed].
+     *
+     * Consistency: each key is listed once. One that is there all the time is among them. If a key is
+     * written meanwhile, it may be shown as it was before or after.
+     *
+     * Cost: one round trip to all peers.
+     */
+    public suspend fun page(
+        after: String,
+    ): List<StoreEntry<T>> {
+        val answer = call { handle.page(after) }
+        return answer.map { it.lift(codec) }
+    }
+
+    /**
+     * Sets a key.
+     *
+     * Errors: [PonosException.Invalid] for a bad key or a value over "max_value";
+     * [PonosException.Conflict] if the condition does not hold: nothing has changed then;
+     * [PonosException.Limited] if a peer that keeps the key has reached its "max_memory";
+     * [PonosException.Quorum] if not enough peers answer in time: the write may still be applied then;
+     * [PonosException.Closed].
+     *
+     * Consistency: of two writes at the same time, one wins, the same one on all peers. Conditions are
+     * exact: nobody else writes the key between the check and the write.
+     *
+     * Cost: two round trips to the peers that keep the key, one with fewer `answers` than most of them. A
+     * condition takes three, and needs most of these peers.
+     *
+     * @param ifAbsent Only if the key is absent.
+     * @param ttl The time to live. Default: for ever.
+     * @param ifPresent Only if the key is present.
+     * @param ifVersion Only if nobody has written the key since it had this version.
+     * @param ifValue Only if the key has exactly this value.
+     * @param answers How many peers have to have it. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param standIn Other peers may stand in for those that do not answer. The write is safe then, but a
+     * read may miss it for a while, and an earlier write may win over it.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun set(
+        key: String,
+        value: T,
+        ifAbsent: Boolean = false,
+        ttl: Duration? = null,
+        ifPresent: Boolean = false,
+        ifVersion: String = Unset.TEXT,
+        ifValue: T? = null,
+        answers: Int? = null,
+        level: Consistency? = null,
+        standIn: Boolean = false,
+        timeout: Duration? = null,
+    ): Kept {
+        val arguments = ponos.ffi.StoreSetArguments(
+            key = key,
+            value = codec.write(value),
+            ifAbsent = ifAbsent,
+            ttl = ttl?.let { it.lower() },
+            ifPresent = ifPresent,
+            ifVersion = Unset.orNull(ifVersion),
+            ifValue = ifValue?.let { codec.write(it) },
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            standIn = standIn,
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.set(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Sets up to 1,000 keys, each to the value at the same place of the other list, and returns the result
+     * of each. The options hold for each key by itself.
+     *
+     * Errors: [PonosException.Invalid] if one of the keys or values is bad, or if there are not as many
+     * values as keys: nothing is written then. What fails for a single key is in its result.
+     *
+     * Consistency: as `set` for each key; they are not written in one step.
+     *
+     * Cost: that of one `set`: the keys are written together.
+     *
+     * @param ifAbsent Only if the key is absent.
+     * @param ttl The time to live. Default: for ever.
+     * @param ifPresent Only if the key is present.
+     * @param ifVersion Only if nobody has written the key since it had this version.
+     * @param ifValue Only if the key has exactly this value.
+     * @param answers How many peers have to have it. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param standIn Other peers may stand in for those that do not answer. The write is safe then, but a
+     * read may miss it for a while, and an earlier write may win over it.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun setMany(
+        keys: List<String>,
+        values: List<T>,
+        ifAbsent: Boolean = false,
+        ttl: Duration? = null,
+        ifPresent: Boolean = false,
+        ifVersion: String = Unset.TEXT,
+        ifValue: T? = null,
+        answers: Int? = null,
+        level: Consistency? = null,
+        standIn: Boolean = false,
+        timeout: Duration? = null,
+    ): List<SetResult> {
+        val arguments = ponos.ffi.StoreSetManyArguments(
+            keys = keys,
+            values = values.map { codec.write(it) },
+            ifAbsent = ifAbsent,
+            ttl = ttl?.let { it.lower() },
+            ifPresent = ifPresent,
+            ifVersion = Unset.orNull(ifVersion),
+            ifValue = ifValue?.let { codec.write(it) },
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            standIn = standIn,
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.setMany(arguments) }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Removes a key. If it is absent, nothing changes.
+     *
+     * Errors: as `set`.
+     *
+     * Cost: as `set`.
+     *
+     * @param ifPresent Only if the key is present.
+     * @param ifVersion Only if nobody has written the key since it had this version.
+     * @param ifValue Only if the key has exactly this value.
+     * @param answers How many peers have to have it. Default: as the store says.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param standIn Other peers may stand in for those that do not answer. The write is safe then, but a
+     * read may miss it for a while, and an earlier write may win over it.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun delete(
+        key: String,
+        ifPresent: Boolean = false,
+        ifVersion: String = Unset.TEXT,
+        ifValue: T? = null,
+        answers: Int? = null,
+        level: Consistency? = null,
+        standIn: Boolean = false,
+        timeout: Duration? = null,
+    ): Kept {
+        val arguments = ponos.ffi.StoreDeleteArguments(
+            key = key,
+            ifPresent = ifPresent,
+            ifVersion = Unset.orNull(ifVersion),
+            ifValue = ifValue?.let { codec.write(it) },
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            standIn = standIn,
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.delete(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Adds to a counter, and returns the sum. An absent key counts as 0. The value is a number as text,
+     * which the codecs "json" and "text" read in all languages.
+     *
+     * Errors: [PonosException.Invalid] if the value is no whole number; [PonosException.Conflict] if the
+     * sum would leave its bounds; [PonosException.Quorum] if not enough peers answer in time;
+     * [PonosException.Closed].
+     *
+     * Consistency: exact, also if others add at the same time. If the error says `maybeApplied`, it may
+     * have been added.
+     *
+     * Cost: three round trips to the peers that keep the key. Those who add at the same time wait for each
+     * other.
+     *
+     * @param min The smallest result that is allowed.
+     * @param max The largest result that is allowed.
+     * @param ttl How long the counter lives, from the increment that creates it. A counter that expires
+     * already keeps its time. Default: for ever.
+     */
+    public suspend fun incr(
+        key: String,
+        by: Long = 1,
+        min: Long? = null,
+        max: Long? = null,
+        ttl: Duration? = null,
+    ): Long {
+        val arguments = ponos.ffi.StoreIncrArguments(
+            key = key,
+            by = by,
+            min = min,
+            max = max,
+            ttl = ttl?.let { it.lower() },
+        )
+        return call { handle.incr(arguments) }
+    }
+
+    /**
+     * Registers handlers for commands on keys of this store, one for each name, until what this returns is
+     * closed. Any peer can `execute` them, in any language, and they run on the peers that keep the key.
+     * Register them on all peers: those without are skipped.
+     *
+     * A handler gets an `Invocation` with the name, the key and the payload, and returns the result. It
+     * may also take a `Job`, of which nothing else works for a command. For commands with state, see
+     * `define`.
+     *
+     * Errors: [PonosException.Invalid] without handlers, or for a bad name; [PonosException.Closed].
+     *
+     * Cost: none.
+     *
+     * @param concurrency How many commands they run at the same time on this peer. Default: 64.
+     * @param context Added to the context of each handler. Default: threads of `Dispatchers.IO`, as many as are needed.
+     */
+    public suspend fun register(
+        concurrency: Int? = null,
+        context: CoroutineContext = EmptyCoroutineContext,
+        handlers: Handlers<Invocation<T>, T>.() -> Unit,
+    ): Worker {
+        val table = Handlers(codec) { Invocation(it, codec) }.apply(handlers)
+        val arguments = ponos.ffi.StoreRegisterArguments(
+            kinds = table.names,
+            concurrency = concurrency?.let { it.toLong() },
+        )
+        return call { Worker(handle.register(arguments).also { runTasks(it, context, table) }) }
+    }
+
+    /**
+     * Runs a command where a key of this store is kept, and returns the results: one, or those of all
+     * peers that have answered if several have to. The key need not exist.
+     *
+     * Errors: [PonosException.Invalid] for a bad key, or a payload over "max_value";
+     * [PonosException.NotFound] if no peer that keeps the key has a handler of this name;
+     * [PonosException.Conflict] if the handler fails, with what it says; [PonosException.Limited] if too
+     * many commands wait there; [PonosException.Quorum] if there are too few answers in time;
+     * [PonosException.Closed].
+     *
+     * Consistency: it may run more than once, if an answer is lost or a peer dies: write handlers so that
+     * this does no harm.
+     *
+     * Cost: a round trip, none if this peer keeps the key.
+     *
+     * @param answers How many of the peers that keep the key have to answer. Default: 1, the first one
+     * that is live.
+     * @param level How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or
+     * `all`.
+     * @param fanout How many of the peers that keep the key run the command: the first live ones. A
+     * `level` counts among these. Default: 1 if one answer is enough, or else all.
+     * @param timeout How long it may take. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun execute(
+        name: String,
+        key: String,
+        payload: T,
+        answers: Int? = null,
+        level: Consistency? = null,
+        fanout: Int? = null,
+        timeout: Duration? = null,
+    ): List<T> {
+        val arguments = ponos.ffi.StoreExecuteArguments(
+            name = name,
+            key = key,
+            payload = codec.write(payload),
+            answers = answers?.let { it.toLong() },
+            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
+            fanout = fanout?.let { it.toLong() },
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.execute(arguments) }
+        return answer.map { codec.read(it) }
+    }
+
+    /**
+     * Defines commands with state on keys of this store, one for each name, until the worker is closed.
+     * Any peer or client can `apply` them, in any language. Define them on all peers.
+     *
+     * A handler gets a `Command` and returns the result. The state is the ordinary value of the key, so it
+     * is replicated and moves with the key. Commands of one key run one at a time. A handler may be run
+     * again for the same call, so it must have no effect besides its state and its result.
+     *
+     * Errors: [PonosException.Invalid] without handlers, or for a bad name; [PonosException.Closed].
+     *
+     * Cost: none.
+     *
+     * @param mode When the state is copied. Give all peers the same. Default: "exact".
+     * @param concurrency For how many keys the handlers run at the same time on this peer. Default: 64.
+     * @param context Added to the context of each handler. Default: threads of `Dispatchers.IO`, as many as are needed.
+     */
+    public suspend fun define(
+        mode: Mode? = null,
+        concurrency: Int? = null,
+        context: CoroutineContext = EmptyCoroutineContext,
+        handlers: Handlers<Command<T>, T>.() -> Unit,
+    ): Worker {
+        val table = Handlers(codec) { Command(it.asCommand(), codec) }.apply(handlers)
+        val arguments = ponos.ffi.StoreDefineArguments(
+            commands = table.names,
+            mode = mode?.let { ponos.ffi.Mode.entries[it.ordinal] },
+            concurrency = concurrency?.let { it.toLong() },
+        )
+        return call { Worker(handle.define(arguments).also { runTasks(it, context, table) }) }
+    }
+
+    /**
+     * Runs a command of `define` on the state of a key, and returns its result; nothing if that is empty.
+     * The key need not exist.
+     *
+     * Errors: [PonosException.Invalid] for a bad key, or a payload over "max_value";
+     * [PonosException.NotFound] if no peer has defined the command; [PonosException.Conflict] if the
+     * handler fails, with its message: the state is unchanged then; [PonosException.Limited] if too many
+     * commands wait; [PonosException.Quorum] if there is no answer in time: it may have been applied;
+     * [PonosException.Closed].
+     *
+     * Consistency: as the `mode` of the command says.
+     *
+     * Cost: a round trip to the first peer that keeps the key. "exact" adds an agreement of those peers,
+     * which concurrent calls for the key share.
+     *
+     * @param timeout How long it may take, 150 s at most. Default: the "timeout" of the ring, 5 s.
+     */
+    public suspend fun apply(
+        name: String,
+        key: String,
+        payload: T,
+        timeout: Duration? = null,
+    ): T? {
+        val arguments = ponos.ffi.StoreApplyArguments(
+            name = name,
+            key = key,
+            payload = codec.write(payload),
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.apply(arguments) }
+        return answer?.let { codec.read(it) }
+    }
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): Store<V> = Store(handle, codec.inPlaceOf(this.codec))
+
+    override fun toString(): String = "Store(${handle.objectName()})"
+}
+
+/**
+ * A named line between the peers of a ring. A message goes to one peer, at most once and in order, and
+ * a loss is reported as a gap. An announcement is a small value of one peer that all others know,
+ * until the peer withdraws it or leaves the ring.
+ */
+public class PonosChannel<T : Any> internal constructor(
+    internal val handle: ponos.ffi.ChannelHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /** The name that it was opened with. */
+    public val name: String get() = handle.objectName()
+
+    /**
+     * Returns the peers of the ring, including this one.
+     *
+     * Errors: [PonosException.Closed].
+     *
+     * Consistency: as this peer knows the ring.
+     *
+     * Cost: none.
+     */
+    public suspend fun peers(): List<ChannelPeer> {
+        val answer = call { handle.peers() }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Returns the announcements of all peers, including this one. Those of a dead member stay until the
+     * ring has given it up.
+     *
+     * Errors: [PonosException.Timeout] if a new peer does not get them in time; [PonosException.Closed].
+     *
+     * Consistency: shows each `announce` and `withdraw` that returned while this peer was live.
+     *
+     * Cost: none, once this peer has heard from all live ones.
+     */
+    public suspend fun announcements(): List<Announcement<T>> {
+        val answer = call { handle.announcements() }
+        return answer.map { it.lift(codec) }
+    }
+
+    /**
+     * Waits for events, and returns all that have arrived. The first ones name the peers and announcements
+     * that there are. A call that is cancelled loses none.
+     *
+     * Errors: [PonosException.Closed] when this peer has ended.
+     *
+     * Consistency: 64 MiB of messages may wait; later ones are counted in a gap.
+     *
+     * Cost: none.
+     */
+    public suspend fun receive(): List<ChannelEvent<T>> {
+        return takeOrWait({ take() }, { wait() })
+    }
+
+    /** Waits until there is something to take. */
+    internal suspend fun wait() {
+        call { handle.wait() }
+    }
+
+    /** Returns the events that have arrived, without waiting. */
+    internal fun take(): List<ChannelEvent<T>> {
+        val answer = now { handle.take() }
+        return answer.map { it.lift(codec) }
+    }
+
+    /**
+     * Sends a message to the peer with this id or address.
+     *
+     * Errors: [PonosException.NotFound] if there is no such peer; [PonosException.Invalid] for a payload
+     * over "max_value"; [PonosException.Timeout]; [PonosException.Closed].
+     *
+     * Consistency: at most once, and in order for each sender. The receiver gets a gap in place of lost
+     * messages.
+     *
+     * Cost: no round trip; it waits while 2 MiB are on their way.
+     */
+    public suspend fun send(
+        peer: String,
+        payload: T,
+    ) {
+        val arguments = ponos.ffi.ChannelSendArguments(
+            peer = peer,
+            payload = codec.write(payload),
+        )
+        call { handle.send(arguments) }
+    }
+
+    /**
+     * Announces a small value of this peer under a name, in place of the one before.
+     *
+     * Errors: [PonosException.Invalid] for a bad name, or a value over 64 KiB; [PonosException.Limited] if
+     * this peer has announced 16 MiB; [PonosException.Timeout]: it is announced, and some peer does not
+     * know yet; [PonosException.Closed].
+     *
+     * Consistency: when this returns, all live peers know it. Others learn it when they join or come back.
+     *
+     * Cost: a round trip to all peers.
+     */
+    public suspend fun announce(
+        name: String,
+        value: T,
+    ) {
+        val arguments = ponos.ffi.ChannelAnnounceArguments(
+            name = name,
+            value = codec.write(value),
+        )
+        call { handle.announce(arguments) }
+    }
+
+    /**
+     * Ends an announcement of this peer, if there is one.
+     *
+     * Errors: as `announce`.
+     *
+     * Consistency: as `announce`.
+     *
+     * Cost: as `announce`.
+     */
+    public suspend fun withdraw(
+        name: String,
+    ) {
+        call { handle.withdraw(name) }
+    }
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): PonosChannel<V> = PonosChannel(handle, codec.inPlaceOf(this.codec))
+
+    override fun toString(): String = "PonosChannel(${handle.objectName()})"
+}
+
+/**
+ * A rate limiter whose state the peers of a ring keep. Each key has its own tokens, which come back at
+ * an even rate. A peer that joins or leaves lets nothing extra through.
+ */
+public class Limiter internal constructor(
+    internal val handle: ponos.ffi.LimiterHandle,
+) {
+    /**
+     * Returns a limiter with one more limit on each key, such as a daily quota beside a rate. A call takes
+     * from all limits or from none. This limiter is not changed.
+     *
+     * Errors: [PonosException.Invalid] if the count, the period or the burst is zero, or if it has a limit
+     * with this period.
+     *
+     * Cost: none.
+     *
+     * @param burst How many tokens a key can take at once, after a quiet time. Default: the count.
+     */
+    public fun also(
+        count: Int,
+        per: Duration,
+        burst: Int? = null,
+    ): Limiter {
+        val arguments = ponos.ffi.LimiterAlsoArguments(
+            count = count.toLong(),
+            per = per.lower(),
+            burst = burst?.let { it.toLong() },
+        )
+        val answer = now { handle.also(arguments) }
+        return Limiter(answer)
+    }
+
+    /**
+     * Returns whether `take` would be allowed, and takes nothing.
+     *
+     * Errors: as `take`.
+     *
+     * Cost: a round trip to the first peer that keeps the key.
+     *
+     * @param cost The number of tokens. Default: 1.
+     */
+    public suspend fun peek(
+        key: String,
+        cost: Int? = null,
+    ): Decision {
+        val arguments = ponos.ffi.LimiterPeekArguments(
+            key = key,
+            cost = cost?.let { it.toLong() },
+        )
+        val answer = call { handle.peek(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Takes tokens of a key if it has enough, and returns the decision. A refusal takes nothing.
+     *
+     * Errors: [PonosException.Invalid] for a bad key, or a cost above the burst; [PonosException.Quorum],
+     * [PonosException.Unavailable] or [PonosException.Limited] in an outage, unless `whenDown` decides;
+     * [PonosException.Closed].
+     *
+     * Consistency: as the `mode` of the limiter says.
+     *
+     * Cost: a round trip to the first peer that keeps the key; none for a leased token.
+     *
+     * @param cost The number of tokens. Default: 1.
+     */
+    public suspend fun take(
+        key: String,
+        cost: Int? = null,
+    ): Decision {
+        val arguments = ponos.ffi.LimiterTakeArguments(
+            key = key,
+            cost = cost?.let { it.toLong() },
+        )
+        val answer = call { handle.take(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Waits until a key has enough tokens, and takes them. It returns a refusal as soon as the `timeout`
+     * cannot suffice.
+     *
+     * Errors: as `take`.
+     *
+     * Consistency: callers that wait are not served in order.
+     *
+     * Cost: one `take` for each try.
+     *
+     * @param cost The number of tokens. Default: 1.
+     * @param timeout How long it may wait. Default: until it has the tokens.
+     */
+    public suspend fun wait(
+        key: String,
+        cost: Int? = null,
+        timeout: Duration? = null,
+    ): Decision {
+        val arguments = ponos.ffi.LimiterWaitArguments(
+            key = key,
+            cost = cost?.let { it.toLong() },
+            timeout = timeout?.let { it.lower() },
+        )
+        val answer = call { handle.wait(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Gives tokens back to a key, up to its burst.
+     *
+     * Errors: as `take`.
+     *
+     * Cost: as `peek`.
+     *
+     * @param cost The number of tokens. Default: 1.
+     */
+    public suspend fun refund(
+        key: String,
+        cost: Int? = null,
+    ): Decision {
+        val arguments = ponos.ffi.LimiterRefundArguments(
+            key = key,
+            cost = cost?.let { it.toLong() },
+        )
+        val answer = call { handle.refund(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Gives a key its whole burst again.
+     *
+     * Errors: as `take`, but an outage is always an error.
+     *
+     * Cost: as `peek`.
+     */
+    public suspend fun reset(
+        key: String,
+    ) {
+        call { handle.reset(key) }
+    }
+
+    override fun toString(): String = "Limiter(${handle.objectName()})"
+}
+
+/**
+ * A namespace of topics on a ring. A message goes only to the peers that have a subscriber for it, and
+ * is not stored.
+ */
+public class PubSub<T : Any> internal constructor(
+    internal val handle: ponos.ffi.PubSubHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /** The name that it was opened with. */
+    public val name: String get() = handle.objectName()
+
+    /**
+     * Sends a message to the subscribers of a topic, such as "flights.SFO.late".
+     *
+     * Errors: [PonosException.Invalid] for a bad topic, or a payload over "max_value";
+     * [PonosException.Timeout]; [PonosException.Closed]. A dead peer is no error.
+     *
+     * Consistency: at most once, and in order for each publishing peer.
+     *
+     * Cost: one copy for each peer with a subscriber, and no round trip.
+     */
+    public suspend fun publish(
+        topic: String,
+        payload: T,
+    ): Sent {
+        val arguments = ponos.ffi.PubsubPublishArguments(
+            topic = topic,
+            payload = codec.write(payload),
+        )
+        val answer = call { handle.publish(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Subscribes to the topics that a filter matches. In a filter, "*" stands for one word between dots,
+     * and ">" at its end for one or more.
+     *
+     * Errors: [PonosException.Invalid] for a bad filter, or on a client; [PonosException.Timeout];
+     * [PonosException.Closed].
+     *
+     * Consistency: each message that is published after this has returned arrives, or a gap says that it
+     * did not.
+     *
+     * Cost: a round trip to all peers.
+     *
+     * @param group A queue group: only one of its subscribers gets each message.
+     * @param buffer How many bytes of messages may wait for this subscriber. Beyond that the oldest are
+     * dropped, and a gap counts them. Default: 16 MiB.
+     */
+    public suspend fun subscribe(
+        filter: String,
+        group: String? = null,
+        buffer: Int? = null,
+    ): Subscription<T> {
+        val arguments = ponos.ffi.PubsubSubscribeArguments(
+            filter = filter,
+            group = group,
+            buffer = buffer?.let { it.toLong() },
+        )
+        val answer = call { handle.subscribe(arguments) }
+        return Subscription(answer, codec)
+    }
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): PubSub<V> = PubSub(handle, codec.inPlaceOf(this.codec))
+
+    override fun toString(): String = "PubSub(${handle.objectName()})"
+}
+
+/**
+ * A subscriber's queue of messages and gaps. A payload that the codec cannot read is an error of that
+ * message alone. It ends when it is closed, or its peer has ended.
+ */
+public class Subscription<T : Any> internal constructor(
+    internal val handle: ponos.ffi.SubscriptionHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) : Feed<TopicEvent<T>>(readsAhead = true) {
+    /** Waits until there is something to take, or the end. */
+    override suspend fun wait(
+        max: Int,
+    ) {
+        call { handle.wait(max.toLong()) }
+    }
+
+    /** Returns the events that are there, at most `max`, without waiting; nothing at the end. */
+    override fun take(
+        max: Int,
+    ): List<TopicEvent<T>>? {
+        val answer = now { handle.take(max.toLong()) }
+        return answer?.let { it.map { it.lift(codec) } }
+    }
+
+    /**
+     * Unsubscribes. Unread messages go to the other members of its queue group, or are dropped. A second
+     * call does nothing.
+     */
+    public suspend fun close() {
+        isClosed = true
+        closing(handle) { handle.closeObject() }
+    }
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Subscription<T>) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "Subscription(${handle.objectName()})"
+}
+
+/**
+ * A call of a command with the state of its key, as a handler of `define` gets it. Its changes are
+ * stored when the handler returns, and dropped if it fails.
+ */
+public class Command<T : Any> internal constructor(
+    internal val handle: ponos.ffi.CommandHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /** Returns the name that it was defined under. */
+    public val name: String
+        get() = now { handle.name() }
+
+    /** Returns its key. */
+    public val key: String
+        get() = now { handle.key() }
+
+    /** Returns the payload that the caller has sent. */
+    public val payload: T
+        get() = codec.read(now { handle.payload() })
+
+    /**
+     * Returns the time of the command, to the millisecond. Use it in place of the clock of the machine,
+     * which may be behind that of the peer that had the key before.
+     */
+    public val now: Instant
+        get() = Instant.ofEpochMilli(now { handle.now() })
+
+    /**
+     * Returns a copy of the state of the key; nothing if the key is absent. Only `keep` and `delete`
+     * change the state.
+     */
+    public val state: T?
+        get() = now { handle.state() }?.let { codec.read(it) }
+
+    /** Returns the time until the key expires, if it does. */
+    public val ttl: Duration?
+        get() = now { handle.ttl() }?.let { it.milliseconds }
+
+    /**
+     * Replaces the state of the key.
+     *
+     * @param ttl How long the key lives from now. Default: it keeps the time that it has, and a new key
+     * does not expire.
+     */
+    public fun keep(
+        state: T,
+        ttl: Duration? = null,
+    ) {
+        val arguments = ponos.ffi.CommandKeepArguments(
+            state = codec.write(state),
+            ttl = ttl?.let { it.lower() },
+        )
+        now { handle.keep(arguments) }
+    }
+
+    /** Removes the key, and its time to live. */
+    public fun delete() {
+        now { handle.delete() }
+    }
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): Command<V> = Command(handle, codec.inPlaceOf(this.codec))
+
+    override fun toString(): String = "Command($name $key)"
+}
+
+/** A group whose events go to a handler, until this is closed. */
+public class Serving internal constructor(
+    internal val handle: ponos.ffi.ServingHandle,
+) {
+    /** Returns how many events are being processed, were done, and failed. */
+    public val counts: ServeCounts
+        get() = now { handle.counts() }.lift()
+
+    /**
+     * Changes how many events may be processed at the same time. Handlers that are already running
+     * continue.
+     */
+    public fun setConcurrency(
+        events: Int,
+    ) {
+        now { handle.setConcurrency(events.toLong()) }
+    }
+
+    /**
+     * Waits until the handlers have ended, because this, the stream or the client was closed.
+     *
+     * Errors: the error that ended it, or that prevented it from leaving the group.
+     */
+    public suspend fun ended() {
+        call { handle.ended() }
+    }
+
+    /**
+     * Takes no more events, lets handlers finish, and leaves the group. Handlers that still run after the
+     * `grace` are cancelled. Two seconds later it stops waiting for them, and their events go to other
+     * consumers.
+     *
+     * Errors: as `ended`.
+     */
+    public suspend fun close() {
+        closing(handle) { handle.closeObject() }
+    }
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Serving) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "Serving(${handle.objectName()})"
+}
+
+/**
+ * A consumer of a group. The consumers of a group share the events of a stream. Acknowledge each
+ * event, or give it back. Gaps and deletions, as a reader gets them, need no answer.
+ *
+ * The `ackWait` of an event begins when the program gets it, not when it is prefetched. Closing the
+ * sink gives all events that are not acknowledged to other consumers at once. If the engine cannot be
+ * reached for more than five seconds, the sink delivers nothing: by then other consumers may have its
+ * events.
+ *
+ * Errors: [PonosException.Fenced] if the event does not belong to this consumer any more, because it
+ * was acknowledged before, or not in time; [PonosException.Conflict] while an earlier answer to it is
+ * on its way; [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+ *
+ * Cost: one round trip; concurrent calls share it.
+ */
+public class Sink<T : Any> internal constructor(
+    internal val handle: ponos.ffi.SinkHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) : Feed<SinkItem<T>>(readsAhead = false) {
+    /**
+     * Acknowledges several events. When this returns, none of them is delivered again. Gaps and deletions
+     * among them are ignored.
+     *
+     * Errors: the first error, if there is one; the other events are acknowledged anyway.
+     *
+     * Cost: one round trip for all.
+     */
+    public suspend fun ack(
+        events: Iterable<SinkItem<*>>,
+    ) {
+        call { handle.ack(events.tickets()) }
+    }
+
+    /** Waits until there is something to take, or the end. */
+    override suspend fun wait(
+        max: Int,
+    ) {
+        call { handle.wait(max.toLong()) }
+    }
+
+    /** Returns the events that are there, at most `max`, without waiting; nothing at the end. */
+    override fun take(
+        max: Int,
+    ): List<SinkItem<T>>? {
+        val answer = now { handle.take(max.toLong()) }
+        return answer?.let { it.map { it.lift(codec, handle) } }
+    }
+
+    /**
+     * Leaves the group. Acknowledgements that were given before are sent; events that are not acknowledged
+     * go to other consumers at once. A second call does nothing.
+     *
+     * Errors: [PonosException.Timeout] or [PonosException.Unavailable] if the engine cannot be reached;
+     * then others get the events after about five seconds.
+     */
+    public suspend fun close() {
+        isClosed = true
+        closing(handle) { handle.closeObject() }
+    }
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Sink<T>) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "Sink(${handle.objectName()})"
+}
+
+/**
+ * A stream: a log of events that any number of readers and consumer groups can read.
+ *
+ * Errors: [PonosException.Invalid] for a bad topic, key or size, [PonosException.Closed],
+ * [PonosException.Timeout], [PonosException.Unavailable], [PonosException.Limited] if the stream is
+ * full.
+ *
+ * Cost: one round trip; concurrent calls share it.
+ */
+public class Stream<T : Any> internal constructor(
+    internal val handle: ponos.ffi.StreamHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /** The name that it was opened with. */
+    public val name: String get() = handle.objectName()
+
+    /**
+     * Publishes an event. If the client has to retry, the event is still published only once. The `topic`
+     * can have levels, separated by dots, such as "created.eu".
+     *
+     * Errors: [PonosException.Invalid] for a bad topic (1 to 255 bytes, no white space or wildcards) or a
+     * payload over `maxValue`; [PonosException.Conflict] if `expectLast` does not hold;
+     * [PonosException.NotFound] if `ifExists` is given and there is no stream; [PonosException.Limited] if
+     * the stream is full of events that a group has not acknowledged.
+     *
+     * Consistency: when this returns, the event has its number, and every reader and group will get it.
+     *
+     * @param key The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one
+     * after the other.
+     * @param headers Names and values that are sent with the payload, up to 16 KiB.
+     * @param dedupId An id against duplicates. If the stream already has an event with this id, nothing is
+     * published. Ids are remembered for at least two minutes, unless a million newer ones come.
+     * @param delay How long to wait before the event is published, up to 365 days.
+     * @param expectLast Only if the last event has this number; 0 means that there is no event.
+     * @param ifExists Only if the stream exists.
+     */
+    public suspend fun publish(
+        topic: String,
+        payload: T,
+        key: String? = null,
+        headers: Map<String, String> = emptyMap(),
+        dedupId: String? = null,
+        delay: Duration? = null,
+        expectLast: Long = Unset.NUMBER,
+        ifExists: Boolean = false,
+    ): Published {
+        val arguments = ponos.ffi.StreamPublishArguments(
+            topic = topic,
+            payload = codec.write(payload),
+            key = key,
+            headers = headers.lower(),
+            dedupId = dedupId,
+            delay = delay?.let { it.lower() },
+            expectLast = Unset.orNull(expectLast),
+            ifExists = ifExists,
+        )
+        val answer = call { handle.publish(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Publishes 1 to 1,000 events in order, all or none.
+     *
+     * Errors: as `publish`. If one event is refused, the whole batch is.
+     *
+     * @param expectLast Only if the last event has this number; 0 means that there is no event.
+     * @param ifExists Only if the stream exists.
+     */
+    public suspend fun publishBatch(
+        messages: List<Message<T>>,
+        expectLast: Long = Unset.NUMBER,
+        ifExists: Boolean = false,
+    ): List<Published> {
+        val arguments = ponos.ffi.StreamPublishBatchArguments(
+            messages = messages.map { it.lower(codec) },
+            expectLast = Unset.orNull(expectLast),
+            ifExists = ifExists,
+        )
+        val answer = call { handle.publishBatch(arguments) }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Publishes an event and waits for a reply to it. A consumer sends the reply with `reply`.
+     *
+     * Errors: as `publish`; [PonosException.Invalid] for a `timeout` below 1 ms or over 100 years;
+     * [PonosException.Timeout] if no reply came in time, and [PonosException.Closed] if the stream was
+     * closed meanwhile: a consumer may still work on the request then.
+     *
+     * Cost: two round trips, and the time of the consumer.
+     *
+     * @param timeout How long to wait for the reply. Has to be given.
+     */
+    public suspend fun request(
+        topic: String,
+        payload: T,
+        timeout: Duration,
+    ): T {
+        val arguments = ponos.ffi.StreamRequestArguments(
+            topic = topic,
+            payload = codec.write(payload),
+            timeout = timeout.lower(),
+        )
+        val answer = call { handle.request(arguments) }
+        return codec.read(answer)
+    }
+
+    /**
+     * Replies to an event that was published by `request`. Returns whether the reply could be delivered:
+     * on Redis, whether the client that asked is still connected, even if the request has timed out; in
+     * memory, whether the call still waits.
+     *
+     * Errors: [PonosException.Invalid] if the event is not a request, or for a payload over `maxValue`.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun reply(
+        event: StreamEvent<*>,
+        payload: T,
+    ): Boolean {
+        val arguments = ponos.ffi.StreamReplyArguments(
+            event = event.headers.lower(),
+            payload = codec.write(payload),
+        )
+        return call { handle.reply(arguments) }
+    }
+
+    /**
+     * Removes an event: readers and groups that have not read it yet will not get it. Returns whether it
+     * was there. Its number is not used again.
+     *
+     * Errors: [PonosException.Invalid] for a bad id.
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun remove(
+        id: String,
+    ): Boolean {
+        return call { handle.remove(id) }
+    }
+
+    /**
+     * Deletes the stream with its events and groups; returns whether it existed. Readers and sinks get an
+     * item that says so. They stay open, and continue when the next publish or sink creates the stream
+     * again.
+     *
+     * Cost: two round trips, and one for each 500 groups after the first 500.
+     */
+    public suspend fun destroy(): Boolean {
+        return call { handle.destroyObject() }
+    }
+
+    /**
+     * Deletes a consumer group, also the events that it has not acknowledged; returns whether it existed.
+     * Close its sinks first: an open sink creates the group again at the next event.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun deleteGroup(
+        group: String,
+    ): Boolean {
+        return call { handle.deleteGroup(group) }
+    }
+
+    /**
+     * Is the deprecated name of `deleteGroup`.
+     *
+     * Deprecated: use `deleteGroup`.
+     */
+    @Deprecated("use `deleteGroup`")
+    public suspend fun disband(
+        group: String,
+    ): Boolean {
+        return call { handle.disband(group) }
+    }
+
+    /**
+     * Opens a reader. It gets every event from its start on, in order, each once.
+     *
+     * Errors: [PonosException.Invalid] for a bad start, pattern or speed; [PonosException.NotFound] if the
+     * reader is to start after an event, and the stream was deleted since then.
+     *
+     * Cost: one round trip to open, one for each 500 past events, none for new ones.
+     *
+     * @param from Where to start. Default: with events that are published from now on.
+     * @param topics Patterns of the topics to read. `*` matches one level, `>` all that follow. Default:
+     * all topics.
+     * @param replay Replays past events at their original pace, multiplied by this factor: 2 is twice as
+     * fast. Default: as fast as possible.
+     */
+    public suspend fun reader(
+        from: Start? = null,
+        topics: List<String> = emptyList(),
+        replay: Double? = null,
+    ): Reader<T> {
+        val arguments = ponos.ffi.StreamReaderArguments(
+            from = from?.let { it.raw },
+            topics = topics,
+            replay = replay,
+        )
+        val answer = call { handle.reader(arguments) }
+        return Reader(answer, codec)
+    }
+
+    /**
+     * Joins a consumer group, and creates it if it does not exist. Each event goes to one consumer of the
+     * group, until it is acknowledged. The options `from`, `maxInFlight` and `prefetch` are those of this
+     * consumer. All others belong to the group: its first consumer sets them, and later ones leave them
+     * out or give the same. They may add `backoff`, `maxDeliver` and `deadLetter`; other changes need
+     * `editGroup`.
+     *
+     * Errors: [PonosException.Invalid] for a bad name or option, or if the group has other options;
+     * [PonosException.NotFound] as for `reader`.
+     *
+     * Consistency: a new group gets every event that is published after this returns.
+     *
+     * Cost: two round trips.
+     *
+     * @param from Where a new group starts. Default: with events that are published from now on.
+     * @param topics Patterns of the topics to read. `*` matches one level, `>` all that follow. Default:
+     * all topics.
+     * @param order Which events come in order: `none` (the default), the events of one `key`, or all of
+     * them (`total`).
+     * @param partitions For an order by key: how many partitions the keys are divided into, 1 to 1,024.
+     * Each partition has one consumer at a time. Default: 64.
+     * @param ackWait How long a consumer may take to acknowledge an event; then it is delivered again.
+     * Default: 30 s.
+     * @param backoff The pauses before the second, third … delivery of an event; the last one is used for
+     * all that follow. Default: no pause.
+     * @param maxDeliver How often an event is delivered at most; then it is given up. Default: no limit.
+     * @param deadLetter The name of the stream that gets events that are given up, with the reason in the
+     * header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as
+     * this stream: if this one was opened without a scope, that is the scope with its own name. Default:
+     * they are dropped.
+     * @param maxInFlight How many events may be delivered and not acknowledged at the same time. Default:
+     * 1,000.
+     * @param prefetch How many events are fetched ahead of the program. They do not count as delivered.
+     * Default: 256.
+     */
+    public suspend fun sink(
+        group: String,
+        from: Start? = null,
+        topics: List<String> = emptyList(),
+        order: Ordering? = null,
+        partitions: Int? = null,
+        ackWait: Duration? = null,
+        backoff: List<Duration> = emptyList(),
+        maxDeliver: Int? = null,
+        deadLetter: String? = null,
+        maxInFlight: Int? = null,
+        prefetch: Int? = null,
+    ): Sink<T> {
+        val arguments = ponos.ffi.StreamSinkArguments(
+            group = group,
+            from = from?.let { it.raw },
+            topics = topics,
+            order = order?.let { ponos.ffi.Ordering.entries[it.ordinal] },
+            partitions = partitions?.let { it.toLong() },
+            ackWait = ackWait?.let { it.lower() },
+            backoff = backoff.map { it.lower() },
+            maxDeliver = maxDeliver?.let { it.toLong() },
+            deadLetter = deadLetter,
+            maxInFlight = maxInFlight?.let { it.toLong() },
+            prefetch = prefetch?.let { it.toLong() },
+        )
+        val answer = call { handle.sink(arguments) }
+        return Sink(answer, codec)
+    }
+
+    /**
+     * Joins a consumer group, and calls a handler for each event. If the handler returns, the event is
+     * acknowledged. If it fails, the error is logged and the event is delivered again, after the `backoff`
+     * of the group. A group without one waits 100 ms, and twice as long after each further failure, up to
+     * 30 s. By default this never ends: set `maxDeliver` and `deadLetter` to limit it.
+     *
+     * The event stays with its handler as long as it runs: its `ackWait` starts again and again. If this
+     * process loses the event, for example because it cannot reach the engine for too long, the handler is
+     * cancelled. A handler may also acknowledge the event itself, for example with `ackWith`, as its last
+     * action.
+     *
+     * Errors: as `sink`; [PonosException.Invalid] for a concurrency below 1 or over 100,000.
+     *
+     * Consistency: at least once. If the process dies, other consumers get the events that its handlers
+     * were working on.
+     *
+     * Cost: as `sink`, and a round trip for each acknowledgement; concurrent ones share it.
+     *
+     * @param from Where a new group starts. Default: with events that are published from now on.
+     * @param topics Patterns of the topics to read. `*` matches one level, `>` all that follow. Default:
+     * all topics.
+     * @param order Which events come in order: `none` (the default), the events of one `key`, or all of
+     * them (`total`).
+     * @param partitions For an order by key: how many partitions the keys are divided into, 1 to 1,024.
+     * Each partition has one consumer at a time. Default: 64.
+     * @param ackWait How long a consumer may take to acknowledge an event; then it is delivered again.
+     * Default: 30 s.
+     * @param backoff The pauses before the second, third … delivery of an event; the last one is used for
+     * all that follow. Default: no pause.
+     * @param maxDeliver How often an event is delivered at most; then it is given up. Default: no limit.
+     * @param deadLetter The name of the stream that gets events that are given up, with the reason in the
+     * header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as
+     * this stream: if this one was opened without a scope, that is the scope with its own name. Default:
+     * they are dropped.
+     * @param maxInFlight How many events may be delivered and not acknowledged at the same time. Default:
+     * 1,000.
+     * @param prefetch How many events are fetched ahead of the program. They do not count as delivered.
+     * Default: 256.
+     * @param concurrency How many events may be processed at the same time. Default: 64.
+     * @param grace How long handlers may continue after `close`, before they are cancelled. Default: 10 s.
+     * @param context Added to the context of each handler. Default: threads of `Dispatchers.IO`, as many as are needed.
+     */
+    public suspend fun serve(
+        group: String,
+        from: Start? = null,
+        topics: List<String> = emptyList(),
+        order: Ordering? = null,
+        partitions: Int? = null,
+        ackWait: Duration? = null,
+        backoff: List<Duration> = emptyList(),
+        maxDeliver: Int? = null,
+        deadLetter: String? = null,
+        maxInFlight: Int? = null,
+        prefetch: Int? = null,
+        concurrency: Int? = null,
+        grace: Duration? = null,
+        context: CoroutineContext = EmptyCoroutineContext,
+        handler: suspend (Delivery<T>) -> Unit,
+    ): Serving {
+        val arguments = ponos.ffi.StreamServeArguments(
+            group = group,
+            from = from?.let { it.raw },
+            topics = topics,
+            order = order?.let { ponos.ffi.Ordering.entries[it.ordinal] },
+            partitions = partitions?.let { it.toLong() },
+            ackWait = ackWait?.let { it.lower() },
+            backoff = backoff.map { it.lower() },
+            maxDeliver = maxDeliver?.let { it.toLong() },
+            deadLetter = deadLetter,
+            maxInFlight = maxInFlight?.let { it.toLong() },
+            prefetch = prefetch?.let { it.toLong() },
+            concurrency = concurrency?.let { it.toLong() },
+            grace = grace?.let { it.lower() },
+        )
+        return call { Serving(handle.serve(arguments).also { serveEvents(it, context, codec, handler) }) }
+    }
+
+    /**
+     * Returns the length and the size of the stream, and the state of its groups; nothing if it does not
+     * exist.
+     */
+    public suspend fun info(): StreamInfo? {
+        val answer = call { handle.info() }
+        return answer?.let { it.lift() }
+    }
+
+    /**
+     * Closes the stream everywhere in this client: readers end, and sinks leave their groups. The stream
+     * itself stays at the engine. A second call does nothing.
+     */
+    public suspend fun close() {
+        closing(handle) { handle.closeObject() }
+    }
+
+    /**
+     * Returns the name of the codec that the stream has. With `inspect` it may be another than it was
+     * opened with.
+     */
+    public val storedCodec: String
+        get() = now { handle.storedCodec() }
+
+    /**
+     * Reads a page of up to `max` events or about 16 MiB, without waiting for new ones. The next page
+     * starts behind the last event, and is empty at the end.
+     *
+     * Errors: as `reader`; [PonosException.Invalid] unless `max` is from 1 to 10,000.
+     *
+     * Cost: a few round trips, and one for each 200 events.
+     */
+    public suspend fun events(
+        start: Start,
+        max: Int,
+    ): List<StoredEvent> {
+        val arguments = ponos.ffi.StreamEventsArguments(
+            start = start.raw,
+            max = max.toLong(),
+        )
+        val answer = call { handle.events(arguments) }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Returns the options and the position of a group.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group.
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun group(
+        group: String,
+    ): GroupDetails {
+        val answer = call { handle.group(group) }
+        return answer.lift()
+    }
+
+    /**
+     * Lists the oldest `max` events that a group has taken and not settled.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group; [PonosException.Invalid] unless `max`
+     * is from 1 to 10,000.
+     *
+     * Cost: two round trips, and one for each run of neighbouring events.
+     */
+    public suspend fun pending(
+        group: String,
+        max: Int,
+    ): List<PendingEvent> {
+        val arguments = ponos.ffi.StreamPendingArguments(
+            group = group,
+            max = max.toLong(),
+        )
+        val answer = call { handle.pending(arguments) }
+        return answer.map { it.lift() }
+    }
+
+    /**
+     * Says why a group, or one event in it, waits, and what would end the wait.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group or event.
+     *
+     * Cost: as `pending`.
+     *
+     * @param event The id of one event. Default: the whole group.
+     */
+    public suspend fun why(
+        group: String,
+        event: String? = null,
+    ): Why {
+        val arguments = ponos.ffi.StreamWhyArguments(
+            group = group,
+            event = event,
+        )
+        val answer = call { handle.why(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Changes options of a group, also for its running consumers. One that still asks for the old options
+     * may join, and gets the new ones.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group; [PonosException.Invalid] for a bad
+     * option.
+     *
+     * Cost: three round trips.
+     *
+     * @param ackWait How long a consumer may take to acknowledge an event.
+     * @param backoff The pauses before the second, third … delivery; a single 0 for no pause.
+     * @param maxDeliver How often an event is delivered at most; 0 means no limit.
+     * @param deadLetter The stream that gets events that are given up; empty for none.
+     */
+    public suspend fun editGroup(
+        group: String,
+        ackWait: Duration? = null,
+        backoff: List<Duration> = emptyList(),
+        maxDeliver: Int? = null,
+        deadLetter: String? = null,
+    ) {
+        val arguments = ponos.ffi.StreamEditGroupArguments(
+            group = group,
+            ackWait = ackWait?.let { it.lower() },
+            backoff = backoff.map { it.lower() },
+            maxDeliver = maxDeliver?.let { it.toLong() },
+            deadLetter = deadLetter,
+        )
+        call { handle.editGroup(arguments) }
+    }
+
+    /**
+     * Stops the delivery to a group until it is resumed. Handlers that run go on.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group.
+     */
+    public suspend fun pause(
+        group: String,
+    ) {
+        call { handle.pause(group) }
+    }
+
+    /**
+     * Lets a paused group go on.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group.
+     */
+    public suspend fun resume(
+        group: String,
+    ) {
+        call { handle.resume(group) }
+    }
+
+    /**
+     * Moves a group back or forward, as if it were created with this start. Its pending events are
+     * dropped, and their handlers cancelled.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group.
+     *
+     * Cost: a few round trips.
+     */
+    public suspend fun seek(
+        group: String,
+        start: Start,
+    ) {
+        val arguments = ponos.ffi.StreamSeekArguments(
+            group = group,
+            start = start.raw,
+        )
+        call { handle.seek(arguments) }
+    }
+
+    /**
+     * Settles a pending event for one group, without a dead letter; returns whether it was pending. Its
+     * handler is cancelled.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group.
+     *
+     * Cost: three round trips.
+     */
+    public suspend fun skip(
+        group: String,
+        id: String,
+    ): Boolean {
+        val arguments = ponos.ffi.StreamSkipArguments(
+            group = group,
+            id = id,
+        )
+        return call { handle.skip(arguments) }
+    }
+
+    /**
+     * Delivers the dead letters of a group to that group again, with their old ids and a new count of
+     * deliveries.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group; [PonosException.Invalid] if it has no
+     * `deadLetter`; [PonosException.Conflict] if events are trimmed meanwhile.
+     *
+     * Consistency: at least once, if a failed call is repeated.
+     *
+     * Cost: it reads the dead-letter stream, and takes up to three round trips for each letter.
+     *
+     * @param event Only that of this event: the id in its header "ponos-id". Default: all of the group.
+     * @param max The most dead letters to send, oldest first; up to 10,000. Default: 1,000.
+     */
+    public suspend fun redrive(
+        group: String,
+        event: String? = null,
+        max: Int? = null,
+    ): Redriven {
+        val arguments = ponos.ffi.StreamRedriveArguments(
+            group = group,
+            event = event,
+            max = max?.let { it.toLong() },
+        )
+        val answer = call { handle.redrive(arguments) }
+        return answer.lift()
+    }
+
+    /**
+     * Trims all events, and returns how many they were. Groups and delayed events stay. Readers and groups
+     * get a gap for the events that they had not fetched.
+     */
+    public suspend fun purge(): Int {
+        val answer = call { handle.purge() }
+        return answer.asCount()
+    }
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): Stream<V> = Stream(handle, codec.inPlaceOf(this.codec))
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Stream<T>) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "Stream(${handle.objectName()})"
+}
+
+/**
+ * Every event of a stream from its start on, in order, each once.
+ *
+ * Besides events, a reader returns two other items. A gap says that events were trimmed before they
+ * could be read. A deletion says that the stream was deleted; what follows belongs to the new stream
+ * of that name. If the engine cannot be reached, the reader waits. It ends when the stream or the
+ * reader is closed.
+ */
+public class Reader<T : Any> internal constructor(
+    internal val handle: ponos.ffi.ReaderHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) : Feed<StreamItem<T>>(readsAhead = true) {
+    /** Waits until there is something to take, or the end. */
+    override suspend fun wait(
+        max: Int,
+    ) {
+        call { handle.wait(max.toLong()) }
+    }
+
+    /** Returns the events that are there, at most `max`, without waiting; nothing at the end. */
+    override fun take(
+        max: Int,
+    ): List<StreamItem<T>>? {
+        val answer = now { handle.take(max.toLong()) }
+        return answer?.let { it.map { it.lift(codec) } }
+    }
+
+    /**
+     * Returns the position of the reader. Another reader that starts there continues after the last item
+     * that this one has returned.
+     */
+    public val position: String
+        get() = now { handle.position(buffered) }
+
+    /** Closes the reader. */
+    public fun close() {
+        isClosed = true
+        now { handle.closeObject() }
+    }
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Reader<T>) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "Reader(${handle.objectName()})"
+}
+
+/**
+ * Several streams, read as one. Events are ordered by time, then by the number of the stream; events
+ * of one stream always keep their order. Gaps and deletions come at their place in the stream. It ends
+ * when all streams are closed, or when this reader is.
+ */
+public class MergedReader<T : Any> internal constructor(
+    internal val handle: ponos.ffi.MergedReaderHandle,
+    private val codecs: List<Codec<out T>>,
+) : Feed<Merged<T>>(readsAhead = true) {
+    /** Waits until there is something to take, or the end. */
+    override suspend fun wait(
+        max: Int,
+    ) {
+        call { handle.wait(max.toLong()) }
+    }
+
+    /** Returns the events that are there, at most `max`, without waiting; nothing at the end. */
+    override fun take(
+        max: Int,
+    ): List<Merged<T>>? {
+        val answer = now { handle.take(max.toLong()) }
+        return answer?.let { it.map { it.lift(codecs) } }
+    }
+
+    /** Closes the reader. */
+    public fun close() {
+        isClosed = true
+        now { handle.closeObject() }
+    }
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (MergedReader<T>) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "MergedReader(${handle.objectName()})"
+}
+
+/**
+ * A task that a handler runs. Its writes are refused if another worker has the task by then.
+ *
+ * If the task is not done when the handler returns, call `giveUp`, `postpone` or `leaveOpen` before.
+ */
+public class PonosJob<T : Any> internal constructor(
+    internal val handle: ponos.ffi.JobHandle,
+    /** The codec of its values. */
+    public val codec: Codec<T>,
+) {
+    /** Returns the id of its task. */
+    public val id: String
+        get() = now { handle.id() }
+
+    /** Returns its kind. */
+    public val kind: String
+        get() = now { handle.kind() }
+
+    /** Returns its kind, under the name that an `Invocation` of a command has for it. */
+    public val name: String
+        get() = now { handle.name() }
+
+    /** Returns its payload. */
+    public val payload: T
+        get() = codec.read(now { handle.payload() })
+
+    /** Returns the version of its payload. */
+    public val version: Int
+        get() = now { handle.version() }.asCount()
+
+    /** Returns whether this run or an earlier one has stored a result under this name, by `remember`. */
+    public fun remembers(
+        name: String,
+    ): Boolean {
+        return now { handle.remembers(name) }
+    }
+
+    /**
+     * Returns the result that `remember` has stored under this name.
+     *
+     * Errors: [PonosException.NotFound] if there is none.
+     */
+    public fun recall(
+        name: String,
+    ): T {
+        val answer = now { handle.recall(name) }
+        return codec.read(answer)
+    }
+
+    /** Returns its key; empty if it has none. */
+    public val key: String
+        get() = now { handle.key() }
+
+    /** Returns its tenant; empty if it has none. */
+    public val tenant: String
+        get() = now { handle.tenant() }
+
+    /** Returns the number of this attempt, from 1: one more than the number of failures. */
+    public val attempt: Int
+        get() = now { handle.attempt() }.asCount()
+
+    /** Returns how many tasks of the batch succeeded, if this task was added to run after them. */
+    public val batchSucceeded: Long
+        get() = now { handle.batchSucceeded() }
+
+    /**
+     * Returns how many tasks of the batch failed or were cancelled, if this task was added to run after
+     * them.
+     */
+    public val batchFailed: Long
+        get() = now { handle.batchFailed() }
+
+    /**
+     * Returns a fencing token: a number that is higher for each later run in the pool. Send it with writes
+     * to other systems. If they keep the highest one for each task or key, they can refuse writes of a
+     * worker that has lost the task.
+     */
+    public val fence: Long
+        get() = now { handle.fence() }
+
+    /** Returns the headers that its task was added with, sorted by name. */
+    public val headers: Headers
+        get() = now { handle.headers() }.let(::Headers)
+
+    /** Returns the header of this name as text; empty if there is none. */
+    public fun header(
+        name: String,
+    ): String {
+        return now { handle.header(name) }
+    }
+
+    /** Returns the time until its `timeLimit` ends, if it has one. */
+    public val timeLeft: Duration?
+        get() = now { handle.timeLeft() }?.let { it.milliseconds }
+
+    /**
+     * Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"),
+     * the task was cancelled or its grace is over ("cancelled"), its time limit has ended ("deadline"), or
+     * the worker has lost it ("fenced").
+     *
+     * It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an
+     * effect that must not be repeated.
+     */
+    public val stopReason: CancelLevel?
+        get() = now { handle.stopReason() }?.let { CancelLevel.entries[it.ordinal] }
+
+    /** Fails with the error that a handler is cancelled with, if it has to stop. */
+    internal fun check() {
+        now { handle.check() }
+    }
+
+    /**
+     * Returns the results of the tasks that it came `after`, or of its batch, in their order. There is
+     * nothing in the place of a task that has failed, was cancelled or has returned nothing.
+     *
+     * Errors: [PonosException.Fenced] if another worker has the task by now: stop;
+     * [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun results(): List<T?> {
+        val answer = call { handle.results() }
+        return answer.map { it?.let { codec.read(it) } }
+    }
+
+    /**
+     * Reports the progress of the task; `info` and `watchProgress` of the task show it.
+     *
+     * Errors: [PonosException.Fenced] if another worker has the task by now: stop;
+     * [PonosException.Invalid] above `maxValue`; [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Cost: one round trip, which concurrent calls share.
+     */
+    public suspend fun progress(
+        text: String,
+    ) {
+        call { handle.progress(text) }
+    }
+
+    /**
+     * Adds a child task to the same pool, unless another worker has this task by now, and returns its id.
+     * It has the same tenant, if the options name none.
+     *
+     * Errors: [PonosException.Fenced] if another worker has the task by now: stop; those of the pool's
+     * `enqueue`.
+     *
+     * Consistency: when this returns, the child is stored. If this task is retried, it adds its children
+     * again: give each a `taskId` to get it once.
+     *
+     * Cost: one round trip.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default: a
+     * random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting.
+     * @param delay How long to wait before it may start.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not.
+     * @param debounce How long it waits for another task with its `unique` name. That one is not refused:
+     * it replaces the payload, and the wait begins again.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
+    public suspend fun enqueue(
+        kind: String,
+        payload: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): String {
+        val arguments = ponos.ffi.JobEnqueueArguments(
+            kind = kind,
+            payload = codec.write(payload),
+            taskId = taskId,
+            key = key,
+            atOnce = atOnce?.let { it.toLong() },
+            tenant = tenant,
+            priority = priority?.let { it.toLong() },
+            delay = delay?.let { it.lower() },
+            notBefore = notBefore?.let { it.lower() },
+            expires = expires?.let { it.lower() },
+            timeLimit = timeLimit?.let { it.lower() },
+            retries = retries?.let { it.toLong() },
+            retryAfter = retryAfter?.let { it.lower() },
+            unique = unique,
+            uniqueUntilStart = uniqueUntilStart,
+            uniqueFor = uniqueFor?.let { it.lower() },
+            debounce = debounce?.let { it.lower() },
+            debounceMax = debounceMax?.let { it.lower() },
+            park = park,
+            version = version?.let { it.toLong() },
+            waitForRoom = waitForRoom?.let { it.lower() },
+            after = after,
+            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
+            anyWorker = anyWorker,
+            headers = headers.lower(),
+            keepResult = keepResult,
+        )
+        return call { handle.enqueue(arguments) }
+    }
+
+    /**
+     * Stores the result of a finished part of the task, so that a retry can skip that part: see
+     * `remembers` and `recall`. `once` does all three.
+     *
+     * Errors: as `progress`.
+     *
+     * Consistency: it is kept until the task is done. If the worker dies before this returns, the part may
+     * run again.
+     *
+     * Cost: one round trip, which concurrent calls share.
+     */
+    public suspend fun remember(
+        name: String,
+        result: T,
+    ) {
+        val arguments = ponos.ffi.JobRememberArguments(
+            name = name,
+            result = codec.write(result),
+        )
+        call { handle.remember(arguments) }
+    }
+
+    /**
+     * Waits for the next message to a resident, and returns whether there is one. If not, the resident
+     * ends here, and its handler returns.
+     *
+     * Messages come in order. Several that wait are handed out one after the other, and count together:
+     * the answers and the kept state are stored with them, in one atomic step, when the handler asks for
+     * more. If the handler fails before that, its next run gets them again.
+     *
+     * Errors: [PonosException.Invalid] for a task that was not started by `dispatch`;
+     * [PonosException.Fenced] if another worker has the resident by now: that one gets the messages.
+     *
+     * Cost: one round trip, which concurrent calls share.
+     */
+    public suspend fun receive(): Boolean {
+        return call { handle.receive() }
+    }
+
+    /**
+     * Ends the task with this result, together with a step on maps and streams: all is stored, or nothing.
+     * What the handler returns after that changes nothing.
+     *
+     * So the effects of a task are exact, however often it runs. The pool and all maps and streams of the
+     * step have to be in one scope.
+     *
+     * Errors: [PonosException.Fenced] if another worker has the task by now; [PonosException.Conflict] if
+     * a condition of the step does not hold; [PonosException.Invalid] if a part of the step is not in the
+     * scope of the pool; the errors of its parts. Then nothing was stored, and the task continues.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun doneWith(
+        result: T,
+        step: Step,
+    ) {
+        val arguments = ponos.ffi.JobDoneWithArguments(
+            result = codec.write(result),
+            step = step.parts,
+        )
+        call { handle.doneWith(arguments) }
+    }
+
+    /**
+     * Ends the messages that the resident has received so far, together with a step on maps and streams:
+     * the kept state, the answers and the step are stored, or nothing.
+     *
+     * Errors: as `doneWith`. After an error, `receive` returns the messages again.
+     */
+    public suspend fun ackWith(
+        step: Step,
+    ) {
+        call { handle.ackWith(step.parts) }
+    }
+
+    /** Returns the payload of the last message to the resident. */
+    public val message: T
+        get() = codec.read(now { handle.message() })
+
+    /** Returns whether the last message is a request, which the resident has to `answer`. */
+    public val asks: Boolean
+        get() = now { handle.asks() }
+
+    /**
+     * Answers the last message, if it was a request. The caller gets the answer when the handler receives
+     * the next message.
+     */
+    public fun answer(
+        payload: T,
+    ) {
+        now { handle.answer(codec.write(payload)) }
+    }
+
+    /**
+     * Keeps the state of the resident, together with the last message. Its next run gets it, on whatever
+     * worker.
+     */
+    public fun keep(
+        state: T,
+    ) {
+        now { handle.keep(codec.write(state)) }
+    }
+
+    /** Returns the state that the resident has kept last, also in an earlier run; nothing if there is none. */
+    public val kept: T?
+        get() = now { handle.kept() }?.let { codec.read(it) }
+
+    /** Gives the task up for this reason when the handler returns or fails: it is not retried. */
+    public fun giveUp(
+        reason: String,
+    ) {
+        now { handle.giveUp(reason) }
+    }
+
+    /** Runs the task again after this time, when the handler has returned. This does not count as a retry. */
+    public fun postpone(
+        pause: Duration,
+    ) {
+        now { handle.postpone(pause.lower()) }
+    }
+
+    /**
+     * Leaves the task open when the handler returns, and returns a token. Any program can then end the
+     * task with this token, by `complete` or `fail` of the pool. If that does not happen within this time,
+     * the task is retried.
+     */
+    public fun leaveOpen(
+        within: Duration,
+    ): String {
+        return now { handle.leaveOpen(within.lower()) }
+    }
+
+    /** The same object, with values of another type. Both codecs must have the same name. */
+    public fun <V : Any> withCodec(codec: Codec<V>): PonosJob<V> = PonosJob(handle, codec.inPlaceOf(this.codec))
+
+    override fun toString(): String = "PonosJob($kind $id)"
+}
+
+/** A worker of a pool in this program. */
+public class Worker internal constructor(
+    internal val handle: ponos.ffi.WorkerHandle,
+) {
+    /** Returns how many tasks it is running. */
+    public val running: Int
+        get() = now { handle.running() }.asCount()
+
+    /** Waits until it has ended, because the worker, its pool or its client was closed. */
+    public suspend fun ended() {
+        call { handle.ended() }
+    }
+
+    /**
+     * Closes the worker. It takes no more tasks. Running tasks may finish within the `grace`; after that
+     * they are cancelled and run elsewhere, which does not count as a retry.
+     */
+    public suspend fun close() {
+        closing(handle) { handle.closeObject() }
+    }
+
+    /** Runs [block], and then [close], also after an exception or a cancellation. */
+    public suspend inline fun <R> use(block: (Worker) -> R): R = endAfter({ close() }) { block(this) }
+
+    override fun toString(): String = "Worker(${handle.objectName()})"
+}
+
+/** An event that a group has given to this consumer. Answer it once. */
+public class Delivery<out T : Any> internal constructor(
+    item: ponos.ffi.Item.Delivered,
+    codec: Codec<out T>,
+    private val handle: ponos.ffi.SinkHandle,
+) : StreamEvent<T>(item.event, codec), SinkItem<T> {
+    internal val ticket: ByteArray = item.ticket
+
+    /** How often it has been delivered, this time included. */
+    public val count: Int = item.count.asCount()
+
+    /**
+     * Gives an event back, because it could not be processed: it is delivered again.
+     *
+     * @param delay How long to wait before the next delivery. Default: the `backoff` of the group.
+     */
+    public suspend fun nack(
+        delay: Duration? = null,
+    ) {
+        val arguments = ponos.ffi.SinkNackArguments(
+            event = ticket,
+            delay = delay?.let { it.lower() },
+        )
+        call { handle.nack(arguments) }
+    }
+
+    /**
+     * Gives an event up, because it can never be processed. It goes to the dead-letter stream of the group
+     * at once, with the reason; if there is none, it is dropped.
+     */
+    public suspend fun term(
+        reason: String,
+    ) {
+        val arguments = ponos.ffi.SinkTermArguments(
+            event = ticket,
+            reason = reason,
+        )
+        call { handle.term(arguments) }
+    }
+
+    /**
+     * Acknowledges an event and does the writes of a step, in one atomic step: both happen, or neither.
+     *
+     * Errors: [PonosException.Conflict] if a condition of the step does not hold; then nothing has
+     * changed, and the event can still be answered in another way; [PonosException.Invalid] if a part of
+     * the step is not in the scope of the event's stream; the errors of its parts.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun ackWith(
+        step: Step,
+    ) {
+        val arguments = ponos.ffi.SinkAckWithArguments(
+            event = ticket,
+            step = step.parts,
+        )
+        call { handle.ackWith(arguments) }
+    }
+
+    /**
+     * Tells the group that the program still works on an event: its `ackWait` starts again.
+     *
+     * Cost: no round trip.
+     */
+    public fun progress() {
+        now { handle.progress(ticket) }
+    }
+
+    /** Acknowledges the event: when this returns, it is not delivered again. */
+    public suspend fun ack(): Unit = call { handle.ack(listOf(ticket)) }
+}
+
+/**
+ * A transaction on the keys of a map: conditions and operations that are done in one atomic step.
+ * Nothing happens before its block has ended.
+ *
+ * If all conditions hold, the operations before `otherwise` are done; if not, those after it. Each
+ * operation sees the results of the ones before it. If one is refused (a limit, a value of the wrong
+ * type), nothing of the transaction is done.
+ */
+public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Branches() {
+    /**
+     * Adds a condition on one key. Call it again for more conditions.
+     *
+     * @param present The key is present.
+     * @param revision This revision was the last to change the key.
+     * @param value The key has exactly this value.
+     * @param absent The key is absent.
+     */
+    public fun onlyIf(
+        key: String,
+        present: Boolean = false,
+        revision: Long = Unset.NUMBER,
+        value: T? = null,
+        absent: Boolean = false,
+    ) {
+        val arguments = ponos.ffi.TxnWhenArguments(
+            key = key,
+            present = present,
+            revision = Unset.orNull(revision),
+            value = value?.let { codec.write(it) },
+            absent = absent,
+        )
+        compare += arguments
+    }
+
+    /**
+     * Sets a key, like `set` of the map.
+     *
+     * @param ifPresent Only if the key is present.
+     * @param ifRevision Only if this revision was the last to change the key.
+     * @param ifValue Only if the key has exactly this value.
+     * @param ifAbsent Only if the key is absent.
+     * @param ttl How long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for
+     * ever.
+     */
+    public fun set(
+        key: String,
+        value: T,
+        ifPresent: Boolean = false,
+        ifRevision: Long = Unset.NUMBER,
+        ifValue: T? = null,
+        ifAbsent: Boolean = false,
+        ttl: Duration? = null,
+    ) {
+        val arguments = ponos.ffi.TxnSetArguments(
+            key = key,
+            value = codec.write(value),
+            ifPresent = ifPresent,
+            ifRevision = Unset.orNull(ifRevision),
+            ifValue = ifValue?.let { codec.write(it) },
+            ifAbsent = ifAbsent,
+            ttl = ttl?.let { it.lower() },
+        )
+        branch.add(ponos.ffi.Part.Set(arguments))
+    }
+
+    /**
+     * Removes a key, like `delete` of the map.
+     *
+     * @param ifPresent Only if the key is present.
+     * @param ifRevision Only if this revision was the last to change the key.
+     * @param ifValue Only if the key has exactly this value.
+     */
+    public fun delete(
+        key: String,
+        ifPresent: Boolean = false,
+        ifRevision: Long = Unset.NUMBER,
+        ifValue: T? = null,
+    ) {
+        val arguments = ponos.ffi.TxnDeleteArguments(
+            key = key,
+            ifPresent = ifPresent,
+            ifRevision = Unset.orNull(ifRevision),
+            ifValue = ifValue?.let { codec.write(it) },
+        )
+        branch.add(ponos.ffi.Part.Delete(arguments))
+    }
+
+    /**
+     * Adds to an integer counter.
+     *
+     * @param min The smallest result that is allowed.
+     * @param max The largest result that is allowed.
+     */
+    public fun incr(
+        key: String,
+        by: Long = 1,
+        min: Long? = null,
+        max: Long? = null,
+    ) {
+        val arguments = ponos.ffi.TxnIncrArguments(
+            key = key,
+            by = by,
+            min = min,
+            max = max,
+        )
+        branch.add(ponos.ffi.Part.Incr(arguments))
+    }
+
+    /**
+     * Adds to a floating-point counter.
+     *
+     * @param min The smallest result that is allowed.
+     * @param max The largest result that is allowed.
+     */
+    public fun incrFloat(
+        key: String,
+        by: Double,
+        min: Double? = null,
+        max: Double? = null,
+    ) {
+        val arguments = ponos.ffi.TxnIncrFloatArguments(
+            key = key,
+            by = by,
+            min = min,
+            max = max,
+        )
+        branch.add(ponos.ffi.Part.IncrFloat(arguments))
+    }
+
+    /** Appends items to a list. */
+    public fun listAppend(
+        key: String,
+        items: List<T>,
+    ) {
+        val arguments = ponos.ffi.TxnListAppendArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        branch.add(ponos.ffi.Part.ListAppend(arguments))
+    }
+
+    /** Appends only those items that the list does not contain yet. */
+    public fun listAppendUnique(
+        key: String,
+        items: List<T>,
+    ) {
+        val arguments = ponos.ffi.TxnListAppendUniqueArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        branch.add(ponos.ffi.Part.ListAppendUnique(arguments))
+    }
+
+    /** Removes every occurrence of the items from a list. */
+    public fun listRemove(
+        key: String,
+        items: List<T>,
+    ) {
+        val arguments = ponos.ffi.TxnListRemoveArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        branch.add(ponos.ffi.Part.ListRemove(arguments))
+    }
+
+    /** Adds members to a set. */
+    public fun setAdd(
+        key: String,
+        items: List<T>,
+    ) {
+        val arguments = ponos.ffi.TxnSetAddArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        branch.add(ponos.ffi.Part.SetAdd(arguments))
+    }
+
+    /** Removes members from a set. */
+    public fun setRemove(
+        key: String,
+        items: List<T>,
+    ) {
+        val arguments = ponos.ffi.TxnSetRemoveArguments(
+            key = key,
+            items = items.map { codec.write(it) },
+        )
+        branch.add(ponos.ffi.Part.SetRemove(arguments))
+    }
+
+    /** Gives an entry a new time to live, counted from now, or none. */
+    public fun touch(
+        key: String,
+        ttl: Duration? = null,
+    ) {
+        val arguments = ponos.ffi.TxnTouchArguments(
+            key = key,
+            ttl = ttl?.let { it.lower() },
+        )
+        branch.add(ponos.ffi.Part.Touch(arguments))
+    }
+}
+
+/**
+ * An event to be published in a batch or a step.
+ *
+ * @param key The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one
+ * after the other.
+ * @param headers Names and values that are sent with the payload, up to 16 KiB.
+ * @param dedupId An id against duplicates. If the stream already has an event with this id, nothing is
+ * published. Ids are remembered for at least two minutes, unless a million newer ones come.
+ * @param delay How long to wait before the event is published, up to 365 days.
+ */
+public class Message<T : Any>(
+    public val topic: String,
+    public val payload: T,
+    public val key: String? = null,
+    public val headers: Map<String, String> = emptyMap(),
+    public val dedupId: String? = null,
+    public val delay: Duration? = null,
+) {
+    internal fun lower(codec: Codec<T>): ponos.ffi.StreamPublishArguments =
+        ponos.ffi.StreamPublishArguments(
+            topic = topic,
+            payload = codec.write(payload),
+            key = key,
+            headers = headers.lower(),
+            dedupId = dedupId,
+            delay = delay?.let { it.lower() },
+        )
+}
+
+/**
+ * Defaults for the tasks of a kind, whichever program adds them. The options of a task come first.
+ *
+ * @param retries How often a task is retried after a failure.
+ * @param retryAfter The pause after the first failure.
+ * @param timeLimit How long one attempt may run.
+ * @param keepResult Whether results are kept.
+ */
+public class KindOptions(
+    public val retries: Int? = null,
+    public val retryAfter: Duration? = null,
+    public val timeLimit: Duration? = null,
+    public val keepResult: Boolean? = null,
+) {
+    internal fun lower(): ponos.ffi.KindOptions =
+        ponos.ffi.KindOptions(
+            retries = retries?.let { it.toLong() },
+            retryAfter = retryAfter?.let { it.lower() },
+            timeLimit = timeLimit?.let { it.lower() },
+            keepResult = keepResult,
+        )
+}

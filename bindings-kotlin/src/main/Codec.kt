@@ -1,0 +1,81 @@
+package ponos
+
+import kotlinx.serialization.KSerializer
+import kotlinx.serialization.json.Json
+import kotlinx.serialization.serializer
+import ponos.ffi.Shaped
+
+/** Turns values into bytes and back. */
+public interface Codec<T : Any> {
+    /** Stored with a map, stream or pool, so that two programs cannot disagree about what the bytes mean. */
+    public val name: String
+
+    public fun encode(value: T): ByteArray
+
+    public fun decode(bytes: ByteArray): T
+
+    /** The codecs that mean the same in every language. */
+    public companion object {
+        /** Leaves bytes as they are. */
+        public val bytes: Codec<ByteArray> = of("bytes", { it }, { it })
+
+        /** UTF-8. */
+        public val text: Codec<String> = of(
+            "text",
+            { it.encodeToByteArray(throwOnInvalidSequence = true) },
+            { it.decodeToString(throwOnInvalidSequence = true) },
+        )
+
+        /** Skips fields that a newer program has added, and writes defaults, which other languages do not know. */
+        public val defaultJson: Json = Json {
+            ignoreUnknownKeys = true
+            encodeDefaults = true
+        }
+
+        /** JSON, by kotlinx.serialization. `json<JsonElement>()` reads any value. */
+        public inline fun <reified T : Any> json(format: Json = defaultJson): Codec<T> =
+            json(format.serializersModule.serializer<T>(), format)
+
+        /** JSON, with this serializer. */
+        public fun <T : Any> json(serializer: KSerializer<T>, format: Json = defaultJson): Codec<T> = of(
+            "json",
+            { text.encode(format.encodeToString(serializer, it)) },
+            { format.decodeFromString(serializer, text.decode(it)) },
+        )
+
+        /** A codec of two functions. Call it "json" if another JSON library does the work. */
+        public fun <T : Any> of(name: String, encode: (T) -> ByteArray, decode: (ByteArray) -> T): Codec<T> =
+            object : Codec<T> {
+                override val name: String = name
+
+                override fun encode(value: T): ByteArray = encode.invoke(value)
+
+                override fun decode(bytes: ByteArray): T = decode.invoke(bytes)
+            }
+    }
+}
+
+private inline fun <R> Codec<*>.attempt(verb: String, convert: () -> R): R = try {
+    convert()
+} catch (error: Exception) {
+    // The later lines of a parser's message repeat the value.
+    val reason = error.message?.lineSequence()?.first() ?: error.javaClass.name
+    throw PonosException.Invalid("the codec $name cannot $verb the value: $reason", cause = error)
+}
+
+internal fun <T : Any> Codec<T>.write(value: T): ByteArray = attempt("write") { encode(value) }
+
+internal fun <T : Any> Codec<T>.read(bytes: ByteArray): T = attempt("read") { decode(bytes) }
+
+internal fun <T : Any> Codec<T>.read(value: Shaped): T = when (value) {
+    is Shaped.One -> read(value.value)
+    is Shaped.Many -> throw PonosException.Invalid("the value is a list or a set: read it by itemsOf(key) or by items")
+}
+
+internal fun <T : Any> Codec<T>.readItems(value: Shaped?): List<T>? = (value as? Shaped.Many)?.items?.map { read(it) }
+
+internal fun <T : Any> Codec<T>.inPlaceOf(opened: Codec<*>): Codec<T> = also {
+    if (name != opened.name) {
+        throw PonosException.Invalid("it was opened with the codec ${opened.name}, so the codec $name cannot be used")
+    }
+}

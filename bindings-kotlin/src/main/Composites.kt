@@ -1,0 +1,52 @@
+// Methods that are a loop over operations, or that call a function of the program.
+
+package ponos
+
+import kotlinx.coroutines.flow.Flow
+import kotlinx.coroutines.flow.flow
+
+/** The items of a list or set; null if the key is absent or has a plain value. */
+public fun <T : Any> MapReads<T>.itemsOf(key: String): List<T>? = entry(key)?.items
+
+/** The status now and after each change, until the client is closed. */
+public fun Client.statuses(): Flow<ClientStatus> = flow {
+    var known = status
+    emit(known)
+    while (known != ClientStatus.CLOSED) {
+        known = statusAfter(known)
+        emit(known)
+    }
+}
+
+/** The progress that its handler reports, until the task has ended. */
+public fun Task<*>.watchProgress(): Flow<String> = flow {
+    var seen = nextProgress("")
+    while (seen.isNotEmpty()) {
+        emit(seen)
+        seen = nextProgress(seen)
+    }
+}
+
+/**
+ * Calls [run] and stores its result under a name. A retry of the task gets the stored result. If the worker dies
+ * before the result is stored, [run] is called again.
+ */
+public suspend fun <R : Any> PonosJob<*>.once(name: String, codec: Codec<R>, run: suspend () -> R): R =
+    with(PonosJob(handle, codec)) { if (remembers(name)) recall(name) else run().also { remember(name, it) } }
+
+/** The messages of a resident, until it ends: see [PonosJob.receive]. Collect it without a buffer. */
+public fun <T : Any> PonosJob<T>.messages(): Flow<T> = flow { while (receive()) emit(message) }
+
+/** The entries of all keys: see [Store.page]. */
+public fun <T : Any> Store<T>.all(): Flow<StoreEntry<T>> = pages(::page)
+
+/** The entries of all keys: see [Multistore.page]. */
+public fun <T : Any> Multistore<T>.all(): Flow<StoreEntry<T>> = pages(::page)
+
+private fun <T : Any> pages(after: suspend (String) -> List<StoreEntry<T>>): Flow<StoreEntry<T>> = flow {
+    var page = after("")
+    while (page.isNotEmpty()) {
+        page.forEach { emit(it) }
+        page = after(page.last().key)
+    }
+}

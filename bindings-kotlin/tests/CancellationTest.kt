@@ -1,0 +1,88 @@
+package tests
+
+import kotlinx.coroutines.*
+import kotlinx.coroutines.flow.*
+import org.junit.jupiter.api.Test
+import ponos.*
+import kotlin.test.*
+import kotlin.time.Duration.Companion.milliseconds
+
+class CancellationTest {
+    @Test
+    fun `a dropped future ends its call in the core`() = story("memory://dropped") { client ->
+        val stream = client.stream("s", Codec.text)
+        val reader = ponos.ffi.open(ponos.ffi.OpenArguments("memory://dropped"))
+            .stream(ponos.ffi.ClientStreamArguments("s", "text")).reader(ponos.ffi.StreamReaderArguments())
+        // This call takes what it has waited for. If it went on, it would take the event.
+        launch(start = CoroutineStart.UNDISPATCHED) { reader.next(1) }.cancelAndJoin()
+        stream.publish("t", "first")
+        val other = stream.reader()
+        launch { stream.publish("t", "second") }
+        other.next()
+        assertEquals(1, (reader.next(1).single() as ponos.ffi.Item.Read).event.seq)
+    }
+
+    @Test
+    fun `collectors that are cancelled again and again lose no event`() = story { client ->
+        val stream = client.stream("s", Codec.text)
+        for (feed in listOf(stream.reader(topics = listOf("a")) to "a", stream.sink("g", topics = listOf("b")) to "b")) {
+            val seen = mutableListOf<Int>()
+            val record = FlowCollector<Any> { seen += ((it as StreamEvent<*>).value as String).toInt() }
+            repeat(200) { number ->
+                val collector = launch(Dispatchers.Default) { feed.first.events().collect(record) }
+                stream.publish(feed.second, "$number")
+                if (number % 4 == 0) delay(1)
+                collector.cancelAndJoin()
+            }
+            stream.publish(feed.second, "200")
+            while (seen.lastOrNull() != 200) record.emit(feed.first.next()!!)
+            assertEquals((0..200).toList(), seen)
+        }
+    }
+
+    @Test
+    fun `a flow that ends early leaves the rest to the next`() = story { client ->
+        val stream = client.stream("s", Codec.text)
+        val ids = stream.publishBatch((1..6).map { Message("t", "$it") }).map { it.id }
+        stream.reader(from = Start.FIRST).use { reader ->
+            assertEquals(ids.take(2), reader.events().take(2).toList().map { (it as StreamEvent).id })
+            assertEquals(ids[1], reader.position)
+            assertEquals(listOf(3, 1), reader.batches(3).take(2).toList().map { it.size })
+            assertFailsWith<PonosException.Timeout> { reader.next(10.milliseconds) }
+            launch { reader.close() }
+            assertEquals(emptyList(), reader.events().toList())
+        }
+    }
+
+    @Test
+    fun `a loop of calls that are ready at once lets a timeout end it`() = story { client ->
+        val map = client.map("m", Codec.text)
+        assertNull(withTimeoutOrNull(20) { repeat(200_000) { map.set("k", "v") } })
+    }
+
+    @Test
+    fun `a cancelled coroutine writes nothing, but closes what it uses`() = story { client ->
+        val pool = client.pool("p", Codec.text)
+        launch {
+            pool.work { on("k") { null } }.use {
+                cancel()
+                pool.enqueue("other", "x")
+            }
+        }.join()
+        assertEquals(emptyList(), pool.workers() + pool.tasks(TaskState.QUEUED, 1))
+    }
+
+    @Test
+    fun `a coroutine without a dispatcher may block after a call`() = Redis().use { redis ->
+        story(redis.url) { client ->
+            val map = client.map("m", Codec.text)
+            withContext(Dispatchers.Unconfined) {
+                repeat(10) {
+                    map.incr("n")
+                    runBlocking { withTimeout(30_000) { map.incr("n") } }
+                }
+            }
+            assertEquals("20", map["n"])
+        }
+    }
+}

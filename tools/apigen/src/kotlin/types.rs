@@ -1,0 +1,161 @@
+//! Kotlin's types, and the expressions that convert between them and those of uniffi.
+
+use crate::docs::camel;
+use crate::surface::Surface;
+use crate::uniffi::interface::{Field, Interface, Record};
+use crate::uniffi::kind::Kind;
+
+/// Classes of Kotlin and of its coroutines that most programs import.
+const TAKEN: [&str; 3] = ["Channel", "Job", "Map"];
+
+/// The types that are written by hand: the name in the description, the type in Kotlin, and what follows a value to lower or lift it.
+const WRITTEN: [(&str, &str, &str, &str); 14] = [
+    ("Asker", "StreamEvent<*>", ".headers.lower()", ""),
+    ("Defaults", "Map<String, KindOptions>", ".mapValues { it.value.lower() }", ""),
+    ("File", "Path", ".toString()", ""),
+    ("Filter", "KeyFilter", ".parts", ""),
+    ("From", "WatchStart", ".raw", ""),
+    ("Headers", "Map<String, String>", ".lower()", ".let(::Headers)"),
+    ("Item", "StreamItem<T>", "", ".lift(codec)"),
+    ("Item<Delivery>", "SinkItem<T>", "", ".lift(codec, handle)"),
+    ("Merged", "Merged<T>", "", ".lift(codecs)"),
+    ("Message", "Message<T>", ".lower(codec)", ""),
+    ("Start", "Start", ".raw", ""),
+    ("Step", "Step", ".parts", ""),
+    ("Take", "Take", ".raw", ""),
+    ("Tickets", "Iterable<SinkItem<*>>", ".tickets()", ""),
+];
+
+fn written(name: &str) -> (&str, &str, &str, &str) {
+    WRITTEN.into_iter().find(|(known, ..)| *known == name).unwrap_or((name, "", "", ""))
+}
+
+/// The name of a parameter, as errors spell it too.
+pub(super) fn parameter_name(field: &Field) -> String {
+    if field.is_option && field.name == "start" { "from".to_owned() } else { camel(&field.name) }
+}
+
+/// The value of a parameter that is left out; empty if it has to be given.
+pub(super) fn default(field: &Field) -> &'static str {
+    match &field.kind {
+        Kind::Optional(_) => "null",
+        Kind::Written("Filter") => "KeyFilter.ALL",
+        Kind::Long if field.name == "by" => "1",
+        _ if !field.has_default => "",
+        Kind::Needed(inner) if **inner == Kind::Long => "Unset.NUMBER",
+        Kind::Needed(inner) if **inner == Kind::Text => "Unset.TEXT",
+        Kind::Needed(_) => "Unset.LIST",
+        Kind::Bool => "false",
+        Kind::Many(_) => "emptyList()",
+        _ => "emptyMap()",
+    }
+}
+
+/// Applies a conversion of `it` to an optional value or to the elements of a list.
+fn within(value: &str, how: &str, inner: &str) -> String {
+    if inner == "it" { value.to_owned() } else { format!("{value}{how} {{ {inner} }}") }
+}
+
+/// A value of the program as uniffi takes it.
+pub(super) fn lower(kind: &Kind, value: &str) -> String {
+    match kind {
+        Kind::Optional(inner) => within(value, "?.let", &lower(inner, "it")),
+        Kind::Many(inner) => within(value, ".map", &lower(inner, "it")),
+        Kind::Needed(_) => format!("Unset.orNull({value})"),
+        Kind::Int => format!("{value}.toLong()"),
+        Kind::Value => format!("codec.write({value})"),
+        Kind::Duration | Kind::Moment => format!("{value}.lower()"),
+        Kind::Choice(name) => format!("ponos.ffi.{name}.entries[{value}.ordinal]"),
+        Kind::Object(_) => format!("{value}.handle"),
+        Kind::Written(name) => format!("{value}{}", written(name).2),
+        _ => value.to_owned(),
+    }
+}
+
+/// The class of an object.
+pub(crate) fn class(surface: &Surface, name: &str) -> String {
+    match surface.objects.iter().find(|object| object.marks.get("extends") == Some(name)) {
+        Some(subclass) => format!("{}{name}", subclass.name),
+        None if TAKEN.contains(&name) => format!("Ponos{name}"),
+        None => name.to_owned(),
+    }
+}
+
+impl Interface<'_> {
+    /// Whether a codec reads or writes a part of it: then it has a type parameter.
+    pub(super) fn is_coded(&self, kind: &Kind) -> bool {
+        match kind.innermost() {
+            Kind::Value | Kind::Shaped | Kind::Entries => true,
+            Kind::Written(name) => written(name).1.contains("<T>"),
+            Kind::Record(name) => {
+                let forms =
+                    self.tagged.iter().filter(|(union, _)| union == name).flat_map(|(_, forms)| forms);
+                self.records.iter().filter(|it| it.name == *name).chain(forms).any(|it| self.has_values(it))
+            }
+            Kind::Object(name) => {
+                let calls = self
+                    .objects
+                    .iter()
+                    .filter(|(object, _)| object.name == *name)
+                    .flat_map(|(_, calls)| calls);
+                let mut kinds =
+                    calls.flat_map(|call| call.parameters.iter().map(|it| &it.kind).chain([&call.result]));
+                kinds.any(|kind| !matches!(kind.innermost(), Kind::Object(_)) && self.is_coded(kind))
+            }
+            _ => false,
+        }
+    }
+
+    pub(super) fn has_values(&self, record: &Record) -> bool {
+        record.fields.iter().any(|field| self.is_coded(&field.kind))
+    }
+
+    /// The type of a result or a field.
+    pub(super) fn result_type(&self, kind: &Kind) -> String {
+        if *kind == Kind::Written("Headers") { "Headers".to_owned() } else { self.kotlin_type(kind) }
+    }
+
+    pub(super) fn kotlin_type(&self, kind: &Kind) -> String {
+        let of = if self.is_coded(kind) { "<T>" } else { "" };
+        let name = match kind {
+            Kind::Record(name) if self.surface.marks(name).has("text") => "String",
+            Kind::Optional(inner) => return format!("{}?", self.kotlin_type(inner)),
+            Kind::Needed(inner) => return self.kotlin_type(inner),
+            Kind::Many(inner) => return format!("List<{}>", self.kotlin_type(inner)),
+            Kind::Object(name) => return format!("{}{of}", class(self.surface, name)),
+            Kind::Choice(name) | Kind::Record(name) => return format!("{name}{of}"),
+            Kind::Written(name) => written(name).1,
+            Kind::Unit => "Unit",
+            Kind::Bool => "Boolean",
+            Kind::Int => "Int",
+            Kind::Long => "Long",
+            Kind::Float => "Double",
+            Kind::Text => "String",
+            Kind::Bytes => "ByteArray",
+            Kind::Value | Kind::Shaped => "T",
+            Kind::Duration => "Duration",
+            Kind::Moment => "Instant",
+            Kind::Entries => "Map<String, Entry<T>>",
+        };
+        name.to_owned()
+    }
+
+    /// A value of uniffi as the program gets it.
+    pub(super) fn lift(&self, kind: &Kind, value: &str) -> String {
+        let codec = if self.is_coded(kind) { "codec" } else { "" };
+        match kind {
+            Kind::Optional(inner) => within(value, "?.let", &self.lift(inner, "it")),
+            Kind::Many(inner) => within(value, ".map", &self.lift(inner, "it")),
+            Kind::Int => format!("{value}.asCount()"),
+            Kind::Value | Kind::Shaped => format!("codec.read({value})"),
+            Kind::Duration => format!("{value}.milliseconds"),
+            Kind::Moment => format!("Instant.ofEpochMilli({value})"),
+            Kind::Choice(name) => format!("{name}.entries[{value}.ordinal]"),
+            Kind::Record(_) | Kind::Entries => format!("{value}.lift({codec})"),
+            Kind::Object(name) if codec.is_empty() => format!("{}({value})", class(self.surface, name)),
+            Kind::Object(name) => format!("{}({value}, codec)", class(self.surface, name)),
+            Kind::Written(name) => format!("{value}{}", written(name).3),
+            _ => value.to_owned(),
+        }
+    }
+}

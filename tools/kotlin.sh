@@ -1,0 +1,83 @@
+#!/usr/bin/env bash
+# The steps of the Kotlin package, for the other scripts:
+#
+#   tools/kotlin.sh generator                 builds uniffi's generator, in the version of Cargo.lock
+#   tools/kotlin.sh package LIBRARY FILES OUT writes the jars into OUT: the Kotlin for the unstripped LIBRARY, and the folder FILES
+#   tools/kotlin.sh install                   installs the jar of target/packages with Maven
+#   tools/kotlin.sh compile NAME FOLDER       compiles a program against it; `java @target/installed/kotlin/NAME/options CLASS` runs it
+#   tools/kotlin.sh lint [--format]           runs ktlint on the hand-written files
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+build=$PWD/target/kotlin
+installed=$PWD/target/installed/kotlin
+version=$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)
+# These JVMs end before their optimising compiler pays off.
+short_lived=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
+
+# With a repository of its own, so that a build for the tests never replaces a jar that the user has installed.
+maven() {
+    MAVEN_OPTS="${short_lived[*]} ${MAVEN_OPTS:-}" mvn --batch-mode --quiet -Dmaven.repo.local="$PWD/target/maven" \
+        -Dkotlin.compiler.daemon=false "$@"
+}
+
+# fingerprint PATH…: changes when a file there does.
+fingerprint() { find "$@" -type f -exec cksum {} + | sort | cksum; }
+
+generator() {
+    local wanted
+    wanted=$(sed -n '/^name = "uniffi"$/{n;s/version = "\(.*\)"/\1/p;}' Cargo.lock)
+    if [ "$(target/uniffi/bin/uniffi-bindgen --version 2>/dev/null)" != "uniffi-bindgen $wanted" ]; then
+        echo "kotlin: building uniffi-bindgen $wanted into target/uniffi"
+        PATH=$PATH:$PWD/target/uniffi/bin CARGO_PROFILE_DEV_DEBUG=0 cargo install --quiet --locked --debug --force \
+            --root target/uniffi --target-dir target/uniffi/build "uniffi@$wanted" --features cli --bin uniffi-bindgen
+    fi
+}
+
+package() {
+    local jar=ponos-$version.jar sources
+    generator
+    target/uniffi/bin/uniffi-bindgen generate --language kotlin --no-format --metadata-no-deps --out-dir "$build/uniffi" "$1"
+    sources=$(fingerprint bindings-kotlin/pom.xml bindings-kotlin/src "$build/uniffi")
+    if [ "$(cat "$build/sources" 2>/dev/null)" != "$sources" ]; then
+        rm -rf "$build/classes" "$build/sources"
+        maven --file bindings-kotlin/pom.xml kotlin:compile jar:jar
+        echo "$sources" >"$build/sources"
+    fi
+    rm -f "$3"/*.jar
+    cp "$build/$jar" "$3"
+    jar --update --file "$3/$jar" -C "$2" .
+    jar --create --file "$3/ponos-$version-sources.jar" -C bindings-kotlin/src .
+}
+
+install() {
+    mkdir -p "$installed"
+    maven org.apache.maven.plugins:maven-install-plugin:3.2.0:install-file -Dfile="target/packages/ponos-$version.jar"
+}
+
+compile() {
+    local output=$installed/$1 folder sources
+    folder=$(cd "$2" && pwd)
+    sources=$(fingerprint "$folder" bindings-kotlin/tests/pom.xml)
+    if [ "$(cat "$output/sources" 2>/dev/null)" = "$sources" ]; then return; fi
+    rm -rf "$output"
+    # A program with dependencies of its own has a profile of its name.
+    maven --file bindings-kotlin/tests/pom.xml -Dprogram="$1" -Dponos.version="$version" -Dprogram.sources="$folder" \
+        -Dprogram.output="$output" -Dmdep.outputFile="$output/jars" dependency:build-classpath kotlin:compile
+    printf -- '-cp "%s"\n' "$output/classes:$(cat "$output/jars")" >"$output/options"
+    if [ "$1" != bench ]; then printf '%s\n' "${short_lived[@]}" >>"$output/options"; fi
+    echo "$sources" >"$output/sources"
+}
+
+lint() {
+    local ktlint=1.8.0
+    [ -f "$build/ktlint-cli-$ktlint-all.jar" ] || maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
+        -Dartifact="com.pinterest.ktlint:ktlint-cli:$ktlint:jar:all" -DoutputDirectory="$build"
+    java "${short_lived[@]}" --add-opens java.base/java.lang=ALL-UNNAMED -jar "$build/ktlint-cli-$ktlint-all.jar" --relative "$@" \
+        bindings-kotlin/src/main bindings-kotlin/tests tests/drivers/kotlin benches/bindings/kotlin
+}
+
+case ${1:-} in
+generator | package | install | compile | lint) "$@" ;;
+*) sed -n 's/^#   /usage: /p' tools/kotlin.sh >&2 && exit 2 ;;
+esac
