@@ -128,6 +128,7 @@ mod event;
 mod map;
 mod multistore;
 mod pool;
+mod pool_info;
 mod pool_operator;
 mod ring;
 mod ring_channel;
@@ -153,9 +154,9 @@ pub use map::{
 pub use multistore::{EditOptions, Multistore, ReplaceOptions, ValueOptions};
 pub use pool::{
     Batch, DispatchOptions, KindOptions, LimitOptions, Pool, PoolOptions, QueueOptions, Reconciled,
-    ResultOptions, ScheduleInfo, ScheduleOptions, Task, TaskCount, TaskInfo, TaskOptions, TenantOptions,
-    WorkOptions, WorkerInfo,
+    ResultOptions, ScheduleOptions, Task, TaskCount, TaskOptions, TenantOptions, WorkOptions, WorkerInfo,
 };
+pub use pool_info::{ScheduleInfo, TaskInfo};
 pub use pool_operator::{
     BulkOptions, FeedOptions, FilterOptions, FindOptions, LimitInfo, PauseOptions, TaskPage,
 };

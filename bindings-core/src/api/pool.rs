@@ -11,7 +11,7 @@ use ponos::pool::{
 };
 use ponos::{Error, Result};
 
-use super::Worker;
+use super::{ScheduleInfo, TaskInfo, Worker};
 use crate::args::{Defaults, Headers, Max, Needed, Timestamp, Value};
 
 /// A worker pool. Programs add tasks to it, and workers, in the same or in other programs, run them.
@@ -271,31 +271,6 @@ pub struct Batch {
     pub last: Option<String>,
 }
 
-/// The state of a schedule.
-#[cfg_attr(apigen, added_from = "cron")]
-pub struct ScheduleInfo {
-    /// Its name.
-    pub name: String,
-    /// The kind of its tasks.
-    pub kind: String,
-    /// Its tenant; empty if it has none.
-    pub tenant: String,
-    /// When it adds the next task.
-    pub next: Option<Deadline>,
-    /// The id of its last task.
-    pub last: Option<String>,
-    /// How many tasks were skipped.
-    pub missed: u64,
-    /// Whether it is paused.
-    pub paused: bool,
-    /// Its cron expression. A schedule of an earlier release has none until it is declared again.
-    pub cron: Option<String>,
-    /// Its period, if it has one instead.
-    pub every: Option<Duration>,
-    /// Its time zone; empty for UTC.
-    pub zone: String,
-}
-
 /// How many tasks a tenant or a kind has.
 pub struct TaskCount {
     /// The tenant; nothing for a kind.
@@ -306,47 +281,6 @@ pub struct TaskCount {
     pub waiting: u64,
     /// How many run.
     pub running: u64,
-}
-
-/// The state of a task.
-#[cfg_attr(apigen, added_from = "priority")]
-pub struct TaskInfo {
-    /// Its id, the same in all programs.
-    pub id: String,
-    /// Its kind.
-    pub kind: String,
-    /// The version of its payload.
-    pub version: usize,
-    /// Its key, if it has one.
-    pub key: Option<String>,
-    /// Its tenant; empty if it has none.
-    pub tenant: String,
-    /// Whether it waits, runs or has ended, and how.
-    pub state: TaskState,
-    /// Whether it waits, and no worker of its group has a handler for its kind and version.
-    pub unserved: bool,
-    /// How often it was started.
-    pub starts: u64,
-    /// How often it has failed.
-    pub failures: usize,
-    /// How often its worker died while it ran; for a resident, since it handled messages last.
-    pub crashes: usize,
-    /// Why it was given up, or cannot start because a task before it is dead; otherwise the error of its last failure.
-    pub error: Option<String>,
-    /// The progress that its handler has reported.
-    pub progress: String,
-    /// Its priority.
-    pub priority: u8,
-    /// The id of the worker that runs it, or has done it.
-    pub worker: Option<String>,
-    /// When it was enqueued.
-    pub enqueued: Option<Deadline>,
-    /// When its delay or the pause before its retry ends, while it waits for that.
-    pub due: Option<Deadline>,
-    /// When it was last started.
-    pub started: Option<Deadline>,
-    /// When it has ended, or was parked.
-    pub ended: Option<Deadline>,
 }
 
 /// A worker of a pool, in any program.
@@ -784,61 +718,6 @@ impl Pool {
     /// The pool as this tenant uses it.
     pub(super) fn of(&self, options: TenantOptions) -> ponos::Pool {
         self.0.for_tenant(options.tenant.as_deref().unwrap_or_default())
-    }
-}
-
-impl TaskInfo {
-    pub(super) fn new(task: &ponos::pool::Task, info: ponos::pool::TaskInfo) -> Self {
-        Self {
-            id: task.id(),
-            kind: info.kind,
-            version: info.version as usize,
-            key: info.key,
-            tenant: info.tenant,
-            state: info.state,
-            unserved: info.unserved,
-            starts: info.starts,
-            failures: info.failures as usize,
-            crashes: info.crashes as usize,
-            error: info.error,
-            progress: String::from_utf8_lossy(&info.progress).into_owned(),
-            priority: info.priority,
-            worker: info.worker.map(|id| format!("{id:x}")),
-            enqueued: info.enqueued,
-            due: info.due,
-            started: info.started,
-            ended: info.ended,
-        }
-    }
-}
-
-impl ScheduleInfo {
-    fn new(info: ponos::pool::ScheduleInfo) -> Self {
-        let ponos::pool::ScheduleInfo {
-            name,
-            kind,
-            tenant,
-            next,
-            last,
-            missed,
-            paused,
-            cron,
-            every,
-            zone,
-            ..
-        } = info;
-        Self {
-            name,
-            kind,
-            tenant,
-            next: next.and_then(Deadline::new),
-            last,
-            missed,
-            paused,
-            cron,
-            every,
-            zone,
-        }
     }
 }
 

@@ -22,6 +22,8 @@ Every node reads its own copy with no round trip; writes are atomic; changes arr
 A stream is an ordered log of events: readers each see all of it, the sinks of a group share the work. See `Stream`.
 """
 
+import typing as _typing
+
 from . import paths as _paths
 from ._generated.errors import *
 from ._generated.errors import TimeoutError as TimeoutError
@@ -34,7 +36,6 @@ from ._generated.objects import (
     Job,
     Limiter,
     Map,
-    MapEvent,
     MergedReader,
     Multistore,
     Pool,
@@ -68,6 +69,11 @@ from .invocation import Invocation
 from .log import disable_logging, enable_logging
 from .runtime import Opening
 from .snapshot import Snapshot
+
+if _typing.TYPE_CHECKING:
+    from ._ponos import _MapEvent as MapEvent
+else:
+    MapEvent = Event  # type checkers tell its kinds apart
 
 _paths.publish(
     __name__, f"{__name__}._generated", "errors", "feed", "functions", "options", "records", "starts"

@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-from functools import cache
 from inspect import iscoroutinefunction
-from typing import Any
 
 from .deprecated import still_awaited
 
+_made: type | None = None
 
-@cache
+
 def thread_job(awaited: type) -> type:
-    """Makes the class, given that of jobs for asyncio."""
-    from . import sync  # which most programs with an event loop never need
+    """The class of jobs whose calls wait for their answers, as those of `ponos.sync.Job` do. It also extends `awaited`, which is
+    `ponos.Job`: the module of that class imports this one."""
+    global _made
+    if _made is None:
+        from . import sync  # which most programs with an event loop never need
 
-    class ThreadJob(sync.Job[Any], awaited):  # type: ignore[misc]
-        """A job whose calls wait for their answers, as those of `ponos.sync.Job` do."""
-
-        __qualname__ = "ThreadJob"
-
-    for name, method in vars(awaited).items():
-        if iscoroutinefunction(method):
-            setattr(ThreadJob, name, still_awaited(getattr(sync.Job, name), method))
-    return ThreadJob
+        methods = {
+            name: still_awaited(getattr(sync.Job, name), method)
+            for name, method in vars(awaited).items()
+            if iscoroutinefunction(method)
+        }
+        _made = type("ThreadJob", (sync.Job, awaited), methods)
+    return _made

@@ -163,11 +163,6 @@ impl Object {
         self.operations.iter().filter(move |operation| operation.result == "Task" && has_kind(operation))
     }
 
-    /// Whether all that it has can be read page by page.
-    pub(crate) fn has_pages(&self) -> bool {
-        self.operations.iter().any(|operation| operation.marks.get("basis_of") == Some("pages"))
-    }
-
     /// The type of its items as the description writes it, if it is a feed.
     pub(crate) fn item(&self) -> Option<&str> {
         let next = self.operations.iter().find(|it| it.public && it.function == "next")?;
@@ -359,6 +354,11 @@ impl Surface {
         self.operations()
             .map(|(_, it)| it)
             .filter(|it| it.public && !it.on_object && self.object(&it.result).is_ok())
+    }
+
+    /// The object that collects the parts of a transaction.
+    pub(crate) fn builder(&self) -> Result<&Object, &'static str> {
+        self.objects.iter().find(|object| !object.parts.is_empty()).ok_or("no object has parts")
     }
 
     /// The operation that commits the parts of a transaction.

@@ -22,7 +22,7 @@ from collections.abc import (
 from datetime import datetime, timedelta
 from os import PathLike, fspath
 from types import EllipsisType as NotGiven
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeAlias, TypeVar, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar, overload
 
 from .._ponos import Delivery, Event, Handle, Merged, StreamEvent
 from ..codec import Codec, Held, known, raw
@@ -94,16 +94,13 @@ from .starts import Start
 if TYPE_CHECKING:
     from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
 
-    from .._ponos import _MapEvent
+    from .._ponos import _MapEvent as MapEvent
     from .sync.objects import Job as SyncJob
+else:
+    MapEvent = Event  # type checkers tell its kinds apart
 
 V = TypeVar("V")
 T = TypeVar("T")
-
-if TYPE_CHECKING:
-    MapEvent: TypeAlias = _MapEvent[V]
-else:
-    MapEvent = Event  # type checkers tell its kinds apart
 
 
 class ScopeCalls(Held[Any]):
@@ -4673,7 +4670,7 @@ class Worker(Handled[V]):
     __slots__ = ()
 
     _of = "worker"
-    _job = Job
+    _job: Any = Job
 
     def _for_thread(self, given: Any) -> Any:
         return thread_job(Job)(given._handle, self._codec)

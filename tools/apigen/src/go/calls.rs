@@ -151,7 +151,7 @@ fn ending(operation: &Operation, call: &str, zero: &str, decoded: &str) -> Strin
 
 /// What puts a transaction together, and does it.
 fn txn(out: &mut String, surface: &Surface) -> Result<(), String> {
-    let docs = documentation("Txn is", &surface.object("Txn")?.docs.replace("`commit`", "[Txn.Commit]"));
+    let docs = documentation("Txn is", &surface.builder()?.docs.replace("`commit`", "[Txn.Commit]"));
     let done = surface.commit()?;
     *out += &render!(
         "go/calls.go#txn",

@@ -69,7 +69,7 @@ pub(super) fn write(
     composed(out, words, object, root);
     if class.has_txn() {
         let example = example("txn", root);
-        forms::txn(out, &comment(words, "  ", &surface.object("Txn")?.docs, example.as_deref()));
+        forms::txn(out, &comment(words, "  ", &surface.builder()?.docs, example.as_deref()));
     }
     object.parts.iter().for_each(|each| part(out, words, surface, each, root));
     if !object.parts.is_empty() {

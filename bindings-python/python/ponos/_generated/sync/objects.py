@@ -20,7 +20,7 @@ from collections.abc import (
 from datetime import datetime, timedelta
 from os import PathLike, fspath
 from types import EllipsisType as NotGiven
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeAlias, TypeVar, final, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar, final, overload
 
 from ..._ponos import Event, Handle, Merged, StreamEvent
 from ...blocking import Handled, answer, do
@@ -90,15 +90,12 @@ from .feed import Feed
 if TYPE_CHECKING:
     from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
 
-    from ..._ponos import _MapEvent
+    from ..._ponos import _MapEvent as MapEvent
+else:
+    MapEvent = Event  # type checkers tell its kinds apart
 
 V = TypeVar("V")
 T = TypeVar("T")
-
-if TYPE_CHECKING:
-    MapEvent: TypeAlias = _MapEvent[V]
-else:
-    MapEvent = Event  # type checkers tell its kinds apart
 
 
 class ScopeCalls(Held[Any]):
@@ -4632,7 +4629,7 @@ class Worker(Handled[V]):
     __slots__ = ()
 
     _of = "worker"
-    _job = Job
+    _job: Any = Job
 
     @property
     def running(self) -> int:
