@@ -162,7 +162,7 @@ def test_types_are_precise(tmp_path, version):
     short = [
         note.replace("builtins.", "").replace("ponos._ponos.", "").replace("ponos.", "") for note in notes
     ]
-    for module in ("calls.", "client.", "map.", "snapshot.", "txn.", "stream.", "feeds.", "records."):
+    for module in ("_generated.", "objects.", "snapshot.", "records."):
         short = [note.replace(module, "") for note in short]
     assert short == WANTED, said
     wrong = [number for number, line in enumerate(PROGRAM.splitlines(), 1) if line.endswith("# wrong")]
