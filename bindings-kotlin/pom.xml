@@ -18,7 +18,7 @@
   </scm>
 
   <properties>
-    <!-- The oldest supported one: a compiler cannot read the libraries of much newer ones. -->
+    <!-- All versions are the oldest supported ones: frameworks pin them, and a compiler cannot read much newer libraries. -->
     <kotlin.version>2.2.21</kotlin.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -32,7 +32,7 @@
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-      <version>1.11.0</version>
+      <version>1.10.2</version>
     </dependency>
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>

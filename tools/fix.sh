@@ -33,3 +33,5 @@ fi
 for folder in bindings-go examples/go tests/drivers/go tests/sidecar/go; do
     if [ -d "$folder" ]; then gofmt -w "$folder"; fi
 done
+
+tools/kotlin.sh lint --format

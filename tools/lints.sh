@@ -79,6 +79,7 @@ other_lints() {
     stage "node: types" node_tool tsc --strict --noEmit
     stage "dashboard: types" node_tool tsc --project ../cli/web
     stage "go: vet" go_vet
+    stage "kotlin: lint and format" tools/kotlin.sh lint
     stage "released APIs" tools/api.sh
     stage "mutants apply" python3 tools/mutants.py --check
     stage "licences" licences

@@ -19,7 +19,7 @@ install_packages() {
 # test_python PATH: a folder or a file of this tree.
 test_python() {
     cd "$PONOS_INSTALLED/python" || return
-    bin/python -m pytest -p no:cacheprovider "$PONOS_ROOT/$1"
+    bin/python -m pytest -p no:cacheprovider --durations=10 "$PONOS_ROOT/$1"
 }
 
 # The tests are copied: in Node an import is looked for upwards from the file that has it.
@@ -63,6 +63,13 @@ test_go() {
     go_tests -run 'LeaveNoMemory'
 }
 
+test_kotlin() {
+    local compiled=$PONOS_INSTALLED/kotlin/tests
+    tools/kotlin.sh compile tests bindings-kotlin/tests
+    timeout 20m java "@$compiled/options" -Djava.util.logging.config.file=/dev/null org.junit.platform.console.ConsoleLauncher \
+        execute --scan-class-path "$compiled/classes" --fail-if-no-tests --disable-banner --disable-ansi-colors
+}
+
 # What drives all languages. Built with the tests of Rust, they use the same libraries, and those are there already.
 build_programs() { stage "programs" cargo build "${crates[@]}" --tests --bins; }
 
@@ -75,6 +82,7 @@ test_packages() {
     stage "node: tests" test_node
     stage "dashboard in a browser" test_browser
     stage "go: tests" test_go
+    stage "kotlin: tests" test_kotlin
     stage "metrics and traces" test_python tests/monitoring
     for each in scenarios cross parity readme; do stage "$each" "target/debug/$each"; done
     stage "demo in all languages" env PONOS_BUILT=1 tools/demo.sh --lang all

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 source tools/stages.sh
 source tools/suites.sh
 
-export PONOS_PROFILE=dist PONOS_ALL_TOPOLOGIES=1
+export PONOS_PROFILE=dist PONOS_ALL_TOPOLOGIES=1 PONOS_EXITS=50
 export PONOS_RELEASED=$PWD/target/released
 export PONOS_SERVERS=$PWD/target/servers
 
@@ -75,6 +75,7 @@ for server in redis-server valkey-server; do stage "on $server" on_server "$serv
 stage "failovers and slot moves" env PONOS_FAILOVERS=25 PONOS_MOVES=100 RUST_TEST_THREADS=5 \
     cargo test "${crates[@]}" --test topology -- --nocapture load::
 stage "installs" tools/installs.sh
+stage "other platforms" env PONOS_PROFILE=dev tools/platforms.sh
 stage "frameworks and runtimes" tools/runtimes.sh
 stage "simulation" tools/sim.sh
 stage "simulation on memory" tools/sim.sh --memory

@@ -45,7 +45,13 @@ class Redis : AutoCloseable {
 
 /** Another JVM with the same class path. */
 class Child(vararg arguments: String) : AutoCloseable {
-    private val options = listOf("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"))
+    private val options = listOf(
+        "-XX:TieredStopAtLevel=1",
+        "--enable-native-access=ALL-UNNAMED",
+        // On a busy machine the core may warn, which is not what these tests look for.
+        "-Djava.util.logging.config.file=/dev/null",
+        "--class-path=${System.getProperty("java.class.path")}",
+    )
     private val process = ProcessBuilder(listOf("java") + options + arguments).redirectErrorStream(true).start()
     private val output = process.inputReader()
 

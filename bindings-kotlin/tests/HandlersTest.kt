@@ -6,6 +6,9 @@ import kotlinx.serialization.Serializable
 import kotlinx.serialization.json.JsonElement
 import org.junit.jupiter.api.Test
 import ponos.*
+import java.util.logging.LogRecord
+import java.util.logging.Logger
+import java.util.concurrent.ConcurrentLinkedQueue
 import java.util.concurrent.CountDownLatch
 import java.util.concurrent.atomic.AtomicInteger
 import kotlin.test.*
@@ -43,6 +46,19 @@ class HandlersTest {
                 assertContains(task.info().error!!, failure.javaClass.name)
             }
         }
+    }
+
+    @Test
+    fun `failures and the warnings of the core reach the logger`() = story { client ->
+        val records = ConcurrentLinkedQueue<LogRecord>()
+        val logger = Logger.getLogger("ponos").apply { setFilter(records::add) }
+        val pool = client.pool("logged", Codec.text)
+        pool.work { on("k") { error("broken {0}") } }.use {
+            val id = pool.enqueue("k", "x", retries = 0).id
+            until { records.any { id in it.message && "dead letter" in it.message } }
+            assertEquals(listOf("broken {0}"), records.filter { id in it.message }.mapNotNull { it.thrown?.message })
+        }
+        logger.filter = null
     }
 
     @Test

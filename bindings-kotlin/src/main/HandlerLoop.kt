@@ -62,7 +62,7 @@ private class HandlerLoop<G>(
             end = try {
                 CallEnd(call, handler(given), null)
             } catch (error: Throwable) {
-                if (isActive) runCatching { logger.log(Level.ERROR, "the handler of ${name(given)} failed", error) }
+                if (isActive) Log.write(Level.ERROR, error) { "the handler of ${name(given)} failed" }
                 CallEnd(call, null, describe(error))
             }
         }

@@ -29,7 +29,7 @@ public class Handlers<J, T : Any> internal constructor(
         codec.write(result)
     } catch (error: PonosException) {
         now { job.giveUp("its result cannot be encoded: ${describe(error)}") }
-        runCatching { logger.log(Level.ERROR, "the result of a handler cannot be encoded", error) }
+        Log.write(Level.ERROR, error) { "the result of a handler cannot be encoded" }
         null
     }
 }

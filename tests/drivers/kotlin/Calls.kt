@@ -13,6 +13,7 @@ import kotlinx.serialization.json.jsonObject
 import ponos.Codec
 import ponos.Handlers
 import ponos.Headers
+import ponos.Invocation
 import ponos.KeyFilter
 import ponos.KindOptions
 import ponos.MapReads
@@ -42,7 +43,7 @@ import kotlin.reflect.jvm.jvmErasure
 import kotlin.time.Duration
 import kotlin.time.Duration.Companion.milliseconds
 
-/** A step that Kotlin's types rule out, such as an unknown word for an enum. */
+/** A step that Kotlin's types rule out: an unknown word for an enum. */
 class DoesNotCompile(why: String) : Exception(why)
 
 val JsonElement.text: String get() = (this as JsonPrimitive).content
@@ -62,8 +63,15 @@ suspend fun Scenario.perform(operation: String, on: Any, args: List<JsonElement>
     "map.len" -> (on as MapReads<*>).size
     "map.txn" -> cast<PonosMap<Any>>(on).txn { fill(this, args) }
     "step.commit" -> step(args[0]).commit()
-    else -> member(on, operation.substringAfter('.')).let { unwrapped { it.callSuspendBy(bind(it, on, args)) } }
+    "job.name", "job.key", "job.payload" -> invoke(operation, on, args)
+    else -> invoke(operation, if (on is Invocation<*>) jobOf(on) else on, args)
 }
+
+private suspend fun Scenario.invoke(operation: String, on: Any, args: List<JsonElement>) =
+    member(on, operation.substringAfter('.')).let { unwrapped { it.callSuspendBy(bind(it, on, args)) } }
+
+/** In the other languages an invocation is a job, so scenarios ask it for more than Kotlin shows. */
+private fun jobOf(call: Invocation<*>) = call.javaClass.getDeclaredField("job").apply { isAccessible = true }.get(call)
 
 private fun member(on: Any, name: String) = on::class.members.single { member ->
     val isTyped = { member.parameters.any { it.type.classifier == TaskKind::class } }
@@ -80,7 +88,6 @@ private fun Scenario.bind(function: KCallable<*>, on: Any?, args: List<JsonEleme
     val parameters = function.valueParameters
     val named = args.last().jsonObject.mapKeys { (name, _) -> parameters.single { it.name == name } }
     val given = parameters.zip(args.dropLast(1)).toMap() + named
-    parameters.find { !it.isOptional && it !in given }?.let { throw DoesNotCompile("${it.name} is missing") }
     val values = given.mapValues { (parameter, value) ->
         when (parameter.name) {
             "handler" -> handler(value.text)
@@ -134,7 +141,8 @@ private fun Scenario.typed(type: KType, given: JsonElement): Any? {
         KeyFilter::class -> filter(given)
         else -> kind.java.enumConstants?.find { it.toString().lowercase() == word } ?: untyped(given)
     }
-    return value ?: throw DoesNotCompile("$given is no $type")
+    if (value == null && kind.java.isEnum) throw DoesNotCompile("$given is no $type")
+    return checkNotNull(value) { "$given is no $type" }
 }
 
 private fun Scenario.construct(kind: KClass<*>, args: List<JsonElement>) =

@@ -1,6 +1,7 @@
 //! Runs every scenario of tests/spec in each language on each engine: `scenarios [language…] [file…]`.
 //!
-//! On Sentinel and on Cluster the languages take turns, unless `PONOS_ALL_TOPOLOGIES` is set: a binding sees no topology.
+//! On Sentinel and on Cluster the languages take turns, unless `PONOS_ALL_TOPOLOGIES` is set: a binding sees no topology. Without it,
+//! Kotlin runs only on memory; `cross` has it on Redis.
 
 use std::process::ExitCode;
 
@@ -9,6 +10,8 @@ use ponos_tests::driver::{Language, Program};
 use ponos_tests::play::{self, Place, Play};
 use ponos_tests::report::Report;
 use ponos_tests::scenario::{self, File, Scenario};
+
+const TAKE_TURNS: [Language; 4] = [Language::Rust, Language::Python, Language::Node, Language::Go];
 
 #[tokio::main]
 async fn main() -> ExitCode {
@@ -60,16 +63,16 @@ fn plays(
                 // Processes do not share memory: there all actors are one driver.
                 plays.push(on("memory", vec!["a".to_owned()], Place::Memory(name.clone())));
             }
+            if !takes_all && !TAKE_TURNS.contains(&program.language) {
+                continue;
+            }
             if scenario.is_for("redis") {
                 plays.push(on("redis", actors(scenario), Place::Redis(server.url(), name.clone())));
             }
             if scenario.is_for("redis") && scenario.server.is_none() && !file.name.starts_with("ring") {
                 turn += 1;
                 for (shift, (topology, url)) in topologies.iter().enumerate() {
-                    if takes_all
-                        || Language::ALL[(turn + shift) % Language::ALL.len()].name()
-                            == program.language.name()
-                    {
+                    if takes_all || TAKE_TURNS[(turn + shift) % TAKE_TURNS.len()] == program.language {
                         plays.push(on(topology, actors(scenario), Place::Redis(url.clone(), name.clone())));
                     }
                 }

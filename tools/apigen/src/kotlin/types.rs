@@ -56,10 +56,16 @@ fn within(value: &str, how: &str, inner: &str) -> String {
     if inner == "it" { value.to_owned() } else { format!("{value}{how} {{ {inner} }}") }
 }
 
+fn optional(value: &str, inner: &str) -> String {
+    inner
+        .strip_prefix("it.")
+        .map_or_else(|| within(value, "?.let", inner), |member| format!("{value}?.{member}"))
+}
+
 /// A value of the program as uniffi takes it.
 pub(super) fn lower(kind: &Kind, value: &str) -> String {
     match kind {
-        Kind::Optional(inner) => within(value, "?.let", &lower(inner, "it")),
+        Kind::Optional(inner) => optional(value, &lower(inner, "it")),
         Kind::Many(inner) => within(value, ".map", &lower(inner, "it")),
         Kind::Needed(_) => format!("Unset.orNull({value})"),
         Kind::Int => format!("{value}.toLong()"),
@@ -144,7 +150,7 @@ impl Interface<'_> {
     pub(super) fn lift(&self, kind: &Kind, value: &str) -> String {
         let codec = if self.is_coded(kind) { "codec" } else { "" };
         match kind {
-            Kind::Optional(inner) => within(value, "?.let", &self.lift(inner, "it")),
+            Kind::Optional(inner) => optional(value, &self.lift(inner, "it")),
             Kind::Many(inner) => within(value, ".map", &self.lift(inner, "it")),
             Kind::Int => format!("{value}.asCount()"),
             Kind::Value | Kind::Shaped => format!("codec.read({value})"),

@@ -25,7 +25,8 @@ pub(super) fn calls(out: &mut String, io: Form<'_>, class: &Class<'_>) -> Result
             Role::Delivery => answers(out, io, operation),
             role if operation.opens() => opening(out, io, operation, role == Role::Scope),
             _ => {
-                method(out, io, operation, object).map_err(|wrong| format!("{}: {wrong}", operation.place))?;
+                method(out, io, operation, object)
+                    .map_err(|wrong| format!("{}: {wrong}", operation.place))?;
             }
         }
     }

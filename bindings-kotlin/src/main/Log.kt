@@ -1,0 +1,33 @@
+package ponos
+
+import kotlinx.coroutines.CoroutineScope
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.launch
+import java.lang.System.Logger.Level
+
+/** The platform logger "ponos", which every logging library can take over. */
+internal object Log {
+    private val logger: System.Logger = System.getLogger("ponos")
+
+    private val levels: Map<String, Level> = mapOf(
+        "trace" to Level.TRACE,
+        "debug" to Level.DEBUG,
+        "info" to Level.INFO,
+        "warn" to Level.WARNING,
+        "error" to Level.ERROR,
+    )
+
+    /** A logger that throws must not change how a task ends. */
+    fun write(level: Level, error: Throwable?, text: () -> String) {
+        runCatching { logger.log(level, text, error) }
+    }
+
+    /** Passes on the records of the core, from the level that the logger has now. */
+    fun forwardCore() {
+        val lowest = levels.entries.find { logger.isLoggable(it.value) } ?: return
+        val core = ponos.ffi.log(lowest.key)
+        CoroutineScope(Dispatchers.IO).launch {
+            while (true) core.next().forEach { write(levels.getValue(it.level), null, it::text) }
+        }
+    }
+}
