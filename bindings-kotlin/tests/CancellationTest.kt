@@ -25,7 +25,10 @@ class CancellationTest {
     @Test
     fun `collectors that are cancelled again and again lose no event`() = story { client ->
         val stream = client.stream("s", Codec.text)
-        for (feed in listOf(stream.reader(topics = listOf("a")) to "a", stream.sink("g", topics = listOf("b")) to "b")) {
+        for (feed in listOf(
+            stream.reader(topics = listOf("a")) to "a",
+            stream.sink("g", topics = listOf("b")) to "b",
+        )) {
             val seen = mutableListOf<Int>()
             val record = FlowCollector<Any> { seen += ((it as StreamEvent<*>).value as String).toInt() }
             repeat(200) { number ->

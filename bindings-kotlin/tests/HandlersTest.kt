@@ -6,11 +6,11 @@ import kotlinx.serialization.Serializable
 import kotlinx.serialization.json.JsonElement
 import org.junit.jupiter.api.Test
 import ponos.*
-import java.util.logging.LogRecord
-import java.util.logging.Logger
 import java.util.concurrent.ConcurrentLinkedQueue
 import java.util.concurrent.CountDownLatch
 import java.util.concurrent.atomic.AtomicInteger
+import java.util.logging.LogRecord
+import java.util.logging.Logger
 import kotlin.test.*
 import kotlin.time.Duration.Companion.milliseconds
 import kotlin.time.Duration.Companion.seconds

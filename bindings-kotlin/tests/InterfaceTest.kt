@@ -43,7 +43,9 @@ class InterfaceTest {
             type.arguments.mapNotNull { it.type }.forEach(::visit)
             val kind = type.classifier as? KClass<*> ?: return
             if (!seen.add(kind) || kind.java.packageName != "ponos") return
-            kind.publicMembers().flatMap { member -> member.parameters.map { it.type } + member.returnType }.forEach(::visit)
+            kind.publicMembers().flatMap { member ->
+                member.parameters.map { it.type } + member.returnType
+            }.forEach(::visit)
         }
         visit(typeOf<Ponos>())
         assertContains(seen, TaskInfo::class)
@@ -75,7 +77,9 @@ class InterfaceTest {
     @Test
     fun `the destroy of uniffi only frees the handle`() = story("memory://freed") { client ->
         client.map("m", Codec.text).set("k", "v")
-        ponos.ffi.open(ponos.ffi.OpenArguments("memory://freed")).map(ponos.ffi.ClientMapArguments("m", "text")).destroy()
+        ponos.ffi.open(
+            ponos.ffi.OpenArguments("memory://freed"),
+        ).map(ponos.ffi.ClientMapArguments("m", "text")).destroy()
         assertEquals("v", client.map("m", Codec.text).getLatest("k")?.value)
     }
 

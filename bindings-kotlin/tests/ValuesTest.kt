@@ -59,6 +59,11 @@ class ValuesTest {
             store.setMany(keys, keys)
             assertEquals(keys.sorted(), store.all().map { it.value }.toList().sorted())
         }
-        assertEquals(listOf(ClientStatus.LIVE, ClientStatus.CLOSED), client.statuses().onEach { client.close() }.toList())
+        assertEquals(
+            listOf(ClientStatus.LIVE, ClientStatus.CLOSED),
+            client.statuses().onEach {
+                client.close()
+            }.toList(),
+        )
     }
 }

@@ -39,7 +39,11 @@ private suspend fun round(call: Call, callers: Int): List<Long> = withContext(ca
     List(callers) { caller ->
         async {
             buildList<Long> {
-                while (System.nanoTime() < end) add(measureNanoTime { call.make(caller, keys[(size * callers + caller) % keys.size]) })
+                while (System.nanoTime() <
+                    end
+                ) {
+                    add(measureNanoTime { call.make(caller, keys[(size * callers + caller) % keys.size]) })
+                }
             }
         }
     }.awaitAll().flatten()

@@ -63,15 +63,15 @@ public object Ponos {
             url = url,
             user = user,
             password = password,
-            timeout = timeout?.let { it.lower() },
-            connectTimeout = connectTimeout?.let { it.lower() },
-            maxValue = maxValue?.let { it.toLong() },
+            timeout = timeout?.lower(),
+            connectTimeout = connectTimeout?.lower(),
+            maxValue = maxValue?.toLong(),
             logLen = logLen,
             prefix = prefix,
             tls = tls,
-            ca = ca?.let { it.toString() },
-            cert = cert?.let { it.toString() },
-            key = key?.let { it.toString() },
+            ca = ca?.toString(),
+            cert = cert?.toString(),
+            key = key?.toString(),
             sentinelPassword = sentinelPassword,
         )
         return Client(keptUntilClosed(call { ponos.ffi.open(arguments) }))
@@ -210,10 +210,10 @@ public object Ponos {
     ): MergedReader<T> {
         val arguments = ponos.ffi.StreamMergeArguments(
             streams = streams.map { it.handle },
-            from = from?.let { it.raw },
+            from = from?.raw,
             topics = topics,
             replay = replay,
-            maxWait = maxWait?.let { it.lower() },
+            maxWait = maxWait?.lower(),
         )
         return MergedReader<T>(call { ponos.ffi.streamMerge(arguments) }, streams.map { it.codec })
     }
@@ -376,7 +376,7 @@ public class Client internal constructor(
             name = name,
             codec = codec.name,
             ordered = ordered,
-            watchQueue = watchQueue?.let { it.toLong() },
+            watchQueue = watchQueue?.toLong(),
             scope = Unset.orNull(scope),
         )
         val answer = call { handle.map(arguments) }
@@ -422,7 +422,7 @@ public class Client internal constructor(
             codec = codec.name,
             maxLen = maxLen,
             maxBytes = maxBytes,
-            maxAge = maxAge?.let { it.lower() },
+            maxAge = maxAge?.lower(),
             whenBehind = whenBehind?.let { ponos.ffi.WhenBehind.entries[it.ordinal] },
             inspect = inspect,
             scope = Unset.orNull(scope),
@@ -459,8 +459,8 @@ public class Client internal constructor(
         val arguments = ponos.ffi.ClientPoolArguments(
             name = name,
             codec = codec.name,
-            slots = slots?.let { it.toLong() },
-            lease = lease?.let { it.lower() },
+            slots = slots?.toLong(),
+            lease = lease?.lower(),
             inspect = inspect,
             scope = Unset.orNull(scope),
         )
@@ -614,7 +614,7 @@ public class Client internal constructor(
             name = name,
             pattern = pattern,
             cursor = cursor,
-            max = max?.let { it.toLong() },
+            max = max?.toLong(),
         )
         val answer = call { handle.mapEntries(arguments) }
         return answer.lift()
@@ -665,7 +665,7 @@ public class Client internal constructor(
             name = name,
             key = key,
             value = value,
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
         )
         call { handle.mapSet(arguments) }
     }
@@ -818,7 +818,7 @@ public class PonosMap<T : Any> internal constructor(
             ifRevision = Unset.orNull(ifRevision),
             ifValue = ifValue?.let { codec.write(it) },
             ifAbsent = ifAbsent,
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
         )
         val answer = call { handle.set(arguments) }
         return answer.lift(codec)
@@ -1002,7 +1002,7 @@ public class PonosMap<T : Any> internal constructor(
     ): Written<T> {
         val arguments = ponos.ffi.MapTouchArguments(
             key = key,
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
         )
         val answer = call { handle.touch(arguments) }
         return answer.lift(codec)
@@ -1059,7 +1059,7 @@ public class PonosMap<T : Any> internal constructor(
         key: String,
     ): Entry<T>? {
         val answer = call { handle.getLatest(key) }
-        return answer?.let { it.lift(codec) }
+        return answer?.lift(codec)
     }
 
     /**
@@ -1115,7 +1115,7 @@ public class PonosMap<T : Any> internal constructor(
     ): Watcher<T> {
         val arguments = ponos.ffi.MapWatchArguments(
             filter = filter.parts,
-            start = from?.let { it.raw },
+            start = from?.raw,
         )
         val answer = now { handle.watch(arguments) }
         return Watcher(answer, codec)
@@ -1190,7 +1190,7 @@ public open class MapReads<T : Any> internal constructor(
         key: String,
     ): Entry<T>? {
         val answer = now { handle.entry(key) }
-        return answer?.let { it.lift(codec) }
+        return answer?.lift(codec)
     }
 
     /** Returns whether a key is present. */
@@ -1270,7 +1270,7 @@ public class Watcher<T : Any> internal constructor(
         max: Int,
     ): List<Event<T>>? {
         val answer = now { handle.take(max.toLong()) }
-        return answer?.let { it.map { it.lift(codec) } }
+        return answer?.map { it.lift(codec) }
     }
 
     /** Stops watching. */
@@ -1328,9 +1328,9 @@ public class Multistore<T : Any> internal constructor(
     ): List<T> {
         val arguments = ponos.ffi.MultistoreGetArguments(
             key = key,
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.get(arguments) }
         return answer.map { codec.read(it) }
@@ -1360,9 +1360,9 @@ public class Multistore<T : Any> internal constructor(
     ): List<StoreEntry<T>> {
         val arguments = ponos.ffi.MultistoreEntriesArguments(
             key = key,
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.entries(arguments) }
         return answer.map { it.lift(codec) }
@@ -1391,9 +1391,9 @@ public class Multistore<T : Any> internal constructor(
     ): Long {
         val arguments = ponos.ffi.MultistoreCountArguments(
             key = key,
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         return call { handle.count(arguments) }
     }
@@ -1453,12 +1453,12 @@ public class Multistore<T : Any> internal constructor(
         val arguments = ponos.ffi.MultistoreSetArguments(
             key = key,
             value = codec.write(value),
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
             seen = Unset.orNull(seen),
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
             standIn = standIn,
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.set(arguments) }
         return answer.lift()
@@ -1493,10 +1493,10 @@ public class Multistore<T : Any> internal constructor(
         val arguments = ponos.ffi.MultistoreDeleteArguments(
             key = key,
             seen = Unset.orNull(seen),
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
             standIn = standIn,
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.delete(arguments) }
         return answer.lift()
@@ -1529,10 +1529,10 @@ public class Multistore<T : Any> internal constructor(
         val arguments = ponos.ffi.MultistoreAddArguments(
             key = key,
             value = codec.write(value),
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
             standIn = standIn,
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.add(arguments) }
         return answer.lift()
@@ -1571,10 +1571,10 @@ public class Multistore<T : Any> internal constructor(
         val arguments = ponos.ffi.MultistoreIncrArguments(
             key = key,
             by = by,
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
             standIn = standIn,
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         return call { handle.incr(arguments) }
     }
@@ -1606,10 +1606,10 @@ public class Multistore<T : Any> internal constructor(
         val arguments = ponos.ffi.MultistoreRemoveArguments(
             key = key,
             value = codec.write(value),
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
             standIn = standIn,
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.remove(arguments) }
         return answer.lift()
@@ -1731,23 +1731,23 @@ public class Pool<T : Any> internal constructor(
             payload = codec.write(payload),
             taskId = taskId,
             key = key,
-            atOnce = atOnce?.let { it.toLong() },
+            atOnce = atOnce?.toLong(),
             tenant = tenant,
-            priority = priority?.let { it.toLong() },
-            delay = delay?.let { it.lower() },
-            notBefore = notBefore?.let { it.lower() },
-            expires = expires?.let { it.lower() },
-            timeLimit = timeLimit?.let { it.lower() },
-            retries = retries?.let { it.toLong() },
-            retryAfter = retryAfter?.let { it.lower() },
+            priority = priority?.toLong(),
+            delay = delay?.lower(),
+            notBefore = notBefore?.lower(),
+            expires = expires?.lower(),
+            timeLimit = timeLimit?.lower(),
+            retries = retries?.toLong(),
+            retryAfter = retryAfter?.lower(),
             unique = unique,
             uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.let { it.lower() },
-            debounce = debounce?.let { it.lower() },
-            debounceMax = debounceMax?.let { it.lower() },
+            uniqueFor = uniqueFor?.lower(),
+            debounce = debounce?.lower(),
+            debounceMax = debounceMax?.lower(),
             park = park,
-            version = version?.let { it.toLong() },
-            waitForRoom = waitForRoom?.let { it.lower() },
+            version = version?.toLong(),
+            waitForRoom = waitForRoom?.lower(),
             after = after,
             moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
             anyWorker = anyWorker,
@@ -1903,23 +1903,23 @@ public class Pool<T : Any> internal constructor(
             payloads = payloads.map { codec.write(it) },
             taskId = taskId,
             key = key,
-            atOnce = atOnce?.let { it.toLong() },
+            atOnce = atOnce?.toLong(),
             tenant = tenant,
-            priority = priority?.let { it.toLong() },
-            delay = delay?.let { it.lower() },
-            notBefore = notBefore?.let { it.lower() },
-            expires = expires?.let { it.lower() },
-            timeLimit = timeLimit?.let { it.lower() },
-            retries = retries?.let { it.toLong() },
-            retryAfter = retryAfter?.let { it.lower() },
+            priority = priority?.toLong(),
+            delay = delay?.lower(),
+            notBefore = notBefore?.lower(),
+            expires = expires?.lower(),
+            timeLimit = timeLimit?.lower(),
+            retries = retries?.toLong(),
+            retryAfter = retryAfter?.lower(),
             unique = unique,
             uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.let { it.lower() },
-            debounce = debounce?.let { it.lower() },
-            debounceMax = debounceMax?.let { it.lower() },
+            uniqueFor = uniqueFor?.lower(),
+            debounce = debounce?.lower(),
+            debounceMax = debounceMax?.lower(),
             park = park,
-            version = version?.let { it.toLong() },
-            waitForRoom = waitForRoom?.let { it.lower() },
+            version = version?.toLong(),
+            waitForRoom = waitForRoom?.lower(),
             after = after,
             moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
             anyWorker = anyWorker,
@@ -2019,23 +2019,23 @@ public class Pool<T : Any> internal constructor(
             thenPayload = codec.write(thenPayload),
             taskId = taskId,
             key = key,
-            atOnce = atOnce?.let { it.toLong() },
+            atOnce = atOnce?.toLong(),
             tenant = tenant,
-            priority = priority?.let { it.toLong() },
-            delay = delay?.let { it.lower() },
-            notBefore = notBefore?.let { it.lower() },
-            expires = expires?.let { it.lower() },
-            timeLimit = timeLimit?.let { it.lower() },
-            retries = retries?.let { it.toLong() },
-            retryAfter = retryAfter?.let { it.lower() },
+            priority = priority?.toLong(),
+            delay = delay?.lower(),
+            notBefore = notBefore?.lower(),
+            expires = expires?.lower(),
+            timeLimit = timeLimit?.lower(),
+            retries = retries?.toLong(),
+            retryAfter = retryAfter?.lower(),
             unique = unique,
             uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.let { it.lower() },
-            debounce = debounce?.let { it.lower() },
-            debounceMax = debounceMax?.let { it.lower() },
+            uniqueFor = uniqueFor?.lower(),
+            debounce = debounce?.lower(),
+            debounceMax = debounceMax?.lower(),
             park = park,
-            version = version?.let { it.toLong() },
-            waitForRoom = waitForRoom?.let { it.lower() },
+            version = version?.toLong(),
+            waitForRoom = waitForRoom?.lower(),
             after = after,
             moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
             anyWorker = anyWorker,
@@ -2128,11 +2128,11 @@ public class Pool<T : Any> internal constructor(
             payload = codec.write(payload),
             taskId = taskId,
             tenant = tenant,
-            retryAfter = retryAfter?.let { it.lower() },
+            retryAfter = retryAfter?.lower(),
             moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
-            version = version?.let { it.toLong() },
-            waitForRoom = waitForRoom?.let { it.lower() },
-            waitForStart = waitForStart?.let { it.lower() },
+            version = version?.toLong(),
+            waitForRoom = waitForRoom?.lower(),
+            waitForStart = waitForStart?.lower(),
         )
         val answer = call { handle.dispatch(arguments) }
         return Task(answer, codec)
@@ -2385,23 +2385,23 @@ public class Pool<T : Any> internal constructor(
             payload = codec.write(payload),
             taskId = taskId,
             key = key,
-            atOnce = atOnce?.let { it.toLong() },
+            atOnce = atOnce?.toLong(),
             tenant = tenant,
-            priority = priority?.let { it.toLong() },
-            delay = delay?.let { it.lower() },
-            notBefore = notBefore?.let { it.lower() },
-            expires = expires?.let { it.lower() },
-            timeLimit = timeLimit?.let { it.lower() },
-            retries = retries?.let { it.toLong() },
-            retryAfter = retryAfter?.let { it.lower() },
+            priority = priority?.toLong(),
+            delay = delay?.lower(),
+            notBefore = notBefore?.lower(),
+            expires = expires?.lower(),
+            timeLimit = timeLimit?.lower(),
+            retries = retries?.toLong(),
+            retryAfter = retryAfter?.lower(),
             unique = unique,
             uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.let { it.lower() },
-            debounce = debounce?.let { it.lower() },
-            debounceMax = debounceMax?.let { it.lower() },
+            uniqueFor = uniqueFor?.lower(),
+            debounce = debounce?.lower(),
+            debounceMax = debounceMax?.lower(),
             park = park,
-            version = version?.let { it.toLong() },
-            waitForRoom = waitForRoom?.let { it.lower() },
+            version = version?.toLong(),
+            waitForRoom = waitForRoom?.lower(),
             after = after,
             moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
             anyWorker = anyWorker,
@@ -2411,10 +2411,10 @@ public class Pool<T : Any> internal constructor(
             zone = zone,
             skipMissingHour = skipMissingHour,
             repeatDoubleHour = repeatDoubleHour,
-            every = every?.let { it.lower() },
+            every = every?.lower(),
             catchUp = catchUp?.let { ponos.ffi.CatchUp.entries[it.ordinal] },
             overlap = overlap?.let { ponos.ffi.Overlap.entries[it.ordinal] },
-            scheduleVersion = scheduleVersion?.let { it.toLong() },
+            scheduleVersion = scheduleVersion?.toLong(),
             paused = paused,
         )
         call { handle.schedule(arguments) }
@@ -2505,11 +2505,11 @@ public class Pool<T : Any> internal constructor(
             tenant = tenant,
             running = running,
             waiting = waiting,
-            rate = rate?.let { it.toLong() },
-            period = period?.let { it.lower() },
-            share = share?.let { it.toLong() },
+            rate = rate?.toLong(),
+            period = period?.lower(),
+            share = share?.toLong(),
             paused = paused,
-            burst = burst?.let { it.toLong() },
+            burst = burst?.toLong(),
         )
         call { handle.limitTenant(arguments) }
     }
@@ -2540,11 +2540,11 @@ public class Pool<T : Any> internal constructor(
             kind = kind,
             running = running,
             waiting = waiting,
-            rate = rate?.let { it.toLong() },
-            period = period?.let { it.lower() },
-            share = share?.let { it.toLong() },
+            rate = rate?.toLong(),
+            period = period?.lower(),
+            share = share?.toLong(),
             paused = paused,
-            burst = burst?.let { it.toLong() },
+            burst = burst?.toLong(),
         )
         call { handle.limitKind(arguments) }
     }
@@ -2576,11 +2576,11 @@ public class Pool<T : Any> internal constructor(
             key = key,
             running = running,
             waiting = waiting,
-            rate = rate?.let { it.toLong() },
-            period = period?.let { it.lower() },
-            share = share?.let { it.toLong() },
+            rate = rate?.toLong(),
+            period = period?.lower(),
+            share = share?.toLong(),
             paused = paused,
-            burst = burst?.let { it.toLong() },
+            burst = burst?.toLong(),
         )
         call { handle.limitKey(arguments) }
     }
@@ -2844,16 +2844,16 @@ public class Pool<T : Any> internal constructor(
         val table = Handlers(codec) { PonosJob(it, codec) }.apply(handlers)
         val arguments = ponos.ffi.PoolWorkArguments(
             kinds = table.names,
-            concurrency = concurrency?.let { it.toLong() },
-            grace = grace?.let { it.lower() },
-            weight = weight?.let { it.toLong() },
+            concurrency = concurrency?.toLong(),
+            grace = grace?.lower(),
+            weight = weight?.toLong(),
             group = group,
             versions = versions,
-            keepDone = keepDone?.let { it.toLong() },
-            keepDoneFor = keepDoneFor?.let { it.lower() },
-            keepDead = keepDead?.let { it.toLong() },
-            keepDeadFor = keepDeadFor?.let { it.lower() },
-            maxBlocked = maxBlocked?.let { it.lower() },
+            keepDone = keepDone?.toLong(),
+            keepDoneFor = keepDoneFor?.lower(),
+            keepDead = keepDead?.toLong(),
+            keepDeadFor = keepDeadFor?.lower(),
+            maxBlocked = maxBlocked?.lower(),
             defaults = defaults.mapValues { it.value.lower() },
         )
         return call { Worker(handle.work(arguments).also { runTasks(it, context, table) }) }
@@ -2931,11 +2931,11 @@ public class Pool<T : Any> internal constructor(
             error = error,
             payload = payload,
             worker = worker,
-            since = since?.let { it.lower() },
-            until = until?.let { it.lower() },
+            since = since?.lower(),
+            until = until?.lower(),
             cursor = cursor,
-            scan = scan?.let { it.toLong() },
-            max = max?.let { it.toLong() },
+            scan = scan?.toLong(),
+            max = max?.toLong(),
         )
         val answer = call { handle.find(arguments) }
         return answer.lift()
@@ -2961,7 +2961,7 @@ public class Pool<T : Any> internal constructor(
     ): TaskPage {
         val arguments = ponos.ffi.PoolEventsArguments(
             cursor = cursor,
-            wait = wait?.let { it.lower() },
+            wait = wait?.lower(),
         )
         val answer = call { handle.events(arguments) }
         return answer.lift()
@@ -3077,10 +3077,10 @@ public class Pool<T : Any> internal constructor(
             error = error,
             payload = payload,
             worker = worker,
-            since = since?.let { it.lower() },
-            until = until?.let { it.lower() },
+            since = since?.lower(),
+            until = until?.lower(),
             cursor = cursor,
-            scan = scan?.let { it.toLong() },
+            scan = scan?.toLong(),
             dryRun = dryRun,
             all = all,
         )
@@ -3136,10 +3136,10 @@ public class Pool<T : Any> internal constructor(
             error = error,
             payload = payload,
             worker = worker,
-            since = since?.let { it.lower() },
-            until = until?.let { it.lower() },
+            since = since?.lower(),
+            until = until?.lower(),
             cursor = cursor,
-            scan = scan?.let { it.toLong() },
+            scan = scan?.toLong(),
             dryRun = dryRun,
             all = all,
         )
@@ -3195,10 +3195,10 @@ public class Pool<T : Any> internal constructor(
             error = error,
             payload = payload,
             worker = worker,
-            since = since?.let { it.lower() },
-            until = until?.let { it.lower() },
+            since = since?.lower(),
+            until = until?.lower(),
             cursor = cursor,
-            scan = scan?.let { it.toLong() },
+            scan = scan?.toLong(),
             dryRun = dryRun,
             all = all,
         )
@@ -3394,7 +3394,7 @@ public class Task<T : Any> internal constructor(
         timeout: Duration? = null,
     ): T? {
         val arguments = ponos.ffi.TaskResultArguments(
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.result(arguments) }
         return answer?.let { codec.read(it) }
@@ -3522,9 +3522,9 @@ public class Ring internal constructor(
         val arguments = ponos.ffi.RingStoreArguments(
             name = name,
             codec = codec.name,
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            copies = copies?.let { it.toLong() },
+            copies = copies?.toLong(),
         )
         val answer = call { handle.store(arguments) }
         return Store(answer, codec)
@@ -3597,9 +3597,9 @@ public class Ring internal constructor(
         val arguments = ponos.ffi.RingMultistoreArguments(
             name = name,
             codec = codec.name,
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            copies = copies?.let { it.toLong() },
+            copies = copies?.toLong(),
         )
         val answer = call { handle.multistore(arguments) }
         return Multistore(answer, codec)
@@ -3763,11 +3763,11 @@ public class Ring internal constructor(
             name = name,
             count = count.toLong(),
             per = per.lower(),
-            burst = burst?.let { it.toLong() },
+            burst = burst?.toLong(),
             mode = mode?.let { ponos.ffi.Mode.entries[it.ordinal] },
             lease = lease,
             whenDown = whenDown?.let { ponos.ffi.WhenDown.entries[it.ordinal] },
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.limiter(arguments) }
         return Limiter(answer)
@@ -3885,9 +3885,9 @@ public class Store<T : Any> internal constructor(
         val arguments = ponos.ffi.StoreGetArguments(
             key = key,
             minVersion = minVersion,
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.get(arguments) }
         return answer?.let { codec.read(it) }
@@ -3923,12 +3923,12 @@ public class Store<T : Any> internal constructor(
         val arguments = ponos.ffi.StoreEntryArguments(
             key = key,
             minVersion = minVersion,
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.entry(arguments) }
-        return answer?.let { it.lift(codec) }
+        return answer?.lift(codec)
     }
 
     /**
@@ -3978,9 +3978,9 @@ public class Store<T : Any> internal constructor(
     ): List<StoreEntry<T>> {
         val arguments = ponos.ffi.StoreGetManyArguments(
             keys = keys,
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.getMany(arguments) }
         return answer.map { it.lift(codec) }
@@ -4077,14 +4077,14 @@ public class Store<T : Any> internal constructor(
             key = key,
             value = codec.write(value),
             ifAbsent = ifAbsent,
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
             ifPresent = ifPresent,
             ifVersion = Unset.orNull(ifVersion),
             ifValue = ifValue?.let { codec.write(it) },
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
             standIn = standIn,
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.set(arguments) }
         return answer.lift()
@@ -4130,14 +4130,14 @@ public class Store<T : Any> internal constructor(
             keys = keys,
             values = values.map { codec.write(it) },
             ifAbsent = ifAbsent,
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
             ifPresent = ifPresent,
             ifVersion = Unset.orNull(ifVersion),
             ifValue = ifValue?.let { codec.write(it) },
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
             standIn = standIn,
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.setMany(arguments) }
         return answer.map { it.lift() }
@@ -4175,10 +4175,10 @@ public class Store<T : Any> internal constructor(
             ifPresent = ifPresent,
             ifVersion = Unset.orNull(ifVersion),
             ifValue = ifValue?.let { codec.write(it) },
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
             standIn = standIn,
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.delete(arguments) }
         return answer.lift()
@@ -4215,7 +4215,7 @@ public class Store<T : Any> internal constructor(
             by = by,
             min = min,
             max = max,
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
         )
         return call { handle.incr(arguments) }
     }
@@ -4244,7 +4244,7 @@ public class Store<T : Any> internal constructor(
         val table = Handlers(codec) { Invocation(it, codec) }.apply(handlers)
         val arguments = ponos.ffi.StoreRegisterArguments(
             kinds = table.names,
-            concurrency = concurrency?.let { it.toLong() },
+            concurrency = concurrency?.toLong(),
         )
         return call { Worker(handle.register(arguments).also { runTasks(it, context, table) }) }
     }
@@ -4285,10 +4285,10 @@ public class Store<T : Any> internal constructor(
             name = name,
             key = key,
             payload = codec.write(payload),
-            answers = answers?.let { it.toLong() },
+            answers = answers?.toLong(),
             level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            fanout = fanout?.let { it.toLong() },
-            timeout = timeout?.let { it.lower() },
+            fanout = fanout?.toLong(),
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.execute(arguments) }
         return answer.map { codec.read(it) }
@@ -4320,7 +4320,7 @@ public class Store<T : Any> internal constructor(
         val arguments = ponos.ffi.StoreDefineArguments(
             commands = table.names,
             mode = mode?.let { ponos.ffi.Mode.entries[it.ordinal] },
-            concurrency = concurrency?.let { it.toLong() },
+            concurrency = concurrency?.toLong(),
         )
         return call { Worker(handle.define(arguments).also { runTasks(it, context, table) }) }
     }
@@ -4352,7 +4352,7 @@ public class Store<T : Any> internal constructor(
             name = name,
             key = key,
             payload = codec.write(payload),
-            timeout = timeout?.let { it.lower() },
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.apply(arguments) }
         return answer?.let { codec.read(it) }
@@ -4522,7 +4522,7 @@ public class Limiter internal constructor(
         val arguments = ponos.ffi.LimiterAlsoArguments(
             count = count.toLong(),
             per = per.lower(),
-            burst = burst?.let { it.toLong() },
+            burst = burst?.toLong(),
         )
         val answer = now { handle.also(arguments) }
         return Limiter(answer)
@@ -4543,7 +4543,7 @@ public class Limiter internal constructor(
     ): Decision {
         val arguments = ponos.ffi.LimiterPeekArguments(
             key = key,
-            cost = cost?.let { it.toLong() },
+            cost = cost?.toLong(),
         )
         val answer = call { handle.peek(arguments) }
         return answer.lift()
@@ -4568,7 +4568,7 @@ public class Limiter internal constructor(
     ): Decision {
         val arguments = ponos.ffi.LimiterTakeArguments(
             key = key,
-            cost = cost?.let { it.toLong() },
+            cost = cost?.toLong(),
         )
         val answer = call { handle.take(arguments) }
         return answer.lift()
@@ -4594,8 +4594,8 @@ public class Limiter internal constructor(
     ): Decision {
         val arguments = ponos.ffi.LimiterWaitArguments(
             key = key,
-            cost = cost?.let { it.toLong() },
-            timeout = timeout?.let { it.lower() },
+            cost = cost?.toLong(),
+            timeout = timeout?.lower(),
         )
         val answer = call { handle.wait(arguments) }
         return answer.lift()
@@ -4616,7 +4616,7 @@ public class Limiter internal constructor(
     ): Decision {
         val arguments = ponos.ffi.LimiterRefundArguments(
             key = key,
-            cost = cost?.let { it.toLong() },
+            cost = cost?.toLong(),
         )
         val answer = call { handle.refund(arguments) }
         return answer.lift()
@@ -4696,7 +4696,7 @@ public class PubSub<T : Any> internal constructor(
         val arguments = ponos.ffi.PubsubSubscribeArguments(
             filter = filter,
             group = group,
-            buffer = buffer?.let { it.toLong() },
+            buffer = buffer?.toLong(),
         )
         val answer = call { handle.subscribe(arguments) }
         return Subscription(answer, codec)
@@ -4729,7 +4729,7 @@ public class Subscription<T : Any> internal constructor(
         max: Int,
     ): List<TopicEvent<T>>? {
         val answer = now { handle.take(max.toLong()) }
-        return answer?.let { it.map { it.lift(codec) } }
+        return answer?.map { it.lift(codec) }
     }
 
     /**
@@ -4784,7 +4784,7 @@ public class Command<T : Any> internal constructor(
 
     /** Returns the time until the key expires, if it does. */
     public val ttl: Duration?
-        get() = now { handle.ttl() }?.let { it.milliseconds }
+        get() = now { handle.ttl() }?.milliseconds
 
     /**
      * Replaces the state of the key.
@@ -4798,7 +4798,7 @@ public class Command<T : Any> internal constructor(
     ) {
         val arguments = ponos.ffi.CommandKeepArguments(
             state = codec.write(state),
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
         )
         now { handle.keep(arguments) }
     }
@@ -4904,7 +4904,7 @@ public class Sink<T : Any> internal constructor(
         max: Int,
     ): List<SinkItem<T>>? {
         val answer = now { handle.take(max.toLong()) }
-        return answer?.let { it.map { it.lift(codec, handle) } }
+        return answer?.map { it.lift(codec, handle) }
     }
 
     /**
@@ -4978,7 +4978,7 @@ public class Stream<T : Any> internal constructor(
             key = key,
             headers = headers.lower(),
             dedupId = dedupId,
-            delay = delay?.let { it.lower() },
+            delay = delay?.lower(),
             expectLast = Unset.orNull(expectLast),
             ifExists = ifExists,
         )
@@ -5122,7 +5122,7 @@ public class Stream<T : Any> internal constructor(
         replay: Double? = null,
     ): Reader<T> {
         val arguments = ponos.ffi.StreamReaderArguments(
-            from = from?.let { it.raw },
+            from = from?.raw,
             topics = topics,
             replay = replay,
         )
@@ -5180,16 +5180,16 @@ public class Stream<T : Any> internal constructor(
     ): Sink<T> {
         val arguments = ponos.ffi.StreamSinkArguments(
             group = group,
-            from = from?.let { it.raw },
+            from = from?.raw,
             topics = topics,
             order = order?.let { ponos.ffi.Ordering.entries[it.ordinal] },
-            partitions = partitions?.let { it.toLong() },
-            ackWait = ackWait?.let { it.lower() },
+            partitions = partitions?.toLong(),
+            ackWait = ackWait?.lower(),
             backoff = backoff.map { it.lower() },
-            maxDeliver = maxDeliver?.let { it.toLong() },
+            maxDeliver = maxDeliver?.toLong(),
             deadLetter = deadLetter,
-            maxInFlight = maxInFlight?.let { it.toLong() },
-            prefetch = prefetch?.let { it.toLong() },
+            maxInFlight = maxInFlight?.toLong(),
+            prefetch = prefetch?.toLong(),
         )
         val answer = call { handle.sink(arguments) }
         return Sink(answer, codec)
@@ -5256,18 +5256,18 @@ public class Stream<T : Any> internal constructor(
     ): Serving {
         val arguments = ponos.ffi.StreamServeArguments(
             group = group,
-            from = from?.let { it.raw },
+            from = from?.raw,
             topics = topics,
             order = order?.let { ponos.ffi.Ordering.entries[it.ordinal] },
-            partitions = partitions?.let { it.toLong() },
-            ackWait = ackWait?.let { it.lower() },
+            partitions = partitions?.toLong(),
+            ackWait = ackWait?.lower(),
             backoff = backoff.map { it.lower() },
-            maxDeliver = maxDeliver?.let { it.toLong() },
+            maxDeliver = maxDeliver?.toLong(),
             deadLetter = deadLetter,
-            maxInFlight = maxInFlight?.let { it.toLong() },
-            prefetch = prefetch?.let { it.toLong() },
-            concurrency = concurrency?.let { it.toLong() },
-            grace = grace?.let { it.lower() },
+            maxInFlight = maxInFlight?.toLong(),
+            prefetch = prefetch?.toLong(),
+            concurrency = concurrency?.toLong(),
+            grace = grace?.lower(),
         )
         return call { Serving(handle.serve(arguments).also { serveEvents(it, context, codec, handler) }) }
     }
@@ -5278,7 +5278,7 @@ public class Stream<T : Any> internal constructor(
      */
     public suspend fun info(): StreamInfo? {
         val answer = call { handle.info() }
-        return answer?.let { it.lift() }
+        return answer?.lift()
     }
 
     /**
@@ -5394,9 +5394,9 @@ public class Stream<T : Any> internal constructor(
     ) {
         val arguments = ponos.ffi.StreamEditGroupArguments(
             group = group,
-            ackWait = ackWait?.let { it.lower() },
+            ackWait = ackWait?.lower(),
             backoff = backoff.map { it.lower() },
-            maxDeliver = maxDeliver?.let { it.toLong() },
+            maxDeliver = maxDeliver?.toLong(),
             deadLetter = deadLetter,
         )
         call { handle.editGroup(arguments) }
@@ -5484,7 +5484,7 @@ public class Stream<T : Any> internal constructor(
         val arguments = ponos.ffi.StreamRedriveArguments(
             group = group,
             event = event,
-            max = max?.let { it.toLong() },
+            max = max?.toLong(),
         )
         val answer = call { handle.redrive(arguments) }
         return answer.lift()
@@ -5533,7 +5533,7 @@ public class Reader<T : Any> internal constructor(
         max: Int,
     ): List<StreamItem<T>>? {
         val answer = now { handle.take(max.toLong()) }
-        return answer?.let { it.map { it.lift(codec) } }
+        return answer?.map { it.lift(codec) }
     }
 
     /**
@@ -5576,7 +5576,7 @@ public class MergedReader<T : Any> internal constructor(
         max: Int,
     ): List<Merged<T>>? {
         val answer = now { handle.take(max.toLong()) }
-        return answer?.let { it.map { it.lift(codecs) } }
+        return answer?.map { it.lift(codecs) }
     }
 
     /** Closes the reader. */
@@ -5684,7 +5684,7 @@ public class PonosJob<T : Any> internal constructor(
 
     /** Returns the time until its `timeLimit` ends, if it has one. */
     public val timeLeft: Duration?
-        get() = now { handle.timeLeft() }?.let { it.milliseconds }
+        get() = now { handle.timeLeft() }?.milliseconds
 
     /**
      * Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"),
@@ -5819,23 +5819,23 @@ public class PonosJob<T : Any> internal constructor(
             payload = codec.write(payload),
             taskId = taskId,
             key = key,
-            atOnce = atOnce?.let { it.toLong() },
+            atOnce = atOnce?.toLong(),
             tenant = tenant,
-            priority = priority?.let { it.toLong() },
-            delay = delay?.let { it.lower() },
-            notBefore = notBefore?.let { it.lower() },
-            expires = expires?.let { it.lower() },
-            timeLimit = timeLimit?.let { it.lower() },
-            retries = retries?.let { it.toLong() },
-            retryAfter = retryAfter?.let { it.lower() },
+            priority = priority?.toLong(),
+            delay = delay?.lower(),
+            notBefore = notBefore?.lower(),
+            expires = expires?.lower(),
+            timeLimit = timeLimit?.lower(),
+            retries = retries?.toLong(),
+            retryAfter = retryAfter?.lower(),
             unique = unique,
             uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.let { it.lower() },
-            debounce = debounce?.let { it.lower() },
-            debounceMax = debounceMax?.let { it.lower() },
+            uniqueFor = uniqueFor?.lower(),
+            debounce = debounce?.lower(),
+            debounceMax = debounceMax?.lower(),
             park = park,
-            version = version?.let { it.toLong() },
-            waitForRoom = waitForRoom?.let { it.lower() },
+            version = version?.toLong(),
+            waitForRoom = waitForRoom?.lower(),
             after = after,
             moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
             anyWorker = anyWorker,
@@ -6031,7 +6031,7 @@ public class Delivery<out T : Any> internal constructor(
     ) {
         val arguments = ponos.ffi.SinkNackArguments(
             event = ticket,
-            delay = delay?.let { it.lower() },
+            delay = delay?.lower(),
         )
         call { handle.nack(arguments) }
     }
@@ -6142,7 +6142,7 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
             ifRevision = Unset.orNull(ifRevision),
             ifValue = ifValue?.let { codec.write(it) },
             ifAbsent = ifAbsent,
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
         )
         branch.add(ponos.ffi.Part.Set(arguments))
     }
@@ -6278,7 +6278,7 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
     ) {
         val arguments = ponos.ffi.TxnTouchArguments(
             key = key,
-            ttl = ttl?.let { it.lower() },
+            ttl = ttl?.lower(),
         )
         branch.add(ponos.ffi.Part.Touch(arguments))
     }
@@ -6309,7 +6309,7 @@ public class Message<T : Any>(
             key = key,
             headers = headers.lower(),
             dedupId = dedupId,
-            delay = delay?.let { it.lower() },
+            delay = delay?.lower(),
         )
 }
 
@@ -6329,9 +6329,9 @@ public class KindOptions(
 ) {
     internal fun lower(): ponos.ffi.KindOptions =
         ponos.ffi.KindOptions(
-            retries = retries?.let { it.toLong() },
-            retryAfter = retryAfter?.let { it.lower() },
-            timeLimit = timeLimit?.let { it.lower() },
+            retries = retries?.toLong(),
+            retryAfter = retryAfter?.lower(),
+            timeLimit = timeLimit?.lower(),
             keepResult = keepResult,
         )
 }

@@ -315,7 +315,7 @@ public data class Durability internal constructor(
 ) {
     internal constructor(raw: ponos.ffi.Durability) : this(
         Persistence.entries[raw.persistence.ordinal],
-        raw.replicas?.let { it.asCount() },
+        raw.replicas?.asCount(),
         raw.confirmedBy.asCount(),
         raw.eviction,
     )
@@ -473,7 +473,7 @@ public data class GroupInfo internal constructor(
         raw.name,
         raw.lag,
         raw.pending,
-        raw.oldestPending?.let { it.milliseconds },
+        raw.oldestPending?.milliseconds,
         raw.consumers.asCount(),
     )
 }
@@ -601,11 +601,11 @@ public data class LimitInfo internal constructor(
         raw.tenant,
         raw.kind,
         raw.key,
-        raw.running?.let { it.asCount() },
-        raw.waiting?.let { it.asCount() },
-        raw.rate?.let { it.asCount() },
-        raw.period?.let { it.milliseconds },
-        raw.burst?.let { it.asCount() },
+        raw.running?.asCount(),
+        raw.waiting?.asCount(),
+        raw.rate?.asCount(),
+        raw.period?.milliseconds,
+        raw.burst?.asCount(),
         raw.share.asCount(),
         raw.paused,
         raw.runningNow,
@@ -802,7 +802,7 @@ public data class PendingEvent internal constructor(
         raw.error,
         raw.deliveries.asCount(),
         raw.age.milliseconds,
-        raw.held?.let { it.milliseconds },
+        raw.held?.milliseconds,
         raw.due?.let { Instant.ofEpochMilli(it) },
     )
 }
@@ -1033,7 +1033,7 @@ public data class ScheduleInfo internal constructor(
         raw.missed,
         raw.paused,
         raw.cron,
-        raw.every?.let { it.milliseconds },
+        raw.every?.milliseconds,
         raw.zone,
     )
 }
@@ -1379,8 +1379,8 @@ public data class Why internal constructor(
         raw.reason,
         raw.remedy,
         raw.subject,
-        raw.count?.let { it.asCount() },
-        raw.limit?.let { it.asCount() },
+        raw.count?.asCount(),
+        raw.limit?.asCount(),
         raw.until?.let { Instant.ofEpochMilli(it) },
     )
 }
@@ -1486,7 +1486,7 @@ public sealed interface ChannelEvent<out T : Any> {
     ) : ChannelEvent<Nothing> {
         internal constructor(raw: ponos.ffi.ChannelEvent.Gap) : this(
             raw.peer,
-            raw.count?.let { it.asCount() },
+            raw.count?.asCount(),
         )
     }
 
@@ -1594,7 +1594,7 @@ public sealed interface TopicEvent<out T : Any> {
         val count: Int?,
     ) : TopicEvent<Nothing> {
         internal constructor(raw: ponos.ffi.TopicEvent.Gap) : this(
-            raw.count?.let { it.asCount() },
+            raw.count?.asCount(),
         )
     }
 }

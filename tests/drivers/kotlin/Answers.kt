@@ -10,19 +10,19 @@ import kotlinx.serialization.json.JsonPrimitive
 import kotlinx.serialization.json.jsonObject
 import ponos.Command
 import ponos.Delivery
-import ponos.PonosJob
-import ponos.Step
-import kotlin.reflect.typeOf
 import ponos.Headers
 import ponos.Merged
 import ponos.Ponos
 import ponos.PonosException
+import ponos.PonosJob
+import ponos.Step
 import ponos.StreamEvent
 import java.time.Instant
 import kotlin.reflect.KClass
 import kotlin.reflect.KType
 import kotlin.reflect.KVisibility
 import kotlin.reflect.full.memberProperties
+import kotlin.reflect.typeOf
 import kotlin.time.Duration
 
 fun snake(name: String) = buildString {
@@ -48,7 +48,9 @@ fun shown(of: Any?): JsonElement = when (of) {
 
 /** Scenarios have the items of a list or set in place of its value. */
 private fun fields(record: Any): Map<String, Any?> {
-    val properties = record::class.memberProperties.filter { it.visibility == KVisibility.PUBLIC }.associateBy { it.name }
+    val properties = record::class.memberProperties.filter {
+        it.visibility == KVisibility.PUBLIC
+    }.associateBy { it.name }
     return properties.mapValues { (name, property) ->
         try {
             unwrapped { property.call(record) }
@@ -68,7 +70,13 @@ fun loadClasses(): Set<KClass<*>> {
         if (kind.java.packageName == "ponos" && seen.add(kind)) kind.members.forEach { load(it.returnType) }
     }
     check(Ponos.version.isNotEmpty())
-    listOf(typeOf<Ponos>(), typeOf<Delivery<*>>(), typeOf<PonosJob<*>>(), typeOf<Command<*>>(), typeOf<Step>()).forEach(::load)
+    listOf(
+        typeOf<Ponos>(),
+        typeOf<Delivery<*>>(),
+        typeOf<PonosJob<*>>(),
+        typeOf<Command<*>>(),
+        typeOf<Step>(),
+    ).forEach(::load)
     return seen
 }
 

@@ -58,12 +58,19 @@ suspend fun Scenario.perform(operation: String, on: Any, args: List<JsonElement>
         .complete(runCatching { if (args[1] is JsonNull) untyped(args[0]) else error(args[1].text) })
 
     "client.scope" -> on
+
     "map.get" -> (on as MapReads<*>).run { itemsOf(args[0].text) ?: get(args[0].text) }
+
     "map.items_of" -> (on as MapReads<*>).itemsOf(args[0].text)
+
     "map.len" -> (on as MapReads<*>).size
+
     "map.txn" -> cast<PonosMap<Any>>(on).txn { fill(this, args) }
+
     "step.commit" -> step(args[0]).commit()
+
     "job.name", "job.key", "job.payload" -> invoke(operation, on, args)
+
     else -> invoke(operation, if (on is Invocation<*>) jobOf(on) else on, args)
 }
 
@@ -175,7 +182,8 @@ private fun filter(given: JsonElement) = when (given) {
 
 /** Adds the conditions and the two branches of a transaction. */
 private fun Scenario.fill(txn: Txn<Any>, lists: List<JsonElement>) {
-    fun add(name: String, args: List<JsonElement>) = member(txn, name).let { unwrapped { it.callBy(bind(it, txn, args)) } }
+    fun add(name: String, args: List<JsonElement>) =
+        member(txn, name).let { unwrapped { it.callBy(bind(it, txn, args)) } }
     val (compare, then, otherwise) = lists.take(3).map { parts -> parts.jsonArray.map { it.jsonArray } }
     compare.forEach { add("only_if", it) }
     txn.otherwise { otherwise.forEach { add(it[0].text, it.drop(1)) } }
