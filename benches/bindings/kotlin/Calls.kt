@@ -54,7 +54,8 @@ private suspend fun measure(calls: List<Call>, callers: Int) {
     val rounds = List(ROUNDS) { calls.map { round(it, callers) } }
     calls.forEachIndexed { index, call ->
         val nanos = rounds.flatMap { it[index] }.sorted()
-        val figures = """"p50_us": ${nanos[nanos.size / 2] / 1e3}, "ops_per_s": ${nanos.size * 1e9 / ROUNDS / ROUND_NANOS}"""
+        val rate = nanos.size * 1e9 / ROUNDS / ROUND_NANOS
+        val figures = """"p50_us": ${nanos[nanos.size / 2] / 1e3}, "ops_per_s": $rate"""
         println("""{"bench": "${call.name}", "params": {"callers": $callers}, $figures}""")
     }
 }
