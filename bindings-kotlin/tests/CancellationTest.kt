@@ -25,20 +25,18 @@ class CancellationTest {
     @Test
     fun `collectors that are cancelled again and again lose no event`() = story { client ->
         val stream = client.stream("s", Codec.text)
-        for (feed in listOf(
-            stream.reader(topics = listOf("a")) to "a",
-            stream.sink("g", topics = listOf("b")) to "b",
-        )) {
+        val reader = stream.reader(topics = listOf("a"))
+        for ((feed, topic) in listOf(reader to "a", stream.sink("g", topics = listOf("b")) to "b")) {
             val seen = mutableListOf<Int>()
             val record = FlowCollector<Any> { seen += ((it as StreamEvent<*>).value as String).toInt() }
             repeat(200) { number ->
-                val collector = launch(Dispatchers.Default) { feed.first.events().collect(record) }
-                stream.publish(feed.second, "$number")
+                val collector = launch(Dispatchers.Default) { feed.events().collect(record) }
+                stream.publish(topic, "$number")
                 if (number % 4 == 0) delay(1)
                 collector.cancelAndJoin()
             }
-            stream.publish(feed.second, "200")
-            while (seen.lastOrNull() != 200) record.emit(feed.first.next()!!)
+            stream.publish(topic, "200")
+            while (seen.lastOrNull() != 200) record.emit(feed.next()!!)
             assertEquals((0..200).toList(), seen)
         }
     }

@@ -77,9 +77,8 @@ class InterfaceTest {
     @Test
     fun `the destroy of uniffi only frees the handle`() = story("memory://freed") { client ->
         client.map("m", Codec.text).set("k", "v")
-        ponos.ffi.open(
-            ponos.ffi.OpenArguments("memory://freed"),
-        ).map(ponos.ffi.ClientMapArguments("m", "text")).destroy()
+        val handle = ponos.ffi.open(ponos.ffi.OpenArguments("memory://freed"))
+        handle.map(ponos.ffi.ClientMapArguments("m", "text")).destroy()
         assertEquals("v", client.map("m", Codec.text).getLatest("k")?.value)
     }
 

@@ -61,9 +61,7 @@ class ValuesTest {
         }
         assertEquals(
             listOf(ClientStatus.LIVE, ClientStatus.CLOSED),
-            client.statuses().onEach {
-                client.close()
-            }.toList(),
+            client.statuses().onEach { client.close() }.toList(),
         )
     }
 }

@@ -39,10 +39,9 @@ private suspend fun round(call: Call, callers: Int): List<Long> = withContext(ca
     List(callers) { caller ->
         async {
             buildList<Long> {
-                while (System.nanoTime() <
-                    end
-                ) {
-                    add(measureNanoTime { call.make(caller, keys[(size * callers + caller) % keys.size]) })
+                while (System.nanoTime() < end) {
+                    val key = keys[(size * callers + caller) % keys.size]
+                    add(measureNanoTime { call.make(caller, key) })
                 }
             }
         }
