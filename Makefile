@@ -11,6 +11,13 @@ endif
 ifeq ($(origin URL),command line)
 DEMO += --url '$(URL)'
 endif
+# Some environments set TARGET for compilers of their own.
+ifeq ($(origin TARGET),command line)
+unexport TARGET
+PLATFORM := $(TARGET)
+else
+PLATFORM :=
+endif
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -71,9 +78,11 @@ soak: ## run the long randomised tests: [ARGS=…]
 mutants: ## try small wrong changes that a test has to notice; leaves the tree as it was: [ARGS=part of a name]
 	@python3 tools/mutants.py $(if $(ARGS),'$(ARGS)')
 
-package: ## build the wheel, the npm tarball and the Go module, and install them under target/
-	@tools/package.sh all
-	@tools/install.sh all
+package: ## build the packages, and install them under target/; or only build them: [TARGET=linux-x64|linux-arm64|macos-arm64]
+	@tools/setup.sh packaging
+	@tools/package.sh all '$(PLATFORM)'
+	@$(if $(PLATFORM),,tools/install.sh all)
 
 release: ## build the packages with all optimisations, the sdist, the crates and the tagged repository ponos-go
+	@tools/setup.sh packaging
 	@tools/release.sh

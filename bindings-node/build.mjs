@@ -1,7 +1,7 @@
 // Builds what the package ships: ts/ into dist/, and the native library of this platform into native/.
 // npm runs it when it installs from git, so it needs nothing but Node and Rust.
 // `--profile` is cargo's: PONOS_PROFILE, or dist. `--features a,b` replaces the crate's defaults.
-// `--library` names a library that is built already.
+// `--no-library` builds only dist/.
 
 import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, rmSync } from "node:fs";
@@ -13,7 +13,7 @@ const here = dirname(fileURLToPath(import.meta.url));
 const options = {
   profile: { type: "string", default: process.env.PONOS_PROFILE ?? "dist" },
   features: { type: "string" },
-  library: { type: "string" },
+  "no-library": { type: "boolean" },
 };
 const { values } = parseArgs({ options });
 
@@ -27,7 +27,14 @@ function library() {
   const features =
     values.features === undefined ? [] : ["--no-default-features", "--features", values.features];
   const format = ["--message-format", "json-render-diagnostics"];
-  const output = run("cargo", ["build", "-p", "ponos-node", ...profile, ...features, ...format], "pipe");
+  // Debugging information is two thirds of it; the names of functions, which backtraces need, stay.
+  const strip = values.profile === "dev" ? [] : ["--", "-C", "strip=debuginfo"];
+  // For musl Rust links statically by default, and then makes no shared library.
+  if (run("rustc", ["--print", "host-tuple"], "pipe").includes("musl")) {
+    process.env.RUSTFLAGS = `${process.env.RUSTFLAGS ?? ""} -C target-feature=-crt-static`;
+  }
+  const crate = ["-p", "ponos-node", "--lib"];
+  const output = run("cargo", ["rustc", ...crate, ...profile, ...features, ...format, ...strip], "pipe");
   const messages = output
     .toString()
     .trim()
@@ -47,8 +54,7 @@ if (!existsSync(compiler)) {
 }
 rmSync(join(here, "dist"), { recursive: true, force: true });
 run(process.execPath, [compiler]);
-mkdirSync(join(here, "native"), { recursive: true });
-const native = join(here, "native", `ponos.${process.platform}-${process.arch}.node`);
-copyFileSync(values.library ?? library(), native);
-// Debugging information is two thirds of it; the names of functions, which backtraces need, stay.
-if (process.platform !== "win32" && values.profile !== "dev") run("strip", ["-S", native]);
+if (!values["no-library"]) {
+  mkdirSync(join(here, "native"), { recursive: true });
+  copyFileSync(library(), join(here, "native", `ponos.${process.platform}-${process.arch}.node`));
+}

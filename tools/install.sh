@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the packages of target/packages as a user would, each into a fresh place under target/installed:
-# tools/install.sh [python|node|go|all]. They are to need no others: pip and npm work offline here.
+# tools/install.sh [python|node|go|kotlin|all]. They are to need no others: pip and npm work offline here.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source tools/languages.sh
@@ -32,7 +32,7 @@ install_go() {
     proxies="file://$packages/goproxy,$(go env GOPROXY)"
     name=$(cd "$packages/goproxy" && find . -name '*.mod' -exec awk '$1 == "module" { print $2 }' {} +)
     # Go remembers the files of a module by its path, also over a new installation: each build has its own.
-    cache=$installed/go/modcache-$(find "$packages/goproxy" -name '*.zip' -exec sha256sum {} + | cut -c1-12)
+    cache=$installed/go/modcache-$(find "$packages/goproxy" -name '*.zip' -exec git hash-object {} + | cut -c1-12)
     mkdir "$installed/go"
     cd "$installed/go"
     cat >goenv <<END
@@ -48,11 +48,14 @@ END
     go get -t "$name/...@latest"
 }
 
+install_kotlin() { tools/kotlin.sh install; }
+
 artefact() {
     case $1 in
     python) echo "$packages/*.whl" ;;
     node) echo "$packages/*.tgz" ;;
     go) echo "$packages/goproxy" ;;
+    kotlin) echo "$packages/*.jar" ;;
     esac
 }
 

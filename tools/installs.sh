@@ -5,10 +5,11 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source tools/stages.sh
+source tools/blocks.sh
 
 root=$PWD
 languages=("$@")
-[ $# -gt 0 ] || languages=(go python node rust)
+[ $# -gt 0 ] || languages=(go python node kotlin rust)
 export PONOS_PROFILE=${PONOS_PROFILE:-dist}
 scratch=$(mktemp -d)
 export PONOS=$scratch/ponos
@@ -16,15 +17,12 @@ export PONOS=$scratch/ponos
 # The files that git has or would add, so nothing that was built; the packages lie where the README says.
 snapshot() {
     mkdir -p "$PONOS/target"
-    git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$PONOS"
+    git ls-files --cached --others --exclude-standard | sort | comm -23 - <(git ls-files --deleted | sort) | tar -cf - -T - | tar -xf - -C "$PONOS"
     git -C "$PONOS" init --quiet --initial-branch main
     git -C "$PONOS" add --all
     git -C "$PONOS" -c user.name=test -c user.email= commit --quiet --message "The tree under test"
     ln -s "$root/target/packages" "$PONOS/target/packages"
 }
-
-# block PAGE LANGUAGE: the first block of code in this language.
-block() { awk -v fence="\`\`\`$2" 'inside && $0 == "```" { exit } inside; $0 == fence { inside = 1 }' "$root/$1"; }
 
 # commands LANGUAGE git|package: those of a cell of the README's table, one a line.
 commands() {
@@ -54,6 +52,20 @@ project_go() {
     go mod init user
     block docs/languages.md go >main.go
     program=(go run .)
+}
+
+project_kotlin() {
+    # The repository of the tests has the compiler already; the jar has to come from the README's command.
+    export MAVEN_OPTS=-Dmaven.repo.local=$root/target/maven
+    rm -rf "$root/target/maven/io/github/ponos-dev" "$root/target/installed/kotlin/first"
+    mkdir src
+    block docs/languages.md kotlin >src/Main.kt
+    program=(run_kotlin)
+}
+
+run_kotlin() {
+    "$root/tools/kotlin.sh" compile first "$PWD/src" >&2
+    java "@$root/target/installed/kotlin/first/options" MainKt
 }
 
 project_rust() {
@@ -96,14 +108,17 @@ sdist() {
     prints_what_the_readme_says
 }
 
-go_without_library() {
-    enter go go-without-library
+# Without a library the linker says what to run, and that helps.
+go_from_source() {
+    enter go go-from-source
     go mod edit -require github.com/ponos-dev/ponos-go@v0.0.0 -replace "github.com/ponos-dev/ponos-go=$PONOS/bindings-go"
     if go build . 2>errors; then
         echo "it builds without a library" >&2
         return 1
     fi
-    grep 'make setup package' errors || { cat errors && false; }
+    grep tools/go-library.sh errors || { cat errors && false; }
+    "$PONOS/tools/go-library.sh"
+    prints_what_the_readme_says
 }
 
 stage "release" tools/release.sh
@@ -111,10 +126,10 @@ if [ "$stage_status" -eq 0 ]; then
     stage "copy of the tree" snapshot
     for language in "${languages[@]}"; do
         stage "$language from a package" installs "$language" package
-        stage "$language from git" installs "$language" git
+        [ "$language" = kotlin ] || stage "$language from git" installs "$language" git
         case $language in
         python) stage "python from the sdist" sdist ;;
-        go) stage "go without its library" go_without_library ;;
+        go) stage "go from source" go_from_source ;;
         esac
     done
 fi

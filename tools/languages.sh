@@ -5,10 +5,17 @@
 
 languages_of() {
     case ${1:-all} in
-    python | node | go) languages=("$1") ;;
-    all) languages=(python node go) ;;
+    python | node | go | kotlin) languages=("$1") ;;
+    all)
+        languages=(python node go)
+        if command -v mvn >/dev/null && command -v jar >/dev/null; then
+            languages+=(kotlin)
+        else
+            echo "kotlin: skipped: it needs a JDK 17 and Maven" >&2
+        fi
+        ;;
     *)
-        echo "usage: $0 [python|node|go|all]" >&2
+        echo "usage: $0 [python|node|go|kotlin|all]" >&2
         exit 2
         ;;
     esac

@@ -1,24 +1,32 @@
 #!/usr/bin/env bash
-# Builds what users install, into target/packages: tools/package.sh [python|node|go|all]
+# Builds what users install, into target/packages: tools/package.sh [LANGUAGE|all] [TARGET]
+# The packages for another platform than this machine's go into target/packages/TARGET, so that `pip install *.whl` finds one wheel.
 # PONOS_PROFILE is the profile of cargo: `dist` unless it says `dev` (as the tests are built) or `fat` (for a release).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source tools/languages.sh
+source tools/packaging/platform.sh
+source tools/packaging/cross.sh
+
+languages_of "$@"
+platform_of "${2:-}"
+if [ "$platform" = other ]; then
+    echo "package: there are no packages for $triple. Install from git as the README says; for Go, run tools/go-library.sh" >&2
+    exit 2
+fi
 
 root=$PWD
-packages=$root/target/packages
-staging=$root/target/staging
+packages=$root/target/packages${cross:+/$platform}
+staging=$root/target/staging${cross:+/$platform}
 profile=${PONOS_PROFILE:-dist}
-built=${CARGO_TARGET_DIR:-$root/target}/${profile/#dev/debug}
+builds=${CARGO_TARGET_DIR:-$root/target}${cross:+/cross/$platform}
+built=$builds${cross:+/$triple}/${profile/#dev/debug}
 notices=THIRD-PARTY-NOTICES.txt
-
-# The oldest glibc that the wheel and the Node library run on: that of RHEL 8, and the one that Node 20 itself needs.
-export PONOS_GLIBC=2.28
 
 # These are not in .venv, whose tools are also installed beside the wheel for its tests: zig takes 450 MB.
 packaging_tools() {
     local want
-    want="$(python3 --version) $(sha256sum <tools/packaging/requirements.txt)"
+    want="$(python3 --version) $({ sha256sum 2>/dev/null || shasum -a 256; } <tools/packaging/requirements.txt)"
     if [ "$(cat target/packaging/ponos-setup 2>/dev/null)" != "$want" ]; then
         echo "package: installing tools/packaging/requirements.txt into target/packaging"
         python3 -m venv --clear target/packaging
@@ -28,15 +36,45 @@ packaging_tools() {
 }
 
 # One cargo call for all libraries, so that what they share is built once and their last steps run side by side.
-libraries() {
+libraries() (
     local crates=("${languages[@]/#/--package=ponos-}")
-    if [ "$profile" = dev ]; then
+    crates=("${crates[@]/%kotlin/uniffi}")
+    if [ -n "$cross" ]; then
+        cross_toolchain
+    elif [ "$profile" = dev ]; then
         # The features of `cargo test --workspace`, whose core and dependencies are then used as they are. There are no
         # examples to build: asking for them is what makes cargo count the features of dev-dependencies.
         crates=(--workspace --exclude ponos-benches --exclude ponos-tidy --examples)
     fi
-    RUSTC_WRAPPER=$root/tools/packaging/rustc.sh PONOS_LINKER=$root/tools/packaging/zig.sh \
-        cargo build --profile "$profile" --lib "${crates[@]}"
+    # A Mac has Apple's linker, which can link for older versions by itself.
+    if [ -n "$cross" ] || [ "$platform" != macos-arm64 ]; then
+        export RUSTC_WRAPPER=$root/tools/packaging/rustc.sh PONOS_LINKER=$root/tools/packaging/zig.sh PONOS_ZIG_TARGET=$zig_target
+    fi
+    cargo build --target-dir "$builds" --profile "$profile" --lib "${crates[@]}"
+)
+
+# stripped all|debug FROM TO. The system's strip knows one platform; Rust's objcopy knows all, and renews the signature for macOS.
+stripped() {
+    local sysroot
+    mkdir -p "$(dirname "$3")"
+    if [ -z "$cross" ] && [ "$platform" != macos-arm64 ]; then
+        strip "--strip-$1" -o "$3" "$2"
+    else
+        sysroot=$(rustc --print sysroot)
+        LD_LIBRARY_PATH=$sysroot/lib DYLD_FALLBACK_LIBRARY_PATH=$sysroot/lib \
+            "$(rustc --print target-libdir)/../bin/rust-objcopy" "--strip-$1" "$2" "$3"
+    fi
+}
+
+# shared_library all|debug NAME TO: strips it, and fails unless the oldest supported system has all that it needs.
+shared_library() {
+    if [ "$platform" = macos-arm64 ]; then
+        stripped debug "$built/$2.$suffix" "$3" # macho.py reads the table of symbols
+        python3 tools/packaging/macho.py "$MACOSX_DEPLOYMENT_TARGET" "$3"
+    else
+        stripped "$1" "$built/$2.$suffix" "$3"
+        python3 tools/packaging/glibc.py "$PONOS_GLIBC" "$3"
+    fi
 }
 
 # maturin can pack only a library that it has built by a cargo call of its own. So it writes the metadata, and `wheel` packs.
@@ -45,45 +83,42 @@ package_python() {
     rm -f "$packages"/*.whl
     cp -R bindings-python/python/ponos "$stage"
     find "$stage" \( -name __pycache__ -o -name '*.so' \) -prune -exec rm -r {} +
-    strip -o "$stage/ponos/_ponos.abi3.so" "$built/lib_ponos.so"
-    python3 tools/packaging/glibc.py "$PONOS_GLIBC" "$stage/ponos/_ponos.abi3.so"
+    shared_library all lib_ponos "$stage/ponos/_ponos.abi3.so"
     info=$stage/$(.venv/bin/maturin pep517 write-dist-info --manifest-path bindings-python/Cargo.toml \
         --interpreter .venv/bin/python --metadata-directory "$stage" | tail -n 1)
-    sed -i "s/^\(Tag: .*\)-linux_/\1-manylinux_${PONOS_GLIBC/./_}_/" "$info/WHEEL"
-    sed -i "/^License-File: LICENSE$/a License-File: $notices" "$info/METADATA"
+    perl -pi -e "s/^Tag: .*-\K.*/$wheel_platform/" "$info/WHEEL"
+    perl -pi -e "s/^License-File: LICENSE\n\K/License-File: $notices\n/" "$info/METADATA"
     mkdir "$info/sboms"
-    python3 tools/packaging/notices.py ponos-python "$info/licenses/$notices" --sbom "$info/sboms/ponos.cyclonedx.json"
+    python3 tools/packaging/notices.py ponos-python "$triple" "$info/licenses/$notices" --sbom "$info/sboms/ponos.cyclonedx.json"
     target/packaging/bin/python -m wheel pack "$stage" --dest-dir "$packages"
 }
 
-# Only the tarball names a platform, that of its library: from git the package is built wherever it is installed.
 package_node() {
-    local native
-    rm -f "$packages"/*.tgz
-    node bindings-node/build.mjs --profile "$profile" --library "$built/libponos_node.so"
-    native=native/ponos.linux-$(node --print process.arch).node
-    (cd bindings-node && cp -R --parents package.json README.md dist "$native" "$stage")
-    cp LICENSE "$stage"
-    python3 tools/packaging/glibc.py "$PONOS_GLIBC" "$stage/$native"
-    python3 tools/packaging/notices.py ponos-node "$stage/$notices"
-    cd "$stage"
-    npm pkg set 'os[]=linux' "cpu[]=$(node --print process.arch)" 'libc[]=glibc' "files[]=$notices"
-    npm pkg delete scripts devDependencies
-    npm pack --loglevel=warn --pack-destination "$packages"
+    rm -rf "$packages"/*.tgz "$packages/npm"
+    node bindings-node/build.mjs --no-library
+    shared_library debug libponos_node "$stage/native/ponos.$node_platform.node"
+    cp -R LICENSE bindings-node/{package.json,README.md,dist} "$stage"
+    python3 tools/packaging/notices.py ponos-node "$triple" "$stage/$notices"
+    python3 tools/packaging/npm.py "$stage" "$node_platform" "$packages"
 }
 
 # The static library goes into the module's tree (ignored by git), then the tree into a proxy of files.
 package_go() {
-    local folder
     rm -rf "$packages/goproxy"
-    folder=bindings-go/lib/$(go env GOOS)_$(go env GOARCH)
-    mkdir -p "$folder"
-    strip -g -o "$folder/libponos.a" "$built/libponos_go.a"
-    python3 tools/packaging/notices.py ponos-go "$stage/$notices"
-    python3 tools/packaging/goproxy.py bindings-go "$packages/goproxy" "$stage/$notices"
+    stripped debug "$built/libponos_go.a" "bindings-go/lib/$go_platform/libponos.a"
+    python3 tools/packaging/notices.py ponos-go "$triple" "$stage/$notices"
+    python3 tools/packaging/goproxy.py "$go_platform" bindings-go "$packages/goproxy" "$stage/$notices"
 }
 
-languages_of "$@"
+# The notices lie beside the library: they differ by platform, and the jar of a release has all platforms.
+package_kotlin() {
+    shared_library all libponos_uniffi "$stage/$jna_platform/libponos_uniffi.$suffix"
+    mkdir "$stage/META-INF"
+    cp LICENSE "$stage/META-INF"
+    python3 tools/packaging/notices.py ponos-uniffi "$triple" "$stage/$jna_platform/$notices"
+    tools/kotlin.sh package "$built/libponos_uniffi.$suffix" "$stage" "$packages"
+}
+
 packaging_tools
 libraries
 for language in "${languages[@]}"; do

@@ -2,8 +2,11 @@
 # Writes everything that a release consists of into target/packages, and uploads nothing: the packages of tools/package.sh with all
 # optimisations (unless PONOS_PROFILE names another profile), the sdist, the crates, and the git repository ponos-go.
 # PONOS_GO_REPOSITORY names a clone of ponos-go to add the release to; without it a new repository is made.
+# PONOS_PLATFORMS names other platforms, such as "linux-arm64 macos-arm64", whose packages are in target/packages/PLATFORM already:
+# their libraries are added to the packages that serve all platforms. With PONOS_BUILT, those of this machine are there too.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+source tools/packaging/platform.sh
 
 export PONOS_PROFILE=${PONOS_PROFILE:-fat}
 packages=$PWD/target/packages
@@ -11,6 +14,7 @@ staging=$PWD/target/staging
 # A module of its own in the same repository, with a tag of its own.
 otel=$PWD/bindings-go/otelponos
 version=$(cargo pkgid --package ponos | sed 's/.*[#@]//')
+module=goproxy/github.com/ponos-dev/ponos-go/@v/v$version.zip
 
 sdist() {
     rm -f "$packages"/ponos-[0-9]*.tar.gz
@@ -20,8 +24,8 @@ sdist() {
 # Each crate as a registry takes it, and all of them in one archive, in which they find each other by path.
 crates() {
     local names name bundle=$staging/ponos-crates
-    mapfile -t names < <(cargo tree --quiet --package ponos --package ponos-cli --all-features --edges normal,build --prefix none |
-        awk '$3 ~ /^\(\// { print $1 }' | sort -u)
+    read -ra names < <(cargo tree --quiet --package ponos --package ponos-cli --all-features --edges normal,build --prefix none |
+        awk '$3 ~ /^\(\// { print $1 }' | sort -u | xargs)
     rm -rf "$bundle" "$packages"/*.crate "$packages"/ponos-crates-*.tar.gz
     # tools/installs.sh builds them, as a user does.
     cargo package --quiet --no-verify --allow-dirty --target-dir "$staging" "${names[@]/#/--package=}"
@@ -35,9 +39,20 @@ crates() {
         fi
     done
     for name in "${names[@]}"; do
-        sed -i "/dependencies\.$name\]$/a path = \"../$name\"" "$bundle"/*/Cargo.toml
+        perl -pi -e "s|dependencies\.$name\]\n\K|path = \"../$name\"\n|" "$bundle"/*/Cargo.toml
     done
     tar -czf "$packages/ponos-crates-$version.tar.gz" -C "$staging" ponos-crates
+}
+
+add_platform() {
+    platform_of "$1"
+    python3 tools/packaging/gomerge.py "$packages/$module" "$packages/$platform/$module"
+    cp "$packages/$platform"/npm/ponos-ponos-[a-z]*.tgz "$packages/npm"
+    if [ -f "$packages/ponos-$version.jar" ]; then
+        rm -rf "$staging/jar"
+        python3 -m zipfile --extract "$packages/$platform/ponos-$version.jar" "$staging/jar"
+        jar --update --file "$packages/ponos-$version.jar" -C "$staging/jar" "$jna_platform"
+    fi
 }
 
 # `go get` compiles no Rust, so the module has a repository of its own that contains the library. It gets the files of the module's
@@ -49,7 +64,7 @@ go_repository() {
         rm -rf "$repository"
         git init --quiet --initial-branch main "$repository"
     fi
-    python3 -m zipfile --extract "$packages"/goproxy/github.com/*/ponos-go/@v/"v$version.zip" "$unpacked"
+    python3 -m zipfile --extract "$packages/$module" "$unpacked"
     cd "$repository"
     if ! git config user.email >/dev/null; then
         author=(-c user.name="The Ponos developers" -c user.email=)
@@ -75,8 +90,16 @@ if [ -n "${PONOS_GO_REPOSITORY:-}" ]; then
         exit 1
     fi
 fi
-tools/package.sh all
+for target in ${PONOS_PLATFORMS:-}; do
+    platform_of "$target"
+    if [ ! -f "$packages/$platform/$module" ]; then
+        echo "release: target/packages/$platform has no packages of $version; run PONOS_PROFILE=$PONOS_PROFILE make package TARGET=$platform" >&2
+        exit 1
+    fi
+done
+[ -n "${PONOS_BUILT:-}" ] || tools/package.sh all
+for target in ${PONOS_PLATFORMS:-}; do add_platform "$target"; done
 sdist
 crates
 (go_repository)
-echo "release: $version, built with the profile $PONOS_PROFILE, is in target/packages"
+echo "release: $version is in target/packages"

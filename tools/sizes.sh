@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../target/packages"
 
 # say NAME PACKAGE LIBRARY-SIZE
-say() { printf '%-8s %5.1f MB, its library %5.1f MB\n' "$1" "$(mega "$(stat -c %s "$2")")" "$(mega "$3")"; }
+say() { printf '%-8s %5.1f MB, its library %5.1f MB\n' "$1" "$(mega "$(wc -c <"$2")")" "$(mega "$3")"; }
 mega() { awk -v bytes="$1" 'BEGIN { print bytes / 1e6 }'; }
 
 # Of a zip: the size of the member that the pattern names, unpacked.
@@ -15,8 +15,11 @@ for package in *.whl; do
     if [ -e "$package" ]; then say python "$package" "$(in_zip "$package" '\.so$')"; fi
 done
 for package in *.tgz; do
-    if [ -e "$package" ]; then say node "$package" "$(tar -tvzf "$package" | awk '/\.node$/ { print $3 }')"; fi
+    if [ -e "$package" ]; then say node "$package" "$(tar -xzOf "$package" package/native | wc -c)"; fi
 done
 for package in goproxy/github.com/*/*/@v/*.zip; do
     if [ -e "$package" ]; then say go "$package" "$(in_zip "$package" '\.a$')"; fi
+done
+for package in ponos-*[0-9].jar; do
+    if [ -e "$package" ]; then say kotlin "$package" "$(in_zip "$package" '\.(so|dylib)$')"; fi
 done

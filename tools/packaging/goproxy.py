@@ -1,25 +1,27 @@
 """Lays a Go module out as a proxy of plain files, as `GOPROXY=file://…` reads it.
 
-    goproxy.py bindings-go target/packages/goproxy [FILE…]
+    goproxy.py linux_amd64 bindings-go target/packages/goproxy [FILE…]
 
 The version is the workspace's. The Rust side of the module, nested modules and build output are left out;
-further files are added at its top.
+so are the libraries of other platforms, which may be of an older build. Further files are added at its top.
 Beside each static library the zip gets a Go constant with the library's checksum: Go's build cache looks
 at Go files only, and would go on linking the last build's library.
 """
 
 import hashlib
 import json
+import os
 import sys
 import tomllib
 import zipfile
 from collections.abc import Iterator
 from pathlib import Path
 
-LEFT_OUT_FOLDERS = {"absent", "ffi", "src", "target", "vendor", "node_modules", "__pycache__"}
+LEFT_OUT_FOLDERS = {"ffi", "src", "target", "vendor", "node_modules", "__pycache__"}
 LEFT_OUT_SUFFIXES = {".rs"}
 LEFT_OUT_NAMES = {"Cargo.toml", "Cargo.lock", "cbindgen.toml"}
 LONG_AGO = (2026, 1, 1, 0, 0, 0)
+COMPRESSION = 1 if os.environ.get("PONOS_PROFILE") == "dev" else 6
 
 
 def files(folder: Path) -> Iterator[Path]:
@@ -60,24 +62,27 @@ def stamp(library: Path) -> str:
     )
 
 
-def write_zip(target: Path, root: Path, prefix: str, added: list[Path]) -> None:
+def write_zip(target: Path, root: Path, platform: str, prefix: str, added: list[Path]) -> None:
     with zipfile.ZipFile(target, "w", zipfile.ZIP_DEFLATED) as out:
 
         def add(path: Path, data: bytes) -> None:
             entry = zipfile.ZipInfo(f"{prefix}/{path.relative_to(root).as_posix()}", LONG_AGO)
             entry.compress_type = zipfile.ZIP_DEFLATED
-            out.writestr(entry, data)
+            out.writestr(entry, data, compresslevel=COMPRESSION)
 
         for path in files(root):
-            add(path, path.read_bytes())
-            if path.suffix == ".a":
+            if path.suffix != ".a" or path.parent.name == "absent":
+                add(path, path.read_bytes())
+            elif path.parent.name == platform:
+                add(path, path.read_bytes())
                 add(path.parent / "checksum.go", stamp(path).encode())
         for path in added:
             add(root / path.name, path.read_bytes())
 
 
 def main() -> None:
-    root, proxy, *added = map(Path, sys.argv[1:])
+    platform = sys.argv[1]
+    root, proxy, *added = map(Path, sys.argv[2:])
     version = "v" + tomllib.loads(Path("Cargo.toml").read_text())["workspace"]["package"]["version"]
     go_mod = (root / "go.mod").read_text()
     name = module_name(go_mod)
@@ -88,7 +93,7 @@ def main() -> None:
     (folder / "list").write_text(version + "\n")
     (folder / f"{version}.info").write_text(json.dumps({"Version": version, "Time": "2026-01-01T00:00:00Z"}))
     (folder / f"{version}.mod").write_text(go_mod)
-    write_zip(folder / f"{version}.zip", root, f"{name}@{version}", added)
+    write_zip(folder / f"{version}.zip", root, platform, f"{name}@{version}", added)
     print(f"{name} {version}: {(folder / f'{version}.zip').stat().st_size >> 10} KiB")
 
 

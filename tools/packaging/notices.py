@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 NOTICE_FILE = re.compile(r"(un)?licen[cs]e|copying|copyright|notice", re.IGNORECASE)
+MPL = "Mozilla Public License Version 2.0"
 RULE = "=" * 100
 
 
@@ -37,13 +38,12 @@ def texts_in(folder: Path) -> list[str]:
     return [path.read_text(errors="replace").strip() for path in found]
 
 
-def linked(root: str) -> list[Crate]:
+def linked(root: str, target: str) -> list[Crate]:
     """The crates of other projects in the library of `root`. Macros and build scripts are not in it."""
-    edges = ["--edges", "normal,no-proc-macro"]
+    edges = ["--edges", "normal,no-proc-macro", "--target", target]
     tree = output("cargo", "tree", "--quiet", "--package", root, *edges, "--prefix", "none")
     used = set(re.findall(r"^(\S+) v(\S+)", tree, re.MULTILINE))
-    host = output("rustc", "--print", "host-tuple").strip()
-    metadata = output("cargo", "metadata", "--quiet", "--format-version", "1", "--filter-platform", host)
+    metadata = output("cargo", "metadata", "--quiet", "--format-version", "1", "--filter-platform", target)
     return [
         Crate(
             name=package["name"],
@@ -58,11 +58,14 @@ def linked(root: str) -> list[Crate]:
     ]
 
 
-def standard_licences(crate: Crate) -> list[str]:
+def standard_licences(crate: Crate, others: list[Crate]) -> list[str]:
     """For a crate that ships no text: the standard ones of its licences, which come with Rust."""
     folder = Path(output("rustc", "--print", "sysroot").strip(), "share/doc/rust/licenses")
     files = [folder / f"{name}.txt" for name in re.findall(r"[\w.-]+", crate.licence)]
     texts = [file.read_text().strip() for file in files if file.exists()]
+    if not texts and crate.licence == "MPL-2.0":
+        # Rust lacks this one. It names no holder, so the copy of any crate serves.
+        texts = [text for other in others for text in other.texts if text.startswith(MPL)][:1]
     if not texts:
         raise SystemExit(f"{crate.name} ships no licence text, and {folder} has none for {crate.licence}")
     return texts
@@ -79,7 +82,7 @@ def notices(crates: list[Crate]) -> str:
         lines.append(f"{crate.name} {crate.version}: {crate.licence}, {crate.repository}")
         if not crate.texts and crate.authors:
             lines.append(f"    Copyright {', '.join(crate.authors)}")
-        for text in dict.fromkeys(crate.texts or standard_licences(crate)):
+        for text in dict.fromkeys(crate.texts or standard_licences(crate, crates)):
             users[text].append(f"{crate.name} {crate.version}")
     for text, names in users.items():
         lines += ["", RULE, textwrap.fill(", ".join(names), len(RULE)), RULE, "", text]
@@ -106,10 +109,11 @@ def sbom(root: str, crates: list[Crate]) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("crate")
+    parser.add_argument("target", help="as rustc names it")
     parser.add_argument("notices", type=Path)
     parser.add_argument("--sbom", type=Path)
     arguments = parser.parse_args()
-    crates = linked(arguments.crate)
+    crates = linked(arguments.crate, arguments.target)
     arguments.notices.write_text(notices(crates))
     if arguments.sbom:
         arguments.sbom.write_text(sbom(arguments.crate, crates))

@@ -1,0 +1,2 @@
+// Package linux_arm64 is here for its libponos.a: `go mod vendor` leaves out folders without Go files.
+package linux_arm64

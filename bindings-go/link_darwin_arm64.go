@@ -1,0 +1,8 @@
+//go:build cgo
+
+package ponos
+
+// #cgo LDFLAGS: -L${SRCDIR}/lib/darwin_arm64 -lponos -framework CoreFoundation -framework Security -framework SystemConfiguration
+import "C"
+
+import _ "github.com/ponos-dev/ponos-go/lib/darwin_arm64"

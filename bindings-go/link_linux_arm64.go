@@ -1,0 +1,8 @@
+//go:build cgo
+
+package ponos
+
+// #cgo LDFLAGS: -L${SRCDIR}/lib/linux_arm64 -L${SRCDIR}/lib/absent -lponos -static-libgcc -lm -ldl -lpthread
+import "C"
+
+import _ "github.com/ponos-dev/ponos-go/lib/linux_arm64"
