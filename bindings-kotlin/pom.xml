@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- Built by tools/kotlin.sh, which first puts uniffi's Kotlin and the native library under target/kotlin. -->
-<project xmlns="http://maven.apache.org/POM/4.0.0">
+<project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.github.ponos-dev</groupId>
   <artifactId>ponos</artifactId>

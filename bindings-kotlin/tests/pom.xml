@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- A project that depends on the installed jar. tools/kotlin.sh compiles tests, drivers, examples and benchmarks with it. -->
-<project xmlns="http://maven.apache.org/POM/4.0.0">
+<project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.github.ponos-dev</groupId>
   <artifactId>ponos-tests</artifactId>

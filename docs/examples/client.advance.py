@@ -1,5 +1,5 @@
 client = await ponos.open("memory://?clock=test")
 sessions = await client.map("sessions", codec=ponos.text)
-await sessions.set("ann", "...", ttl=3_600)
-await client.advance(3_600)
+await sessions.set("ann", "...", ttl=60)
+await client.advance(60)
 assert "ann" not in sessions

@@ -379,8 +379,8 @@ class ClientCalls:
 
             client = ponos.sync.open("memory://?clock=test")
             sessions = client.map("sessions", codec=ponos.text)
-            sessions.set("ann", "...", ttl=3_600)
-            client.advance(3_600)
+            sessions.set("ann", "...", ttl=60)
+            client.advance(60)
             assert "ann" not in sessions
         """
         do(self._ask, "client.advance", by)
