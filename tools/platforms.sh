@@ -116,7 +116,9 @@ macos_node() {
 # Only a link shows whether a static library lacks a symbol. -w spares Go's linker Apple's dsymutil.
 macos_go() {
     install_go macos-arm64
-    CC=$root/tools/packaging/zig.sh PONOS_ZIG_TARGET=$zig_target go build -ldflags '-w -extldflags=-Wl,-dead_strip' -o main .
+    # Go's standard library asks for libresolv, of which this program uses nothing.
+    printf '%s\n' '--- !tapi-tbd' 'tbd-version: 4' 'targets: [ arm64-macos ]' "install-name: '/usr/lib/libresolv.9.dylib'" ... >libresolv.tbd
+    CC=$root/tools/packaging/zig.sh PONOS_ZIG_TARGET=$zig_target go build -ldflags "-w -extldflags=-L$PWD" -o main .
     macho "$MACOSX_DEPLOYMENT_TARGET" main
 }
 
