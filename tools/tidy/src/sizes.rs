@@ -5,7 +5,7 @@ use crate::functions::functions;
 use crate::scrub::{scrub, without_tests};
 use crate::tree::{self, Source};
 
-const CODE: &[&str] = &["rs", "py", "go", "js", "mjs", "cjs", "ts", "lua", "sh"];
+const CODE: &[&str] = &["rs", "py", "go", "kt", "js", "mjs", "cjs", "ts", "lua", "sh"];
 
 const FILE: usize = 600;
 const MEDIAN: usize = 200;
