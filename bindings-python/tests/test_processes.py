@@ -198,3 +198,11 @@ def test_a_worker_whose_children_cannot_start_says_why(start, tmp_path):
     process = start("--processes", "2")
     assert "a child process cannot start: OSError: no database" in process.first_line
     assert process.wait(10) == 1
+
+
+def test_memory_is_known_on_a_system_without_proc(monkeypatch, tmp_path):
+    from ponos.app import child
+
+    held = child._memory()
+    monkeypatch.setattr(child, "Path", lambda _: tmp_path / "absent")
+    assert held / 2 < child._memory() < held * 500

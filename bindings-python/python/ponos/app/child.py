@@ -11,6 +11,7 @@ import itertools
 import logging
 import os
 import pickle
+import resource
 import signal
 import socket
 import sys
@@ -207,8 +208,8 @@ def _message(error: BaseException) -> str:
 
 
 def _memory() -> int:
-    """How many bytes this process holds; 0 if the system does not say."""
+    """How many bytes this process holds. Without /proc, as on macOS, the most that it has held."""
     try:
         return int(Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE")
     except OSError:
-        return 0
+        return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1024)
