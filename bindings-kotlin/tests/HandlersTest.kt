@@ -90,6 +90,44 @@ class HandlersTest {
     }
 
     @Test
+    fun `close lets a handler clean up after the grace`() = story { client ->
+        val pool = client.pool("p", Codec.text)
+        val steps = ConcurrentLinkedQueue<String>()
+        // On this thread, the timer of the handler comes before that of close, however slow the machine is.
+        pool.work(grace = 1.milliseconds, context = coroutineContext) {
+            on("k") {
+                try {
+                    steps += "began"
+                    awaitCancellation()
+                } finally {
+                    withContext(NonCancellable) { delay(300) }
+                    steps += "cleaned"
+                }
+            }
+        }.use {
+            pool.enqueue("k", "x")
+            until { steps.isNotEmpty() }
+        }
+        assertEquals(listOf("began", "cleaned"), steps.toList())
+    }
+
+    @Test
+    fun `the log names a handler that blocks after its cancellation`() = story { client ->
+        val records = ConcurrentLinkedQueue<LogRecord>()
+        val logger = Logger.getLogger("ponos").apply { setFilter(records::add) }
+        val pool = client.pool("p", Codec.text)
+        val latch = CountDownLatch(2)
+        pool.work { on("k") { latch.apply { countDown() }.await().let { null } } }.use {
+            val task = pool.enqueue("k", "x")
+            until { latch.count == 1L }
+            task.cancel()
+            until { records.any { task.id in it.message && "runInterruptible" in it.message } }
+            latch.countDown()
+        }
+        logger.filter = null
+    }
+
+    @Test
     fun `each handler may block a thread`() = story { client ->
         val pool = client.pool("p", Codec.text)
         val all = CountDownLatch(100)

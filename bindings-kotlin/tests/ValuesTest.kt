@@ -21,7 +21,9 @@ class ValuesTest {
         stream.withCodec(Codec.json<JsonElement>()).publish("t", Json.parseToJsonElement("[7]"))
         stream.publish("t", Mail("a"))
         val (bad, good) = stream.reader(from = Start.FIRST).events().take(2).toList().map { it as StreamEvent }
-        assertContains(assertFailsWith<PonosException.Invalid> { bad.value }.message, "the codec json cannot read")
+        val error = assertFailsWith<PonosException.Invalid> { bad.value }
+        assertContains(error.message, "the codec json cannot read")
+        assertFalse("[7]" in error.stackTraceToString())
         assertEquals("[7]" to Mail("a"), bad.payload.decodeToString() to good.value)
     }
 

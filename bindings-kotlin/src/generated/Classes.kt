@@ -5269,7 +5269,7 @@ public class Stream<T : Any> internal constructor(
             concurrency = concurrency?.toLong(),
             grace = grace?.lower(),
         )
-        return call { Serving(handle.serve(arguments).also { serveEvents(it, context, codec, handler) }) }
+        return call { Serving(handle.serve(arguments).also { serveEvents(it, name, context, codec, handler) }) }
     }
 
     /**

@@ -59,7 +59,10 @@ internal fun <H : Any> keptUntilClosed(handle: H): H = handle.also(connections::
 /** Closes an object, also from the `finally` of a cancelled coroutine. The core limits how long that takes. */
 internal suspend fun closing(handle: Any, close: suspend () -> Unit) {
     try {
-        withContext(NonCancellable) { call(close) }
+        withContext(NonCancellable) {
+            call(close)
+            awaitCancelledHandlers(handle)
+        }
     } finally {
         connections.remove(handle)
     }

@@ -58,9 +58,10 @@ public interface Codec<T : Any> {
 private inline fun <R> Codec<*>.attempt(verb: String, convert: () -> R): R = try {
     convert()
 } catch (error: Exception) {
-    // The later lines of a parser's message repeat the value.
+    // The later lines of a parser's message repeat the value, which may be a secret. So only its stack is kept.
     val reason = error.message?.lineSequence()?.first() ?: error.javaClass.name
-    throw PonosException.Invalid("the codec $name cannot $verb the value: $reason", cause = error)
+    val cause = RuntimeException(error.javaClass.name).apply { stackTrace = error.stackTrace }
+    throw PonosException.Invalid("the codec $name cannot $verb the value: $reason", cause = cause)
 }
 
 internal fun <T : Any> Codec<T>.write(value: T): ByteArray = attempt("write") { encode(value) }
@@ -76,6 +77,6 @@ internal fun <T : Any> Codec<T>.readItems(value: Shaped?): List<T>? = (value as?
 
 internal fun <T : Any> Codec<T>.inPlaceOf(opened: Codec<*>): Codec<T> = also {
     if (name != opened.name) {
-        throw PonosException.Invalid("it was opened with the codec ${opened.name}, so the codec $name cannot be used")
+        throw PonosException.Invalid("the codec $name needs an object that is opened with $name, not ${opened.name}")
     }
 }

@@ -1,13 +1,16 @@
 package ponos
 
+import kotlinx.coroutines.CompletableJob
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.Job
 import kotlinx.coroutines.SupervisorJob
 import kotlinx.coroutines.cancel
+import kotlinx.coroutines.cancelChildren
 import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.isActive
 import kotlinx.coroutines.launch
+import kotlinx.coroutines.withTimeoutOrNull
 import ponos.ffi.CallEnd
 import ponos.ffi.Item
 import ponos.ffi.JobHandle
@@ -15,14 +18,29 @@ import ponos.ffi.ServingHandle
 import ponos.ffi.Stop
 import ponos.ffi.WorkerHandle
 import java.lang.System.Logger.Level
+import java.util.concurrent.ConcurrentHashMap
 import java.util.concurrent.ConcurrentLinkedQueue
 import kotlin.coroutines.CoroutineContext
+import kotlin.time.Duration
+import kotlin.time.Duration.Companion.seconds
 
 /** The core keeps no more of a failure than this many characters. */
 private const val MAX_FAILURE = 16_384
 
 /** The core limits how many handlers run. Each may block a thread, so the 64 of `Dispatchers.IO` are too few. */
 private val handlerThreads: CoroutineContext = Dispatchers.IO.limitedParallelism(100_000, "ponos")
+
+/** The time of a cancelled handler for its `finally` blocks. */
+private val cleanUpTime: Duration = 2.seconds
+
+/** The parent of the handlers of each worker, by its handle. */
+private val workers: MutableMap<Any, Job> = ConcurrentHashMap()
+
+/** The core does not wait for cancelled tasks, and the JVM usually ends right after their worker is closed. */
+internal suspend fun awaitCancelledHandlers(handle: Any) {
+    val handlers = workers[handle] ?: return
+    withTimeoutOrNull(cleanUpTime) { handlers.join() }
+}
 
 /** The calls that begin, numbered from [first], and the notices to running ones. */
 private class Turn<G>(val first: Long, val begun: List<G>, val stops: List<Stop>)
@@ -35,29 +53,47 @@ private class HandlerLoop<G>(
     private val name: (G) -> String,
     private val handler: suspend (G) -> ByteArray?,
 ) {
-    private val handlers: CoroutineScope = CoroutineScope(handlerThreads + context + SupervisorJob())
-    private val running: MutableMap<Long, Job> = HashMap()
+    private val parent: CompletableJob = SupervisorJob()
+    private val handlers: CoroutineScope = CoroutineScope(handlerThreads + context + parent)
+    private val running: MutableMap<Long, Pair<G, Job>> = HashMap()
     private val ended: ConcurrentLinkedQueue<CallEnd> = ConcurrentLinkedQueue()
     private val news: Channel<Unit> = Channel(Channel.CONFLATED)
 
-    fun start(): Job = CoroutineScope(handlerThreads).launch {
+    /** Returns a job that ends with the loop and its last handler. */
+    fun start(): Job {
+        CoroutineScope(handlerThreads).launch { loop() }.invokeOnCompletion { parent.complete() }
+        return parent
+    }
+
+    private suspend fun CoroutineScope.loop() {
         val idle = Channel<Unit>(Channel.CONFLATED)
-        val waiter = launch { for (request in idle) news.send(wait()) }
+        launch { for (request in idle) news.send(wait()) }
         while (true) {
             val ends = generateSequence(ended::poll).onEach { running.remove(it.call) }.toList()
             val next = turn(ends) ?: break
             next.begun.forEachIndexed { index, given -> begin(next.first + index, given) }
-            for (stop in next.stops) stop.reason?.let { running[stop.call]?.cancel(it.text) }
+            for (notice in next.stops) notice.reason?.let { stop(notice.call, it.text) }
             if (next.begun.isEmpty()) {
                 idle.send(Unit)
                 news.receive()
             }
         }
-        waiter.cancel()
+        coroutineContext.cancelChildren()
+    }
+
+    private fun CoroutineScope.stop(call: Long, reason: String) {
+        val (given, coroutine) = running[call] ?: return
+        coroutine.cancel(reason)
+        launch {
+            withTimeoutOrNull(cleanUpTime) { coroutine.join() } ?: Log.write(Level.WARNING, null) {
+                "the handler of ${name(given)} is cancelled but still runs, and counts for the concurrency: " +
+                    "put blocking code into runInterruptible"
+            }
+        }
     }
 
     private fun begin(call: Long, given: G) {
-        var end = CallEnd(call, null, "it was cancelled before it began")
+        var end: CallEnd? = null
         val coroutine = handlers.launch {
             end = try {
                 CallEnd(call, handler(given), null)
@@ -66,9 +102,9 @@ private class HandlerLoop<G>(
                 CallEnd(call, null, describe(error))
             }
         }
-        running[call] = coroutine
-        coroutine.invokeOnCompletion {
-            ended.add(end)
+        running[call] = given to coroutine
+        coroutine.invokeOnCompletion { cause ->
+            ended.add(end ?: CallEnd(call, null, "it did not begin: ${cause?.let(::describe)}"))
             news.trySend(Unit)
         }
     }
@@ -82,7 +118,7 @@ internal fun describe(error: Throwable): String = runCatching { error.stackTrace
     .decodeToString()
 
 internal fun runTasks(worker: WorkerHandle, context: CoroutineContext, handlers: Handlers<*, *>) {
-    HandlerLoop<JobHandle>(
+    val parent = HandlerLoop<JobHandle>(
         context,
         turn = { ends ->
             worker.turn(ponos.ffi.WorkerTurnArguments(BATCH.toLong(), ends))?.run { Turn(first, jobs, stops) }
@@ -91,10 +127,13 @@ internal fun runTasks(worker: WorkerHandle, context: CoroutineContext, handlers:
         name = { "${it.kind()} ${it.id()}" },
         handler = handlers::run,
     ).start()
+    workers[worker] = parent
+    parent.invokeOnCompletion { workers.remove(worker) }
 }
 
 internal fun <T : Any> serveEvents(
     serving: ServingHandle,
+    stream: String,
     context: CoroutineContext,
     codec: Codec<T>,
     handler: suspend (Delivery<T>) -> Unit,
@@ -107,7 +146,7 @@ internal fun <T : Any> serveEvents(
                 ?.run { Turn(first, events.map { Delivery(it as Item.Delivered, codec, sink) }, stops) }
         },
         wait = { serving.wait() },
-        name = { "event ${it.id}" },
+        name = { "event ${it.id} (stream $stream, group ${serving.objectName()}, delivery ${it.count})" },
         handler = {
             handler(it)
             null
