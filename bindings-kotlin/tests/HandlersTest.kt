@@ -128,6 +128,16 @@ class HandlersTest {
     }
 
     @Test
+    fun `a job is freed when its handler returns`() = story { client ->
+        val pool = client.pool("p", Codec.text)
+        val kept = CompletableDeferred<PonosJob<String>>()
+        pool.work { on("k") { kept.complete(it).toString() } }.use { pool.enqueue("k", "x").result() }
+        val job = kept.await()
+        assertEquals("PonosJob", "$job")
+        assertContains(assertFailsWith<PonosException.Closed> { job.payload }.message, "has ended")
+    }
+
+    @Test
     fun `each handler may block a thread`() = story { client ->
         val pool = client.pool("p", Codec.text)
         val all = CountDownLatch(100)

@@ -767,7 +767,7 @@ public class Client internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Client) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "Client(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Client" else "Client(${handle.objectName()})"
 }
 
 /**
@@ -1131,7 +1131,7 @@ public class PonosMap<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (PonosMap<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "PonosMap(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "PonosMap" else "PonosMap(${handle.objectName()})"
 }
 
 /**
@@ -1242,7 +1242,7 @@ public open class MapReads<T : Any> internal constructor(
         return answer.lift(codec)
     }
 
-    override fun toString(): String = "MapReads(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "MapReads" else "MapReads(${handle.objectName()})"
 }
 
 /**
@@ -1282,7 +1282,7 @@ public class Watcher<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Watcher<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "Watcher(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Watcher" else "Watcher(${handle.objectName()})"
 }
 
 /**
@@ -1618,7 +1618,7 @@ public class Multistore<T : Any> internal constructor(
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Multistore<V> = Multistore(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = "Multistore(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Multistore" else "Multistore(${handle.objectName()})"
 }
 
 /**
@@ -3322,7 +3322,7 @@ public class Pool<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Pool<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "Pool(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Pool" else "Pool(${handle.objectName()})"
 }
 
 /**
@@ -3487,7 +3487,7 @@ public class Task<T : Any> internal constructor(
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Task<V> = Task(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = "Task($id)"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Task" else "Task($id)"
 }
 
 /**
@@ -3836,7 +3836,7 @@ public class Ring internal constructor(
     /** Runs [block], and then [quit], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Ring) -> R): R = endAfter({ quit() }) { block(this) }
 
-    override fun toString(): String = "Ring($address)"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Ring" else "Ring($address)"
 }
 
 /**
@@ -4361,7 +4361,7 @@ public class Store<T : Any> internal constructor(
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Store<V> = Store(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = "Store(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Store" else "Store(${handle.objectName()})"
 }
 
 /**
@@ -4493,7 +4493,7 @@ public class PonosChannel<T : Any> internal constructor(
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): PonosChannel<V> = PonosChannel(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = "PonosChannel(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "PonosChannel" else "PonosChannel(${handle.objectName()})"
 }
 
 /**
@@ -4635,7 +4635,7 @@ public class Limiter internal constructor(
         call { handle.reset(key) }
     }
 
-    override fun toString(): String = "Limiter(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Limiter" else "Limiter(${handle.objectName()})"
 }
 
 /**
@@ -4705,7 +4705,7 @@ public class PubSub<T : Any> internal constructor(
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): PubSub<V> = PubSub(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = "PubSub(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "PubSub" else "PubSub(${handle.objectName()})"
 }
 
 /**
@@ -4744,7 +4744,7 @@ public class Subscription<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Subscription<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "Subscription(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Subscription" else "Subscription(${handle.objectName()})"
 }
 
 /**
@@ -4811,7 +4811,7 @@ public class Command<T : Any> internal constructor(
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Command<V> = Command(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = "Command($name $key)"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Command" else "Command($name $key)"
 }
 
 /** A group whose events go to a handler, until this is closed. */
@@ -4855,7 +4855,7 @@ public class Serving internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Serving) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "Serving(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Serving" else "Serving(${handle.objectName()})"
 }
 
 /**
@@ -4922,7 +4922,7 @@ public class Sink<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Sink<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "Sink(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Sink" else "Sink(${handle.objectName()})"
 }
 
 /**
@@ -5505,7 +5505,7 @@ public class Stream<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Stream<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "Stream(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Stream" else "Stream(${handle.objectName()})"
 }
 
 /**
@@ -5552,7 +5552,7 @@ public class Reader<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Reader<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "Reader(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Reader" else "Reader(${handle.objectName()})"
 }
 
 /**
@@ -5588,7 +5588,7 @@ public class MergedReader<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (MergedReader<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "MergedReader(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "MergedReader" else "MergedReader(${handle.objectName()})"
 }
 
 /**
@@ -5980,7 +5980,7 @@ public class PonosJob<T : Any> internal constructor(
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): PonosJob<V> = PonosJob(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = "PonosJob($kind $id)"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "PonosJob" else "PonosJob($kind $id)"
 }
 
 /** A worker of a pool in this program. */
@@ -6007,7 +6007,7 @@ public class Worker internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Worker) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = "Worker(${handle.objectName()})"
+    override fun toString(): String = if (handle.uniffiIsDestroyed) "Worker" else "Worker(${handle.objectName()})"
 }
 
 /** An event that a group has given to this consumer. Answer it once. */

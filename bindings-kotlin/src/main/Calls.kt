@@ -29,7 +29,17 @@ internal inline fun <R> now(operation: () -> R): R {
         throw error.lift()
     } catch (error: CharacterCodingException) {
         throw PonosException.Invalid("a text has half of a surrogate pair: give valid Unicode", cause = error)
+    } catch (error: IllegalStateException) {
+        throw explainFreed(error)
     }
+}
+
+/** uniffi has no class for the use of a freed handle. Only jobs are freed while a program can still refer to them. */
+internal fun explainFreed(error: IllegalStateException): Exception = when (error.message) {
+    "JobHandle object has already been destroyed" ->
+        PonosException.Closed("the handler of this job has ended: copy what you need before it returns")
+
+    else -> error
 }
 
 /** Does an operation that may wait. A coroutine that is already cancelled does not begin it. */

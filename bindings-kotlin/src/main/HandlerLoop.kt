@@ -104,6 +104,9 @@ private class HandlerLoop<G>(
         }
         running[call] = given to coroutine
         coroutine.invokeOnCompletion { cause ->
+            // A job holds its payload outside the heap, where it brings no garbage collection. A cancelled job stays
+            // valid for threads that have yet to read its stopReason.
+            if (cause == null) (given as? JobHandle)?.destroy()
             ended.add(end ?: CallEnd(call, null, "it did not begin: ${cause?.let(::describe)}"))
             news.trySend(Unit)
         }
