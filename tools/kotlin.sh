@@ -38,6 +38,8 @@ package() {
     local jar=ponos-$version.jar sources
     generator
     target/uniffi/bin/uniffi-bindgen generate --language kotlin --no-format --metadata-no-deps --out-dir "$build/uniffi" "$1"
+    # The only change to uniffi's output. BufferStructure.kt says why, and a test notices if it does not apply.
+    perl -pi -e 's/^open class RustBuffer : \KStructure/BufferStructure/' "$build/uniffi/ponos/ffi/ponos.kt"
     sources=$(fingerprint bindings-kotlin/pom.xml bindings-kotlin/src "$build/uniffi")
     if [ "$(cat "$build/sources" 2>/dev/null)" != "$sources" ]; then
         rm -rf "$build/classes" "$build/sources"

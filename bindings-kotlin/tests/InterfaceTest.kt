@@ -83,6 +83,14 @@ class InterfaceTest {
     }
 
     @Test
+    fun `buffers share their memory, so no function may take two`() {
+        assertEquals(ponos.ffi.RustBuffer().pointer, ponos.ffi.RustBuffer().pointer)
+        val functions = Class.forName("ponos.ffi.UniffiLib").declaredMethods
+        val buffer = ponos.ffi.RustBuffer.ByValue::class.java
+        assertEquals(1, functions.maxOf { function -> function.parameterTypes.count { it == buffer } })
+    }
+
+    @Test
     fun `an error has the class of its kind, and speaks Kotlin`() = story { client ->
         val map = client.map("m", Codec.text)
         assertFalse(assertFailsWith<PonosException.Conflict> { map.set("k", "v", ifRevision = 7) }.maybeApplied)

@@ -36,7 +36,7 @@ impl Call<'_> {
         }
     }
 
-    /// The record that holds all parameters, if there are several. uniffi allocates a buffer for each parameter, by a foreign call.
+    /// The record that holds all parameters, if there are several. Each buffer costs a foreign call, and `BufferStructure.kt` allows only one.
     pub(crate) fn record(&self) -> Option<String> {
         let name = camel(&format!("_{}", self.operation.id.replace('.', "_")));
         (self.parameters.len() > 1 || self.operation.options.is_some()).then(|| format!("{name}Arguments"))
