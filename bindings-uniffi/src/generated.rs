@@ -1,4 +1,5 @@
 //! @generated from `bindings-core/src/api` by `make generate`: each operation with its types. The description has their documentation.
+#![allow(clippy::use_self, reason = "a type is written the same way everywhere")]
 
 use std::collections::HashMap;
 use std::sync::Arc;
