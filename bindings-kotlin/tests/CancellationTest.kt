@@ -56,9 +56,11 @@ class CancellationTest {
     }
 
     @Test
-    fun `a loop of calls that are ready at once lets a timeout end it`() = story { client ->
+    fun `a loop of calls that are ready at once lets other coroutines run`() = story { client ->
         val map = client.map("m", Codec.text)
-        assertNull(withTimeoutOrNull(20) { repeat(200_000) { map.set("k", "v") } })
+        val other = launch { repeat(3) { yield() } }
+        repeat(20_000) { if (other.isActive) map.set("k", "v") }
+        assertTrue(other.isCompleted)
     }
 
     @Test

@@ -112,6 +112,7 @@ class InterfaceTest {
     fun `the garbage collector does not end a peer`() = story {
         val address = Ponos.joinRing("ring://127.0.0.1:0/kept").address
         repeat(3) {
+            delay(20) // until it suspends, the stack of this coroutine still refers to the ring
             val garbage = WeakReference(Any())
             until { System.gc().let { garbage.get() == null } }
         }

@@ -53,7 +53,7 @@ internal suspend fun <R> call(operation: suspend () -> R): R {
     }
 }
 
-/** Lets timeouts and other coroutines work, also in a loop of calls that never suspend. */
+/** Lets the other coroutines of this thread run, also in a loop of calls that never suspend. */
 internal suspend fun cooperate() {
     currentCoroutineContext().ensureActive()
     val began = turnBegan.get()
