@@ -123,10 +123,11 @@ class Client:
 
 
 async def live_through_deployments(server):
-    async with Deployment(server) as pods, asyncio.TaskGroup() as tasks:
+    async with Deployment(server) as pods:
         await pods.start(3)
         await pods.ready()
-        async with ponos.connect_ring(f"ring:///shop?{server.query}") as ring:
+        # The load ends before the ring: otherwise its errors would hide the one that ended the block.
+        async with ponos.connect_ring(f"ring:///shop?{server.query}") as ring, asyncio.TaskGroup() as tasks:
             client = Client(ring, await ring.store("s", codec=ponos.text))
             load = [tasks.create_task(client.write()), tasks.create_task(client.follow())]
             for old in list(pods.pods):
