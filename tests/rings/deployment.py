@@ -108,8 +108,12 @@ class Client:
         """Waits until calls work in all partitions. Returns whether a loss was reported; no other key may be missing."""
 
         async def works():
-            keys = [f"probe {number}" for number in range(1000)]
-            return all(kept.error is None for kept in await self.store.set_many(keys, keys, timeout=1))
+            # In batches: a busy machine cannot write all keys within one timeout.
+            for first in range(0, 1000, 100):
+                keys = [f"probe {number}" for number in range(first, first + 100)]
+                if any(kept.error is not None for kept in await self.store.set_many(keys, keys, timeout=1)):
+                    return False
+            return True
 
         print(f"{step}: calls work after {await until(step, works, HEALED):.1f} s")
         await deployment.ready()
