@@ -6,7 +6,7 @@
  * - `"end"`: with what is published from the opening on.
  * - `{ behind }`: after the event of this id, or where a reader was, by its `position`.
  * - `{ time }`: with the first event of this moment or later, a `Date` or milliseconds since 1970.
- * - `{ last }`: with the last so many events.
+ * - `{ last }`: with this number of the latest events.
  */
 export type StreamStart = "first" | "end" | { behind: string } | { time: Date | number } | { last: number };
 

@@ -66,7 +66,7 @@ fn class(all: &Interface<'_>, object: &Object, calls: &[Call<'_>]) -> Value {
         docs => docs(&[std::slice::from_ref(&object.docs), &object.blocks].concat().join("\n\n")),
         is_coded => all.is_coded(&this),
         is_named => all.calls().any(|call| call.result == this && call.operation.opens()),
-        is_base => all.surface.objects.iter().any(|it| it.marks.get("extends") == Some(&object.name)),
+        is_base => all.surface.heir(object).is_some(),
         base => object.marks.get("extends").map(|base| super::class(all.surface, base)).unwrap_or_default(),
         base_handle => object.marks.get("extends").unwrap_or_default(),
         item => item.map(|item| all.kotlin_type(item)).unwrap_or_default(),
@@ -98,18 +98,17 @@ fn parameter(all: &Interface<'_>, field: &Field, has_handlers: bool) -> Value {
 /// The shape of a method's body, which the template chooses by.
 fn form(all: &Interface<'_>, object: Option<&Object>, call: &Call<'_>) -> &'static str {
     let operation = call.operation;
-    let made = all.surface.object(&operation.result).ok();
     let takes_list = call.parameters.first().is_some_and(|it| matches!(it.kind, Kind::Many(_)));
     let is_data = !matches!(call.result, Kind::Unit | Kind::Object(_));
     match object {
-        _ if made.is_some_and(|it| it.marks.has("calls_handlers")) => {
+        _ if all.surface.calls_handlers(&operation.result) => {
             if takes_list {
                 "work"
             } else {
                 "serve"
             }
         }
-        None if made.is_some() => {
+        None if matches!(call.result, Kind::Object(_)) => {
             if takes_list {
                 "merge"
             } else {

@@ -80,7 +80,7 @@ pub(super) fn lower(kind: &Kind, value: &str) -> String {
 
 /// The class of an object.
 pub(crate) fn class(surface: &Surface, name: &str) -> String {
-    match surface.objects.iter().find(|object| object.marks.get("extends") == Some(name)) {
+    match surface.object(name).ok().and_then(|object| surface.heir(object)) {
         Some(subclass) => format!("{}{name}", subclass.name),
         None if TAKEN.contains(&name) => format!("Ponos{name}"),
         None => name.to_owned(),
