@@ -59,13 +59,15 @@ source_of() {
 
 # Makes sure that a language's program can run: the package installed, the program copied beside it.
 prepare() {
-    local language=$1
+    local language=$1 features=
     if [ ! -e "$(source_of "$language")" ]; then
         echo "demo: there is no $(source_of "$language") yet" >&2
         exit 1
     fi
     if [ "$language" = rust ]; then
-        [ -n "${PONOS_BUILT:-}" ] || cargo build --profile "$PONOS_PROFILE" --bin "ponos-example-$example"
+        case $example in ring | live) features=$example ;; esac
+        [ -n "${PONOS_BUILT:-}" ] || cargo build --profile "$PONOS_PROFILE" --package ponos-example-departures \
+            --no-default-features --features "$features" --bin "ponos-example-$example"
         return
     fi
     if [ -d "$installed/$language" ]; then

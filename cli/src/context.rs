@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use ponos::{ErrorKind, Listing, ObjectInfo, Ponos, Pool, PoolOptions, Scope};
+use ponos_macros::boxed;
 use serde_json::Value;
 use tokio::sync::OnceCell;
 
@@ -37,6 +38,7 @@ impl Context {
     }
 
     /// Connects at the first call.
+    #[boxed]
     pub(crate) async fn client(&self) -> Outcome<&Ponos> {
         let url = self.url()?;
         if url.starts_with("memory:") {
@@ -83,12 +85,14 @@ impl Context {
         }
     }
 
+    #[boxed]
     pub(crate) async fn pool(&self, name: &str) -> Outcome<Pool> {
         self.open("pool", name, async |scope| scope.pool_with(name, PoolOptions::default().inspect()).await)
             .await
     }
 
     /// The objects of the server; with `--scope`, those of that scope.
+    #[boxed]
     pub(crate) async fn objects(&self) -> Outcome<Vec<ObjectInfo>> {
         let Listing { mut objects, unreachable, .. } = self.client().await?.objects().await?;
         for shard in unreachable {

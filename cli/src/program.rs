@@ -64,7 +64,7 @@ fn execute(command: Command, context: &Context, grammar: clap::Command) -> Outco
         threads => Builder::new_multi_thread().worker_threads(threads).enable_all().build(),
     };
     runtime.map_err(Failure::from)?.block_on(async {
-        let outcome = Box::pin(command.run(context, grammar)).await;
+        let outcome = command.run(context, grammar).await;
         context.close().await;
         outcome
     })

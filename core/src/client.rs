@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 use tokio::sync::{OnceCell, watch};
 
 use crate::engine::memory::Memory;
@@ -104,6 +105,7 @@ impl Ponos {
         Self::connect(url, options, callers).await.map_err(|error| error.at("open", ""))
     }
 
+    #[boxed]
     async fn connect(url: &str, options: OpenOptions, callers: Callers) -> Result<Self> {
         #[cfg_attr(
             not(feature = "redis"),
@@ -154,6 +156,7 @@ impl Ponos {
     /// println!("it took {:?}", client.ping().await?);
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn ping(&self) -> Result<Duration> {
         let _pass = self.enter().map_err(|error| error.at("client.ping", ""))?;
         let asked = time::now();
@@ -173,6 +176,7 @@ impl Ponos {
     /// assert_eq!(client.durability().await?.persistence, ponos::Persistence::Off);
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn durability(&self) -> Result<Durability> {
         let _pass = self.enter().map_err(|error| error.at("client.durability", ""))?;
         let answer = time::within(
@@ -196,6 +200,7 @@ impl Ponos {
     /// client.authenticate("app", token).await // some minutes before the old one ends
     /// # }
     /// ```
+    #[boxed]
     pub async fn authenticate(&self, user: &str, password: &str) -> Result<()> {
         let _pass = self.enter().map_err(|error| error.at("client.authenticate", ""))?;
         let login = self.inner.engine.authenticate(user.to_owned(), password.to_owned());
@@ -235,6 +240,7 @@ impl Ponos {
     /// # beside.await.unwrap()
     /// # }
     /// ```
+    #[boxed]
     pub async fn status_after(&self, known: ClientStatus) -> ClientStatus {
         let mut closed = self.inner.closed.subscribe();
         loop {
@@ -287,6 +293,7 @@ impl Ponos {
         Ok(TypedMap::over(map))
     }
 
+    #[boxed]
     async fn open_map(&self, scope: &str, name: &str, options: MapOptions) -> Result<Map> {
         let _pass = self.enter()?;
         name::check(name)?;
@@ -324,6 +331,7 @@ impl Ponos {
         opened.map_err(|error| error.at("stream.open", name))
     }
 
+    #[boxed]
     async fn open_stream(&self, scope: &str, name: &str, options: StreamOptions) -> Result<Stream> {
         let _pass = self.enter()?;
         name::check(name)?;
@@ -362,6 +370,7 @@ impl Ponos {
         opened.map_err(|error| error.at("pool.open", name))
     }
 
+    #[boxed]
     async fn open_pool(&self, scope: &str, name: &str, options: PoolOptions) -> Result<Pool> {
         let _pass = self.enter()?;
         name::check(name)?;
@@ -417,6 +426,7 @@ impl Ponos {
     /// assert!(sessions.get("ann").is_none());
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn advance(&self, by: Duration) -> Result<()> {
         if !self.inner.settings.test_clock {
             let message = "the clock can be set only by a client that was opened with memory://?clock=test";
@@ -428,6 +438,7 @@ impl Ponos {
 
     /// Closes the connections, and all pools, streams and maps of this client; waits for workers and calls
     /// that are under way. A second call does nothing.
+    #[boxed]
     pub async fn close(&self) {
         if !self.inner.gate.close() {
             return;

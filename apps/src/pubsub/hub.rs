@@ -7,6 +7,7 @@ use foldhash::HashMap;
 use parking_lot::Mutex;
 use ponos::Result;
 use ponos::ring::{Channel, Ring};
+use ponos_macros::boxed;
 use tokio::sync::Notify;
 
 use super::broker::Broker;
@@ -38,6 +39,7 @@ impl Hub {
     }
 
     /// Ends with the peer.
+    #[boxed]
     async fn run(self: Arc<Self>) {
         loop {
             let Ok(is_sent) = self.broker.lock().catch_up() else { return self.broker.lock().close() };
@@ -62,6 +64,7 @@ impl Hub {
     }
 
     /// Waits until the others know which subscriptions have ended, and the messages of those are handed over.
+    #[boxed]
     pub(super) async fn settle(&self) -> Result<()> {
         self.channel.announced().await?;
         while self.with(|broker| Ok(broker.has_unsent()))? {

@@ -16,6 +16,7 @@ use foldhash::HashMap;
 use parking_lot::Mutex;
 use ponos::ring::Ring;
 use ponos::{Error, Result};
+use ponos_macros::boxed;
 
 use self::broker::PUBLISHER;
 pub use self::broker::Sent;
@@ -52,6 +53,7 @@ impl PubSub {
     ///
     /// *Errors*: `Invalid` for a bad name; `Timeout`; `Closed`. *Consistency*: when this returns, it knows the subscriptions of all live
     /// members. *Cost*: a round trip to all peers, the first time.
+    #[boxed]
     pub async fn open(ring: &Ring, name: &str) -> Result<Self> {
         let open = async {
             let hub = Hub::of(ring, name)?;
@@ -110,6 +112,7 @@ impl PubSub {
     }
 
     /// As [`PubSub::subscribe`], with any kind of filter, and with options.
+    #[boxed]
     pub async fn subscribe_with(&self, filter: Filter, options: SubscribeOptions) -> Result<Subscription> {
         let fault = if self.ring.address().is_empty() {
             "a client cannot subscribe, because other clients do not reach it: join the ring as a peer"

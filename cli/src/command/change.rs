@@ -1,6 +1,7 @@
 //! `ponos retry`, `run`, `cancel` and `delete`.
 
 use ponos::Pool;
+use ponos_macros::boxed;
 use serde_json::json;
 
 use super::subject::note_unknown_kind;
@@ -48,6 +49,7 @@ struct Tally {
 }
 
 impl Retry {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let Self { with_payload, change } = self;
         let Some(typed) = with_payload else { return change.run(context, Action::Retry).await };
@@ -66,6 +68,7 @@ impl Retry {
 }
 
 impl Change {
+    #[boxed]
     pub(super) async fn run(mut self, context: &Context, action: Action) -> Outcome {
         // A script whose list of ids happens to be empty must not change every task.
         if self.ids.is_empty() && self.filter == Filter::default() && !self.all {
@@ -89,6 +92,7 @@ impl Change {
         outcome.and_then(|()| self.report(context, action, &tally))
     }
 
+    #[boxed]
     async fn by_ids(&self, pool: &Pool, action: Action, tally: &mut Tally) -> Outcome {
         // All are looked up first, so that a wrong id changes nothing.
         let mut tasks = Vec::new();
@@ -107,6 +111,7 @@ impl Change {
         Ok(())
     }
 
+    #[boxed]
     async fn by_filter(&mut self, pool: &Pool, action: Action, tally: &mut Tally) -> Outcome {
         note_unknown_kind(pool, self.filter.kind.as_deref()).await?;
         if self.confirm.dry_run || !self.confirm.yes {

@@ -1,6 +1,7 @@
 //! `ponos check`.
 
 use ponos::{ErrorKind, Finding, Severity};
+use ponos_macros::boxed;
 use serde_json::json;
 
 use crate::context::Context;
@@ -17,6 +18,7 @@ pub(crate) struct Check {
 }
 
 impl Check {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         // A mistake in the URL is not a finding.
         let is_server = matches!(ponos::Settings::parse(context.url()?)?.engine, ponos::EngineUrl::Redis(_));

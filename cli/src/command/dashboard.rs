@@ -1,6 +1,7 @@
 //! `ponos dashboard`.
 
 use ponos::ring::Ring;
+use ponos_macros::boxed;
 use serde_json::json;
 
 use crate::context::Context;
@@ -36,6 +37,7 @@ pub(crate) struct Dashboard {
 }
 
 impl Dashboard {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let Self { listen, password, user, read_only, hide_payloads, path_prefix, proxy_host, ring } = self;
         let ring = match ring {

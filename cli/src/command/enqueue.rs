@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use ponos::pool::TaskOptions;
+use ponos_macros::boxed;
 use serde_json::json;
 
 use super::subject::refuse_misspelt_kind;
@@ -54,6 +55,7 @@ pub(crate) struct Enqueue {
 }
 
 impl Enqueue {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let pool = context.pool(&self.pool).await?;
         let payload = payload::checked(&pool.info().await?.codec, terminal::input(&self.payload)?)?;

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use ponos::stream::{GroupOptions, RedriveOptions};
 use ponos::{Error, EventId, Stream};
+use ponos_macros::boxed;
 use serde_json::json;
 
 use super::stream::{self, Position};
@@ -113,6 +114,7 @@ pub(crate) struct Redrive {
 }
 
 impl Group {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         match self {
             Self::Ls(name) => list(context, &name.open(context).await?).await,
@@ -178,6 +180,7 @@ impl Group {
     }
 }
 
+#[boxed]
 async fn list(context: &Context, stream: &Stream) -> Outcome {
     let (info, mut rows) = (stream::info(stream).await?, Vec::new());
     for (group, counts) in info.groups.iter().zip(view::stream::groups(stream, &info).await) {
@@ -239,6 +242,7 @@ impl Change {
 }
 
 impl Edit {
+    #[boxed]
     async fn run(self, context: &Context) -> Outcome {
         let Self { change: Change { target, mut confirm }, ack_wait, backoff, max_deliver, dead_letter } =
             self;
@@ -274,6 +278,7 @@ impl Edit {
 }
 
 impl Redrive {
+    #[boxed]
     async fn run(self, context: &Context) -> Outcome {
         let mut options = RedriveOptions::default();
         (options.event, options.max) = (self.event, self.limit);

@@ -1,6 +1,7 @@
 //! `ponos limits`.
 
 use ponos::pool::Whose;
+use ponos_macros::boxed;
 
 use super::subject::Subject;
 use crate::context::Context;
@@ -36,6 +37,7 @@ pub(crate) struct Limits {
 }
 
 impl Limits {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let pool = context.pool(&self.pool).await?;
         let whose = match self.key {

@@ -1,5 +1,6 @@
 //! `ponos ls`.
 
+use ponos_macros::boxed;
 use serde_json::Value;
 
 use crate::context::Context;
@@ -16,6 +17,7 @@ pub(crate) struct Ls {
 }
 
 impl Ls {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let mut objects = context.objects().await?;
         objects.retain(|object| self.kind.as_ref().is_none_or(|kind| kind == object.kind.as_str()));

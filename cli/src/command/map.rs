@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use ponos::map::{MapInfo, ScanOptions};
 use ponos::{Entry, Error, Event, Filter, MapOptions, Scope, SetOptions};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use crate::context::Context;
@@ -74,6 +75,7 @@ pub(crate) struct Keys {
 }
 
 impl Map {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         match self {
             Self::Info(name) => {
@@ -121,6 +123,7 @@ impl Key {
 }
 
 impl Keys {
+    #[boxed]
     async fn list(&self, context: &Context, limit: usize) -> Outcome {
         let ((scope, _), mut options) = (self.name.find(context).await?, ScanOptions::default());
         (options.filter, options.max) = (self.pattern.as_str().into(), limit);

@@ -2,6 +2,7 @@
 
 use ponos::MetricsOptions;
 use ponos::ring::Ring;
+use ponos_macros::boxed;
 use serde_json::json;
 
 use crate::context::Context;
@@ -20,6 +21,7 @@ pub(crate) struct Metrics {
 }
 
 impl Metrics {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         if context.scope.is_some() || (context.json && self.listen.is_none()) {
             return Err(Failure::usage(

@@ -1,5 +1,6 @@
 //! `ponos pause` and `resume`.
 
+use ponos_macros::boxed;
 use serde_json::json;
 
 use super::subject::Subject;
@@ -16,6 +17,7 @@ pub(crate) struct Pause {
 }
 
 impl Pause {
+    #[boxed]
     pub(super) async fn run(self, context: &Context, paused: bool) -> Outcome {
         let pool = context.pool(&self.pool).await?;
         let whose = self.subject.checked(&pool).await?;

@@ -1,5 +1,6 @@
 //! `ponos ring`. It connects as a client, so no data moves.
 
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use crate::context::Context;
@@ -27,6 +28,7 @@ pub(crate) enum Ring {
 }
 
 impl Ring {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let ring = ponos::ring::Ring::connect(context.url()?).await?;
         let outcome = match self {
@@ -38,6 +40,7 @@ impl Ring {
     }
 }
 
+#[boxed]
 async fn status(context: &Context, ring: &ponos::ring::Ring, whole_layout: bool) -> Outcome {
     let status = ring.status().await?;
     let partitions: Vec<Value> = ring

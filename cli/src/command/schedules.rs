@@ -1,5 +1,6 @@
 //! `ponos schedules` and `trigger`.
 
+use ponos_macros::boxed;
 use serde_json::json;
 
 use crate::context::Context;
@@ -41,6 +42,7 @@ pub(crate) struct Trigger {
 }
 
 impl Schedules {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let pool = context.pool(&self.pool).await?;
         let Some(name) = self.name else {
@@ -63,6 +65,7 @@ impl Schedules {
 }
 
 impl Trigger {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let pool = context.pool(&self.pool).await?;
         let schedule = lookup::schedule(&pool, &self.tenant, &self.name).await?;

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ponos_macros::boxed;
 use serde_json::json;
 use tracing::Level;
 
@@ -29,6 +30,7 @@ pub(crate) struct Serve {
 }
 
 impl Serve {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let url = self.peer.as_deref().or_else(|| context.url().ok()).filter(|url| url.starts_with("ring:"));
         let url = url.ok_or_else(|| {

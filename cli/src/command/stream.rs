@@ -2,6 +2,7 @@
 
 use ponos::stream::{Event, PublishOptions, ReaderOptions, Start, StreamInfo};
 use ponos::{Error, EventId, Item, StreamOptions};
+use ponos_macros::boxed;
 use serde_json::json;
 
 use crate::context::Context;
@@ -100,6 +101,7 @@ fn header(text: &str) -> Result<(String, ponos::Bytes), &'static str> {
 }
 
 impl Name {
+    #[boxed]
     pub(super) async fn open(&self, context: &Context) -> Outcome<ponos::Stream> {
         let name = &self.stream;
         context
@@ -125,6 +127,7 @@ pub(super) async fn info(stream: &ponos::Stream) -> Outcome<StreamInfo> {
 }
 
 impl Stream {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         match self {
             Self::Info(name) => {

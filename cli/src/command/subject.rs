@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ponos::pool::Whose;
 use ponos::{Error, Pool};
+use ponos_macros::boxed;
 
 use crate::failure::{Failure, Outcome};
 use crate::pool::lookup;
@@ -23,6 +24,7 @@ pub(crate) struct Subject {
 }
 
 impl Subject {
+    #[boxed]
     pub(super) async fn checked(self, pool: &Pool) -> Outcome<Whose> {
         match (&self.kind, &self.tenant) {
             (Some(kind), _) if !self.force => refuse_misspelt_kind(pool, kind).await?,
@@ -57,6 +59,7 @@ fn refuse_misspelt(what: &str, name: &str, known: &BTreeSet<String>) -> Outcome 
 }
 
 /// Explains why a filter will find nothing.
+#[boxed]
 pub(super) async fn note_unknown_kind(pool: &Pool, kind: Option<&str>) -> Outcome {
     let Some(kind) = kind else { return Ok(()) };
     let known = lookup::kinds(pool).await?;

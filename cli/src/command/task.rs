@@ -1,5 +1,6 @@
 //! `ponos task`.
 
+use ponos_macros::boxed;
 use serde_json::Value;
 
 use crate::context::Context;
@@ -35,6 +36,7 @@ pub(crate) struct Task {
 }
 
 impl Task {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let pool = context.pool(&self.pool).await?;
         let task = view::task::details(&lookup::task(&pool, &self.id).await?).await?;

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use ponos::pool::{TaskInfo, TaskPage, TaskState};
 use ponos::{ErrorKind, Pool};
+use ponos_macros::boxed;
 
 use super::subject::note_unknown_kind;
 use crate::context::Context;
@@ -37,6 +38,7 @@ pub(crate) struct Tasks {
 }
 
 impl Tasks {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let pool = context.pool(&self.pool).await?;
         note_unknown_kind(&pool, self.filter.kind.as_deref()).await?;
@@ -70,6 +72,7 @@ impl Tasks {
         }
     }
 
+    #[boxed]
     async fn follow(&self, context: &Context, pool: &Pool) -> Outcome {
         use TaskState::{Cancelled, Dead, Done, Parked};
         if !matches!(self.filter.state, None | Some(Done | Dead | Cancelled | Parked)) {

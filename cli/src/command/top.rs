@@ -4,6 +4,7 @@ use std::io::{IsTerminal, stdout};
 use std::time::{Duration, Instant};
 
 use ponos::{ErrorKind, ObjectKind, Pool, PoolOptions, Stream, StreamOptions};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use crate::context::Context;
@@ -60,6 +61,7 @@ struct Reading {
 }
 
 impl Top {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let watched = self.open(context).await?;
         let is_live = !self.once && !context.json && stdout().is_terminal();
@@ -92,6 +94,7 @@ impl Top {
         }
     }
 
+    #[boxed]
     async fn open(&self, context: &Context) -> Outcome<Watched> {
         let (mut objects, mut watched) = (context.objects().await?, Watched::default());
         objects.retain(|object| object.kind != ObjectKind::Map);

@@ -5,6 +5,7 @@ use std::io::{self, IsTerminal, Read, Write};
 use std::path::{Path, PathBuf};
 
 use ponos::{ImportOptions, ObjectInfo, Transfer};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use crate::context::Context;
@@ -35,6 +36,7 @@ pub(crate) struct Import {
 }
 
 impl Export {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let scope = context.client().await?.scope(&self.name);
         let done = if self.file != Path::new("-") {
@@ -65,6 +67,7 @@ impl Export {
 }
 
 impl Import {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let (scope, mut options) = (context.client().await?.scope(&self.name), ImportOptions::default());
         options.force = self.force;

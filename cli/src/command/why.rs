@@ -1,6 +1,7 @@
 //! `ponos why`.
 
 use ponos::{Pool, StreamOptions};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use crate::context::Context;
@@ -34,6 +35,7 @@ pub(crate) struct Why {
 }
 
 impl Why {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let Self { name, id, key, tenant, group } = self;
         let why = if let Some(group) = group {

@@ -1,5 +1,6 @@
 //! `ponos workers`.
 
+use ponos_macros::boxed;
 use serde_json::json;
 
 use crate::context::Context;
@@ -21,6 +22,7 @@ pub(crate) struct Workers {
 }
 
 impl Workers {
+    #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let pool = context.pool(&self.pool).await?;
         if let Some(id) = self.drain {

@@ -3,6 +3,7 @@
 use ponos::pool::TaskOptions;
 use ponos::stream::RedriveOptions;
 use ponos::{Bytes, Error, Pool, Result, Stream};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use super::parameters::Parameters;
@@ -12,6 +13,7 @@ use crate::pool::limit::{self, LimitChange};
 use crate::pool::lookup;
 use crate::{times, view};
 
+#[boxed]
 pub(super) async fn act(source: &Source, name: &str, given: &Parameters) -> Result<Value> {
     match name.split_once('/') {
         Some(("pool", verb)) => pool(&source.pool(given).await?, verb, given).await,
@@ -28,6 +30,7 @@ fn unknown() -> Error {
     Error::not_found("there is no such action")
 }
 
+#[boxed]
 async fn pool(pool: &Pool, verb: &str, given: &Parameters) -> Result<Value> {
     let (action, task) = (|| given.required("action", Action::named), || pool.task(given.text("id")));
     match verb {
@@ -56,6 +59,7 @@ async fn new_payload(pool: &Pool, given: &Parameters) -> Result<Bytes> {
     view::payload::checked(&pool.info().await?.codec, given.text("new_payload").into())
 }
 
+#[boxed]
 async fn enqueue(pool: &Pool, given: &Parameters) -> Result<Value> {
     let delay = given.parsed("delay", times::duration)?.unwrap_or_default();
     let mut options = TaskOptions::default().tenant(given.text("tenant")).delay(delay);
@@ -75,6 +79,7 @@ fn limit_change(given: &Parameters) -> Result<LimitChange> {
     })
 }
 
+#[boxed]
 async fn schedule(pool: &Pool, verb: &str, name: &str) -> Result<Value> {
     match verb {
         "trigger" => return Ok(json!({ "id": pool.trigger(name).await?.id() })),
@@ -85,6 +90,7 @@ async fn schedule(pool: &Pool, verb: &str, name: &str) -> Result<Value> {
     Ok(json!({}))
 }
 
+#[boxed]
 async fn group(stream: &Stream, verb: &str, given: &Parameters) -> Result<Value> {
     let group = given.text("group");
     match verb {

@@ -6,6 +6,7 @@ use ponos::map::ScanOptions;
 use ponos::ring::Ring;
 use ponos::stream::Start;
 use ponos::{Error, ObjectKind, Pool, Result, Scope, Stream};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use super::parameters::Parameters;
@@ -15,6 +16,7 @@ use crate::{times, view};
 /// The most rows of an answer, and the most objects of each type in the overview.
 const PAGE: usize = 50;
 
+#[boxed]
 pub(super) async fn read(source: &Source, name: &str, given: &Parameters) -> Result<Value> {
     match name.split_once('/').unwrap_or((name, "")) {
         ("overview", "") => overview(source, given).await,
@@ -31,6 +33,7 @@ fn unknown() -> Error {
 }
 
 /// The first objects of each type whose names contain `text`, and always the one that the page is about.
+#[boxed]
 async fn overview(source: &Source, given: &Parameters) -> Result<Value> {
     let (listing, text) = (source.objects().await?, given.text("text").to_lowercase());
     let (mut shown, mut omitted) = (Vec::new(), 0);
@@ -50,6 +53,7 @@ async fn overview(source: &Source, given: &Parameters) -> Result<Value> {
     )
 }
 
+#[boxed]
 async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
     Ok(match part {
         "kinds" => view::pool::kinds(pool).await?.into(),
@@ -62,6 +66,7 @@ async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
     })
 }
 
+#[boxed]
 async fn stream(stream: &Stream, part: &str, given: &Parameters) -> Result<Value> {
     let group = given.text("group");
     Ok(match part {
@@ -81,6 +86,7 @@ async fn stream(stream: &Stream, part: &str, given: &Parameters) -> Result<Value
     })
 }
 
+#[boxed]
 async fn entries(scope: &Scope, given: &Parameters) -> Result<Value> {
     let mut options = ScanOptions::default();
     options.filter = given.optional("pattern").map(ponos::Filter::Glob).unwrap_or_default();
@@ -91,6 +97,7 @@ async fn entries(scope: &Scope, given: &Parameters) -> Result<Value> {
     )
 }
 
+#[boxed]
 async fn ring(ring: &Ring) -> Result<Value> {
     // It would wait if there were no event yet.
     let events =

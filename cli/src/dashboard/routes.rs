@@ -7,6 +7,7 @@ use http_body_util::{BodyExt, Limited};
 use hyper::header::{CONTENT_SECURITY_POLICY, HeaderValue, LOCATION, REFERRER_POLICY, WWW_AUTHENTICATE};
 use hyper::{Method, StatusCode};
 use ponos::{Error, ErrorKind, Ponos, Result};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use super::access::{Access, is_same_origin};
@@ -42,6 +43,7 @@ impl Site {
         Ok(Self { root, access, read_only, hide_payloads, source: Source::new(client, ring) })
     }
 
+    #[boxed]
     pub(super) async fn answer(self: Arc<Self>, request: Request) -> Response {
         let mut answer =
             if self.access.admits(request.headers()) { self.route(request).await } else { self.turn_away() };
@@ -61,6 +63,7 @@ impl Site {
         answer
     }
 
+    #[boxed]
     async fn route(&self, request: Request) -> Response {
         let uri = request.uri().clone();
         let Some(path) = uri.path().strip_prefix(&self.root) else {
@@ -83,6 +86,7 @@ impl Site {
         }
     }
 
+    #[boxed]
     async fn call(&self, name: &str, request: Request) -> Result<Value> {
         let is_action = request.method() == Method::POST;
         let parameters = match is_action {
@@ -94,12 +98,12 @@ impl Site {
             return Err(Error::invalid("payloads are hidden in this dashboard, and cannot be searched"));
         }
         let mut view = match name {
-            _ if is_action => Box::pin(actions::act(&self.source, name, &parameters)).await?,
+            _ if is_action => actions::act(&self.source, name, &parameters).await?,
             "settings" => json!({
                 "version": ponos::VERSION, "read_only": self.read_only, "hide_payloads": self.hide_payloads,
                 "engine": self.source.client().is_ok(), "ring": self.source.ring().is_ok(),
             }),
-            _ => Box::pin(reads::read(&self.source, name, &parameters)).await?,
+            _ => reads::read(&self.source, name, &parameters).await?,
         };
         if self.hide_payloads {
             hide_payloads(&mut view);
@@ -123,6 +127,7 @@ fn root(prefix: &str) -> Result<String> {
     Ok(prefix.split('/').filter(|part| !part.is_empty()).fold("/".to_owned(), |root, part| root + part + "/"))
 }
 
+#[boxed]
 async fn body(request: Request) -> Result<ponos::Bytes> {
     match tokio::time::timeout(READ_TIMEOUT, Limited::new(request.into_body(), LARGEST_BODY).collect()).await
     {

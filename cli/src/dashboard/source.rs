@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use ponos::ring::Ring;
 use ponos::{Error, Listing, Ponos, Pool, PoolOptions, Result, Scope, Stream, StreamOptions};
+use ponos_macros::boxed;
 use tokio::sync::Mutex;
 
 use super::parameters::Parameters;
@@ -34,6 +35,7 @@ impl Source {
         self.ring.as_ref().ok_or_else(|| Error::not_found("this dashboard shows no ring"))
     }
 
+    #[boxed]
     pub(super) async fn objects(&self) -> Result<Arc<Listing>> {
         let mut cached = self.objects.lock().await;
         let start = Instant::now();

@@ -2,6 +2,7 @@
 
 use ponos::pool::{BulkResult, Task, TaskFilter, TaskState};
 use ponos::{Error, Pool, Result};
+use ponos_macros::boxed;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Action {
@@ -36,6 +37,7 @@ impl Action {
     }
 
     /// Refuses a task in a state in which this would change nothing.
+    #[boxed]
     pub(crate) async fn check(self, task: &Task) -> Result<()> {
         use TaskState::{Cancelled, Dead, Delayed, Done, Parked, Retrying, Running};
         let state = task.info().await?.state;
@@ -59,6 +61,7 @@ impl Action {
         }
     }
 
+    #[boxed]
     pub(crate) async fn on_task(self, task: &Task) -> Result<()> {
         match self {
             Self::Retry => task.resume(None).await,
@@ -69,6 +72,7 @@ impl Action {
     }
 
     /// One step of a bulk change. It goes on with the cursor of the result.
+    #[boxed]
     pub(crate) async fn on_filter(
         self,
         pool: &Pool,

@@ -2,6 +2,7 @@
 
 use ponos::pool::{Limit, Rate, Whose};
 use ponos::{Error, Pool, Result};
+use ponos_macros::boxed;
 
 use crate::times;
 
@@ -48,6 +49,7 @@ pub(crate) fn rate(text: &str) -> Result<Bound<Rate>, String> {
 }
 
 impl LimitChange {
+    #[boxed]
     pub(crate) async fn apply(&self, pool: &Pool, whose: &Whose) -> Result<()> {
         let stored = pool.limits().await?.into_iter().find(|info| info.whose == *whose);
         let old = stored.map(|info| info.limit).unwrap_or_default();

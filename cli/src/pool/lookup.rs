@@ -4,10 +4,12 @@ use std::collections::BTreeSet;
 
 use ponos::pool::{ScheduleInfo, Task, TaskFilter, Whose};
 use ponos::{Error, ErrorKind, Pool, Result};
+use ponos_macros::boxed;
 
 use crate::spelling;
 
 /// The task with this full id, or the only one that a program has given this id.
+#[boxed]
 pub(crate) async fn task(pool: &Pool, id: &str) -> Result<Task> {
     let mut filter = TaskFilter::default();
     filter.id = Some(id.to_owned());
@@ -30,6 +32,7 @@ pub(crate) async fn task(pool: &Pool, id: &str) -> Result<Task> {
     }
 }
 
+#[boxed]
 pub(crate) async fn schedule(pool: &Pool, tenant: &str, name: &str) -> Result<ScheduleInfo> {
     match pool.for_tenant(tenant).schedule_info(name).await {
         Err(error) if error.kind() == ErrorKind::NotFound => {}
@@ -44,6 +47,7 @@ pub(crate) async fn schedule(pool: &Pool, tenant: &str, name: &str) -> Result<Sc
     })
 }
 
+#[boxed]
 pub(crate) async fn worker(pool: &Pool, id: &str) -> Result<u64> {
     let workers = pool.workers().await?;
     let ids: Vec<String> = workers.iter().map(|worker| format!("{:x}", worker.id)).collect();
@@ -52,6 +56,7 @@ pub(crate) async fn worker(pool: &Pool, id: &str) -> Result<u64> {
 }
 
 /// The kinds that have tasks, workers or limits.
+#[boxed]
 pub(crate) async fn kinds(pool: &Pool) -> Result<BTreeSet<String>> {
     let (info, workers, limits) = tokio::try_join!(pool.info(), pool.workers(), pool.limits())?;
     let limited = limits.into_iter().filter_map(|limit| match limit.whose {
@@ -63,6 +68,7 @@ pub(crate) async fn kinds(pool: &Pool) -> Result<BTreeSet<String>> {
 }
 
 /// The tenants that have open tasks or limits.
+#[boxed]
 pub(crate) async fn tenants(pool: &Pool) -> Result<BTreeSet<String>> {
     let (counts, limits) = tokio::try_join!(pool.counts(), pool.limits())?;
     let all = counts.into_iter().map(|count| count.whose).chain(limits.into_iter().map(|limit| limit.whose));

@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use ponos::Result;
 use ponos::ring::Ring;
+use ponos_macros::boxed;
 use tokio::task::JoinSet;
 
 use self::options::OFF;
@@ -39,6 +40,7 @@ pub(crate) struct Sidecar {
 
 impl Sidecar {
     /// Binds the ports before it joins, so that a wrong address moves no data. Early clients wait in the system's backlog.
+    #[boxed]
     pub(crate) async fn start(url: &str, options: Options) -> Result<Self> {
         let password = options.password.as_ref().map(|text| Password::new(text, "a sidecar")).transpose()?;
         let resp = Port::bind("--resp", &options.resp, password.is_some()).await?;
@@ -84,6 +86,7 @@ impl Sidecar {
     }
 
     /// Leaves the ring after `delay`. The ports serve until the others have this peer's keys.
+    #[boxed]
     pub(crate) async fn leave(self, delay: Duration) -> Result<()> {
         self.probes.leaving();
         tokio::time::sleep(delay).await;

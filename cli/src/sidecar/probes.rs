@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use hyper::StatusCode;
+use ponos_macros::boxed;
 
 use super::meters;
 use super::services::Services;
@@ -38,6 +39,7 @@ impl Probes {
         self.leaving.store(true, Ordering::Relaxed);
     }
 
+    #[boxed]
     pub(super) async fn answer(self: Arc<Self>, request: Request) -> Response {
         let (ok, leaving) = ("ok\n".to_owned(), self.leaving.load(Ordering::Relaxed));
         let outcome = match (request.uri().path(), self.member.get()) {

@@ -2,6 +2,7 @@
 
 use futures_util::future::join_all;
 use ponos::{ErrorKind, ObjectInfo, ObjectKind, Ponos, PoolOptions, Result, StreamOptions};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use super::{map, merged, pool, stream};
@@ -11,6 +12,7 @@ use crate::failure::explain;
 pub(crate) const AT_ONCE: usize = 16;
 
 /// One that cannot be read has an `error`, and does not hide the others. One that was deleted meanwhile is left out.
+#[boxed]
 pub(crate) async fn summaries(client: &Ponos, objects: &[ObjectInfo]) -> Result<Vec<Value>> {
     let mut views = Vec::new();
     for some in objects.chunks(AT_ONCE) {
@@ -31,6 +33,7 @@ pub(crate) async fn summaries(client: &Ponos, objects: &[ObjectInfo]) -> Result<
     Ok(views)
 }
 
+#[boxed]
 async fn summary(client: &Ponos, object: &ObjectInfo) -> Result<Value> {
     let (scope, name) = (client.scope(&object.scope), &object.name);
     match object.kind {

@@ -2,6 +2,7 @@
 
 use ponos::stream::{Event, EventId, GroupDetails, GroupInfo, PendingEvent, StreamInfo};
 use ponos::{Stream, WaitCause};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use super::payload;
@@ -32,6 +33,7 @@ pub(crate) fn group(group: &GroupInfo) -> Value {
 }
 
 /// The groups, the first ones with the cause of their wait and the age of their oldest pending event.
+#[boxed]
 pub(crate) async fn groups(stream: &Stream, info: &StreamInfo) -> Vec<Value> {
     let mut views: Vec<Value> = info.groups.iter().map(group).collect();
     for (view, group) in views.iter_mut().zip(&info.groups).take(EXPLAINED) {

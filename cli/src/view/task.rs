@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use ponos::pool::{Attempt, BulkResult, Task, TaskInfo, TaskPage, TaskState};
 use ponos::{Bytes, ErrorKind, Result};
+use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use super::{merged, payload, why};
@@ -36,6 +37,7 @@ pub(crate) fn bulk(result: &BulkResult) -> Value {
 }
 
 /// All that is known of a task.
+#[boxed]
 pub(crate) async fn details(task: &Task) -> Result<Value> {
     let (info, attempts, why) = tokio::try_join!(task.info(), task.attempts(), task.why())?;
     let (payload, result) = match info.state {

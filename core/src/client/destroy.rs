@@ -1,5 +1,7 @@
 //! Deletion of a map, stream or pool by its name. It reads nothing, so it also works on an object that cannot be opened.
 
+use ponos_macros::boxed;
+
 use super::{Ponos, Scope};
 use crate::engine::MapId;
 use crate::engine::pool::PoolId;
@@ -34,12 +36,14 @@ impl Ponos {
 
 impl Scope {
     /// As [`Ponos::destroy_map`], in this scope.
+    #[boxed]
     pub async fn destroy_map(&self, name: &str) -> Result<bool> {
         let id = MapId { scope: self.name.clone(), name: name.to_owned(), codec: String::new() };
         self.destroy("client.destroy_map", name, map::Shared::destroy(&*self.client.inner.engine, id)).await
     }
 
     /// As [`Ponos::destroy_stream`], in this scope.
+    #[boxed]
     pub async fn destroy_stream(&self, name: &str) -> Result<bool> {
         let id = StreamId { scope: self.name.clone(), name: name.to_owned(), codec: String::new() };
         self.destroy("client.destroy_stream", name, stream::Shared::destroy(&*self.client.inner.engine, id))
@@ -47,6 +51,7 @@ impl Scope {
     }
 
     /// As [`Ponos::destroy_pool`], in this scope.
+    #[boxed]
     pub async fn destroy_pool(&self, name: &str) -> Result<bool> {
         let open = self.client.inner.pools.lock().remove(&(self.name.clone(), name.to_owned()));
         if let Some(pool) = open.as_ref().and_then(|open| open.get()) {

@@ -3,6 +3,7 @@
 use std::io::{Read, Write};
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::{Ponos, Scope};
 use crate::engine::{Finding, ImportOptions, Listing, Transfer};
@@ -25,6 +26,7 @@ impl Ponos {
     /// assert_eq!(client.objects().await?.objects[0].name, "prices");
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn objects(&self) -> Result<Listing> {
         let placed = |error: Error| error.at("client.objects", "");
         let _pass = self.enter().map_err(placed)?;
@@ -37,6 +39,7 @@ impl Ponos {
     /// Checks the version, eviction, memory, persistence and replicas of each primary. The embedded engine has no findings.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip to each primary.
+    #[boxed]
     pub async fn check(&self) -> Result<Vec<Finding>> {
         let placed = |error: Error| error.with_maybe_applied(false).at("client.check", "");
         let _pass = self.enter().map_err(placed)?;
@@ -49,6 +52,7 @@ impl Ponos {
 /// name, key or option; `Closed`, `Timeout`, `Unavailable`.
 impl Scope {
     /// Returns the codec of a map, and how many keys it has. *Cost*: two round trips.
+    #[boxed]
     pub async fn map_info(&self, name: &str) -> Result<MapInfo> {
         self.inspect(name, Inspector::info).await.map_err(|error| error.at("client.map_info", name))
     }
@@ -57,6 +61,7 @@ impl Scope {
     ///
     /// *Consistency*: a key that exists from the first page to the last is on at least one. *Cost*: a few round trips; a page
     /// looks at up to about 10,000 entries.
+    #[boxed]
     pub async fn map_entries(&self, name: &str, options: ScanOptions) -> Result<MapPage> {
         self.inspect(name, |map| map.entries(options))
             .await
@@ -82,6 +87,7 @@ impl Scope {
         self.write("client.map_delete", name, key, Op::Delete { when: Condition::Always }).await
     }
 
+    #[boxed]
     async fn write(&self, operation: &'static str, name: &str, key: &str, op: Op) -> Result<bool> {
         let max_value = self.client.inner.settings.max_value;
         self.inspect(name, |map| map.write(key, op, max_value)).await.map_err(|error| {

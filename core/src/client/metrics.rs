@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 
 use super::{ObjectName, Opening, Ponos};
 use crate::engine::{ClientStatus, Listing, ObjectInfo, ObjectKind};
@@ -50,6 +51,7 @@ impl Ponos {
     /// assert!(client.metrics(Default::default()).await?.contains("ponos_client_up 1"));
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn metrics(&self, options: MetricsOptions) -> Result<String> {
         let (mut out, inner) = (Exposition::default(), &self.inner);
         out.add(&names::CLIENT_UP, &Labels::default(), u8::from(self.status() == ClientStatus::Live));
@@ -89,6 +91,7 @@ impl Ponos {
         Ok(())
     }
 
+    #[boxed]
     async fn expose_object(&self, out: &mut Exposition, object: &ObjectInfo, tenants: bool) -> Result<()> {
         let (scope, name) = (self.scope(&object.scope), &object.name);
         let labels = &Labels::of(&object.scope, object.kind.as_str(), name);

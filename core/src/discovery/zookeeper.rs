@@ -6,6 +6,7 @@ use std::io;
 use std::time::Duration;
 
 use bytes::{Buf, BufMut, Bytes};
+use ponos_macros::boxed;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::Mutex;
 
@@ -133,6 +134,7 @@ impl ZooKeeper {
     }
 
     /// Returns the answer to a request; none if its node is missing, or is there already.
+    #[boxed]
     async fn call(&self, request: Request) -> Result<Option<Bytes>> {
         let mut session = self.session.lock().await;
         let call = async {

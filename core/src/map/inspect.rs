@@ -3,6 +3,7 @@
 use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::local::LocalMap;
 use super::shared::{refused, unknown};
@@ -99,6 +100,7 @@ pub(crate) struct Inspector {
 }
 
 impl Inspector {
+    #[boxed]
     pub(crate) async fn open(engine: Arc<dyn Engine>, scope: &str, name: &str) -> Result<Self> {
         let id = MapId { scope: scope.to_owned(), name: name.to_owned(), codec: String::new() };
         let link = engine.inspect_map(id.clone(), Weak::<LocalMap>::new()).await?;
@@ -148,6 +150,7 @@ impl Inspector {
     }
 
     /// Applies an operation; returns whether it changed the map.
+    #[boxed]
     pub(crate) async fn write(self, key: &str, op: Op, max_value: usize) -> Result<bool> {
         check_op(limits::check_key(key)?, &op, max_value)?;
         // Not the link that has read: this one has the codec, and checks the rights to write.

@@ -4,6 +4,7 @@ use std::ops::RangeBounds;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::Map;
 use super::channel::{Channel, present};
@@ -181,6 +182,7 @@ impl Map {
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: later reads show every write that had
     /// returned in any process before the call. *Cost*: one round trip, more if changes were missed.
+    #[boxed]
     pub async fn sync(&self) -> Result<u64> {
         let (local, until) = (&self.shared.local, self.shared.deadline());
         let before = local.position();
@@ -203,6 +205,7 @@ impl Map {
     /// revision of the copy. Use it when another process has told you the revision of its write.
     ///
     /// *Errors*: `Closed`, `Timeout`. *Cost*: none if the copy is there already.
+    #[boxed]
     pub async fn wait_for(&self, revision: u64) -> Result<u64> {
         let until = self.shared.deadline();
         if self.position().generation == 0 && revision > 0 {

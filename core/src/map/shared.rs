@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use ponos_macros::boxed;
 use tracing::Instrument;
 
 use super::local::{Captured, LocalMap, Status};
@@ -39,6 +40,7 @@ pub(crate) struct Shared {
 
 impl Shared {
     /// Subscribes, loads the map and starts its task.
+    #[boxed]
     pub(crate) async fn open(
         engine: Arc<dyn Engine>,
         id: MapId,
@@ -79,6 +81,7 @@ impl Shared {
     }
 
     /// Destroys a map without loading it; returns whether it existed.
+    #[boxed]
     pub(crate) async fn destroy(engine: &dyn Engine, id: MapId) -> Result<bool> {
         let link = engine.map(id, Weak::<LocalMap>::new()).await?;
         let existed = match link.tip().await {
@@ -100,6 +103,7 @@ impl Shared {
     }
 
     /// Refuses new writes, waits for those in flight, and ends the task and the watchers.
+    #[boxed]
     pub(crate) async fn close(&self) {
         self.gate.close();
         let deadline = time::now() + self.timeout;

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ponos_macros::boxed;
+
 use super::local::{Cause, LocalMap, Need, Status};
 use crate::engine::{Engine, Log, MapEngine, MapId, Page, Request, Scanned, Sink, Source, Tip};
 use crate::error::{Error, Result};
@@ -106,6 +108,7 @@ impl Task {
     }
 
     /// Reads what is missing from the log; loads the map if the log cannot help.
+    #[boxed]
     async fn repair(&self) -> Result<()> {
         self.local.begin();
         let from = self.local.position();
@@ -283,6 +286,7 @@ impl Task {
 
 /// Reads the whole map. Its log alone is enough if it reaches back to the first change and does not have many
 /// more effects than there are keys: the server reads it in a tenth of the time that a scan takes.
+#[boxed]
 pub(super) async fn load(link: &dyn MapEngine, id: &MapId) -> Result<Snapshot> {
     for attempt in 0..LOADS {
         let (tip, replayable) = tokio::join!(checked_tip(link, id), link.replayable());
@@ -343,6 +347,7 @@ async fn take_page(join: &mut Join, mut entries: Scanned) -> Result<()> {
 }
 
 /// Reads the changes that `join` lacks; `None` if the log does not reach back to them, or has more than so many effects.
+#[boxed]
 async fn catch_up(link: &dyn MapEngine, mut join: Join, mut most: u64) -> Result<Option<Snapshot>> {
     let from = join.position();
     let mut page = link.replay(from).await?;

@@ -1,5 +1,7 @@
 //! The attempts of a task, as users see them.
 
+use ponos_macros::boxed;
+
 use super::info::started;
 use super::task::Task;
 use crate::error::Result;
@@ -58,6 +60,7 @@ impl Task {
     /// postponed, or handed back by a worker that closed, is not listed.
     ///
     /// *Errors*: as [`Task::info`]. *Cost*: two round trips.
+    #[boxed]
     pub async fn attempts(&self) -> Result<Vec<Attempt>> {
         let attempts = async {
             let _pass = self.shared.enter()?;

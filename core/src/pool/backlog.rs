@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ponos_macros::boxed;
+
 use super::Pool;
 use crate::error::Result;
 use crate::model::pool::records::State;
@@ -39,6 +41,7 @@ impl Pool {
     /// assert_eq!((backlog[0].kind.as_str(), backlog[0].tasks), ("welcome", 1));
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn backlog(&self) -> Result<Vec<Backlog>> {
         let (now, mut classes) = (self.shared.engine.now(), BTreeMap::new());
         let read = async {

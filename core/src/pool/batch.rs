@@ -1,6 +1,7 @@
 //! Many tasks that are added together, and a task that starts when all of them have ended.
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::enqueue::NewTasks;
 use super::options::TaskOptions;
@@ -117,6 +118,7 @@ impl Pool {
         added.await.map_err(|error| error.at("pool.enqueue_many", self.name()))
     }
 
+    #[boxed]
     async fn add_batch(&self, new: &NewTasks, then: Option<(String, Bytes)>) -> Result<Batch> {
         let name = new.options.id.as_deref().map_or_else(|| self.shared.new_name(), Into::into);
         let id = |suffix: &dyn std::fmt::Display| task::id(&new.options.tenant, &format!("{name}-{suffix}"));

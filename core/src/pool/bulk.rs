@@ -1,6 +1,7 @@
 //! Retrying, cancelling and deleting all tasks that match a filter.
 
 use futures_util::future::join_all;
+use ponos_macros::boxed;
 
 use super::Pool;
 use super::filter::TaskFilter;
@@ -95,6 +96,7 @@ impl Pool {
             .map_err(|error| error.at("pool.delete_where", self.name()))
     }
 
+    #[boxed]
     async fn change_all(&self, action: Action, filter: &TaskFilter, dry_run: bool) -> Result<BulkResult> {
         drop(self.shared.enter()?);
         let states = action.states(filter)?;

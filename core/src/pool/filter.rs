@@ -1,5 +1,7 @@
 //! Which tasks a search or a bulk change is about.
 
+use ponos_macros::boxed;
+
 use super::info::{TaskState, reason};
 use super::shared::Shared;
 use crate::error::Result;
@@ -102,6 +104,7 @@ impl TaskFilter {
 
 impl Shared {
     /// Those of these tasks that match. Errors and payloads are read only if all else matches.
+    #[boxed]
     pub(super) async fn matching(&self, filter: &TaskFilter, mut tasks: Vec<Task>) -> Result<Vec<Task>> {
         tasks.retain(|task| filter.matches_head(task));
         if let Some(wanted) = filter.error.as_deref().map(str::to_lowercase) {

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use ponos_macros::boxed;
+
 use super::Pool;
 use super::filter::TaskFilter;
 use super::info::TaskInfo;
@@ -49,6 +51,7 @@ impl Pool {
     /// assert_eq!((page.tasks.len(), page.cursor), (1, None));
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn find(&self, filter: &TaskFilter, most: usize) -> Result<TaskPage> {
         let found = async {
             drop(self.shared.enter()?);
@@ -70,6 +73,7 @@ impl Pool {
     /// *Errors*: as [`Pool::find`]. Cancel safe. *Consistency*: a cursor stays valid across restarts. A task is left out if it was
     /// resumed or is no longer [kept](super::WorkOptions::keep_done). *Cost*: seven round trips for up to 250 tasks; while it waits,
     /// it polls up to four times a second.
+    #[boxed]
     pub async fn events(&self, cursor: Option<&str>, wait: Duration) -> Result<TaskPage> {
         let found = async {
             drop(self.shared.enter()?);
@@ -91,6 +95,7 @@ impl Pool {
     }
 
     /// Reads the next ends, and moves `stamp` behind them.
+    #[boxed]
     async fn ended_after(&self, stamp: &mut u64) -> Result<Vec<records::Task>> {
         // The states are read one after the other, so only what was there before the first read is complete.
         let (complete, mut ends) = (self.shared.header().await?.stamp, Vec::new());

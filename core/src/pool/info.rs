@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::Pool;
 use super::shared::{Shared, after};
@@ -172,6 +173,7 @@ impl Shared {
     }
 
     /// Names a predecessor that was given up, direct or not, which keeps a task waiting.
+    #[boxed]
     async fn dead_predecessor(&self, task: &records::Task) -> Result<Option<String>> {
         let (mut blocked, mut seen) = (vec![task.id.clone()], BTreeSet::new());
         while let Some(id) = blocked.pop().filter(|_| seen.len() < SEARCHED) {
@@ -194,6 +196,7 @@ impl Shared {
         Ok(None)
     }
 
+    #[boxed]
     pub(super) async fn infos(&self, tasks: &[records::Task]) -> Result<Vec<TaskInfo>> {
         let keys =
             |task: &records::Task| [part::ERROR, part::PROGRESS].map(|name| keys::parts(task).then(name));
@@ -255,6 +258,7 @@ impl Task {
     ///
     /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip;
     /// up to four if it waits, has failed or has reported progress.
+    #[boxed]
     pub async fn info(&self) -> Result<TaskInfo> {
         let info = async {
             let _pass = self.shared.enter()?;
@@ -276,6 +280,7 @@ impl Pool {
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each as it was at some moment of the
     /// search. *Cost*: a few round trips for some hundreds, however many other tasks there are.
+    #[boxed]
     pub async fn tasks(&self, state: TaskState, most: usize) -> Result<Vec<(Task, TaskInfo)>> {
         let found = async {
             let _pass = self.shared.enter()?;
@@ -289,6 +294,7 @@ impl Pool {
     /// *Errors*: `Invalid` for another state; `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic; a task
     /// is skipped if it has changed meanwhile, or if its unique name is taken. *Cost*: that of [`Pool::tasks`], and one
     /// round trip for each.
+    #[boxed]
     pub async fn resume_all(&self, state: TaskState, most: usize) -> Result<usize> {
         let resumed = async {
             if !matches!(state, TaskState::Dead | TaskState::Parked | TaskState::Retrying) {

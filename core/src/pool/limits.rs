@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::Pool;
 use super::options::{check_group, check_name};
@@ -46,6 +47,7 @@ pub struct LimitInfo {
 }
 
 impl Shared {
+    #[boxed]
     pub(super) async fn limit_facts(&self, names: Vec<Key>) -> Result<Vec<LimitFacts>> {
         let rows: Vec<Key> = names.iter().flat_map(|name| [name.clone(), keys::pause(name)]).collect();
         let (rows, accounts) =
@@ -90,6 +92,7 @@ impl Pool {
     /// client.close().await;
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn limit(&self, whose: &Whose, limit: Limit) -> Result<()> {
         let set = async {
             let _pass = self.shared.enter()?;
@@ -104,6 +107,7 @@ impl Pool {
     /// Returns all limits and pauses that are set, sorted.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips for some hundreds.
+    #[boxed]
     pub async fn limits(&self) -> Result<Vec<LimitInfo>> {
         let limits = async {
             let (_pass, pause) = (self.shared.enter()?, keys::pause(""));
@@ -132,6 +136,7 @@ impl Pool {
     ///
     /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Consistency*: when this returns, no
     /// program adds a task of the tenant to another group. *Cost*: one round trip.
+    #[boxed]
     pub async fn assign_tenant(&self, tenant: &str, group: &str) -> Result<()> {
         let assigned = async {
             let _pass = self.shared.enter()?;
@@ -145,6 +150,7 @@ impl Pool {
     /// How many tasks each tenant and each kind has that has any.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    #[boxed]
     pub async fn counts(&self) -> Result<Vec<Count>> {
         let counts = async {
             let _pass = self.shared.enter()?;

@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use ponos_macros::boxed;
+
 use super::Pool;
 use super::overview::KindInfo;
 use super::whose::Whose;
@@ -13,6 +15,7 @@ use crate::model::pool::task::DEFAULT_GROUP;
 use crate::model::why::WaitCause;
 
 impl Pool {
+    #[boxed]
     pub(crate) async fn expose_stored(
         &self,
         out: &mut Exposition,
@@ -44,6 +47,7 @@ impl Pool {
         self.expose_schedules(out, labels).await
     }
 
+    #[boxed]
     async fn expose_kind(&self, out: &mut Exposition, labels: &Labels, kind: &KindInfo) -> Result<()> {
         let KindInfo { queued, delayed, running, retrying, parked, done, dead, cancelled, .. } = *kind;
         let states = ["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"];
@@ -87,6 +91,7 @@ impl Pool {
     }
 
     /// By group and not by worker, whose id changes with each deploy.
+    #[boxed]
     async fn expose_workers(&self, out: &mut Exposition, labels: &Labels) -> Result<()> {
         let mut groups = BTreeMap::from([(DEFAULT_GROUP.to_owned(), (0, 0, 0))]);
         for worker in self.workers().await? {
@@ -105,6 +110,7 @@ impl Pool {
         Ok(())
     }
 
+    #[boxed]
     async fn expose_schedules(&self, out: &mut Exposition, labels: &Labels) -> Result<()> {
         let schedules = out.bounded(self.schedules().await?);
         let ids: Vec<_> =

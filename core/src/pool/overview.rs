@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ponos_macros::boxed;
 use smol_str::SmolStr;
 
 use super::Pool;
@@ -105,6 +106,7 @@ impl KindInfo {
 
 impl Shared {
     /// The first tasks of the queues or lines in a state. Each probe skips the rest of the queue in which it has ended.
+    #[boxed]
     async fn fronts(&self, state: State) -> Result<Vec<TaskId>> {
         let (prefix, mut from, mut ids, mut probed) = ([state as u8], Key::new(), Vec::new(), Vec::new());
         for _ in 0..if state == State::Ready { PROBES.1 } else { PROBES.0 } {
@@ -130,6 +132,7 @@ impl Shared {
     }
 
     /// By kind: the longest wait that was found, and its task.
+    #[boxed]
     async fn oldest(&self) -> Result<BTreeMap<SmolStr, (u64, TaskId)>> {
         let (mut ids, mut oldest) = (Vec::new(), BTreeMap::<_, (u64, _)>::new());
         for state in
@@ -167,6 +170,7 @@ impl Pool {
     /// Returns the settings of the pool, and the numbers of each kind.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: twelve round trips and one for each long queue, however many tasks there are.
+    #[boxed]
     pub async fn info(&self) -> Result<PoolInfo> {
         let info = async {
             let (_pass, shared) = (self.shared.enter()?, &self.shared);

@@ -1,5 +1,7 @@
 //! An operator's pauses. They are stored apart from limits and schedules, because programs set those again at each deploy.
 
+use ponos_macros::boxed;
+
 use super::Pool;
 use super::whose::Whose;
 use crate::error::{Error, Result};
@@ -12,6 +14,7 @@ impl Pool {
     ///
     /// *Errors*: `Invalid` for a key; `Closed`, `Timeout`, `Unavailable`. *Consistency*: when this returns, no worker claims such a
     /// task; running tasks continue. Idempotent. *Cost*: one round trip.
+    #[boxed]
     pub async fn pause(&self, whose: &Whose) -> Result<()> {
         let paused = async {
             let _pass = self.shared.enter()?;
@@ -28,6 +31,7 @@ impl Pool {
     /// Ends a pause, also one that was set with [`Limit::paused`]. The other limits stay, and so do pauses of other kinds and tenants.
     ///
     /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Consistency*: idempotent. *Cost*: three round trips.
+    #[boxed]
     pub async fn resume(&self, whose: &Whose) -> Result<()> {
         let resumed = async {
             let (_pass, name) = (self.shared.enter()?, whose.checked_key()?);
@@ -44,6 +48,7 @@ impl Pool {
     /// Pauses a schedule until [`Pool::resume_schedule`], also if a program declares it again. Runs in between are not made up for.
     ///
     /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    #[boxed]
     pub async fn pause_schedule(&self, name: &str) -> Result<()> {
         self.set_schedule_paused(name, true)
             .await
@@ -53,6 +58,7 @@ impl Pool {
     /// Ends the pause of a schedule, also one that it was declared with.
     ///
     /// *Errors*: as [`Pool::pause_schedule`]. *Cost*: up to three round trips.
+    #[boxed]
     pub async fn resume_schedule(&self, name: &str) -> Result<()> {
         self.set_schedule_paused(name, false)
             .await

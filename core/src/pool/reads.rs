@@ -1,6 +1,7 @@
 //! Reads of a pool's store. They are plain commands, a page at a time, so none keeps the server busy.
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::Pool;
 use super::shared::Shared;
@@ -42,6 +43,7 @@ impl Shared {
     }
 
     /// Reads records. The header is read with them, so that those of a later format are not misread.
+    #[boxed]
     pub(super) async fn get(&self, keys: &[Key]) -> Result<Vec<Option<Bytes>>> {
         let mut values = Vec::with_capacity(keys.len() + 1);
         for keys in keys.chunks(PAGE) {
@@ -59,6 +61,7 @@ impl Shared {
         self.read(|| self.link.table(table)).await
     }
 
+    #[boxed]
     pub(super) async fn rows(&self, table: Table, keys: &[Key]) -> Result<Vec<Option<Bytes>>> {
         let mut values = Vec::with_capacity(keys.len());
         for keys in keys.chunks(PAGE) {
@@ -78,16 +81,19 @@ impl Shared {
     }
 
     /// How many entries there are from `from` to before `end`.
+    #[boxed]
     pub(super) async fn count(&self, from: &[u8], end: &[u8]) -> Result<usize> {
         self.read(|| self.link.count(from, end)).await
     }
 
     /// A page of the entries with a prefix, beginning at `from`.
+    #[boxed]
     pub(super) async fn range(&self, prefix: &[u8], from: &[u8], limit: usize) -> Result<Vec<Key>> {
         self.read(|| self.link.range(prefix, from, limit)).await
     }
 
     /// All entries with a prefix.
+    #[boxed]
     pub(super) async fn entries(&self, prefix: &[u8]) -> Result<Vec<Key>> {
         let mut entries: Vec<Key> = Vec::new();
         loop {
@@ -182,6 +188,7 @@ impl Pool {
     }
 
     /// The key and the record of this tenant's resident or schedule.
+    #[boxed]
     pub(super) async fn find_record(&self, prefix: &[u8], name: &str) -> Result<(Key, Bytes)> {
         let read = |key: Key| async move {
             let record = self.shared.get(std::slice::from_ref(&key)).await?.pop().flatten();

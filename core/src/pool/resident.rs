@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 use tokio::sync::oneshot;
 
 use super::Pool;
@@ -107,6 +108,7 @@ impl Pool {
     /// Returns the resident of a key, whether it runs or waits for a worker.
     ///
     /// *Errors*: `NotFound` if there is none; `Invalid`, `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    #[boxed]
     pub async fn resident(&self, key: &str) -> Result<Task> {
         let found = async {
             let _pass = self.shared.enter()?;
@@ -165,6 +167,7 @@ impl Pool {
     }
 
     /// Waits until a resident has ended, and for the answers that it may have sent just before.
+    #[boxed]
     async fn wait_for_end(&self, id: &TaskId) {
         let mut has_ended = false;
         loop {
@@ -191,6 +194,7 @@ impl Pool {
     }
 
     /// Sends a message to a resident, or the request to stop. Returns the resident's id.
+    #[boxed]
     async fn post(&self, key: &str, message: Option<Message>) -> Result<TaskId> {
         let _pass = self.shared.enter()?;
         check_name("key", key)?;

@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::Pool;
 use super::filter::TaskFilter;
@@ -114,6 +115,7 @@ impl<'a> Scan<'a> {
     }
 
     /// The matches of the next page, at most `most`; nothing when this call has to return.
+    #[boxed]
     pub(super) async fn next(&mut self, most: usize) -> Result<Option<Vec<Task>>> {
         let Some(&state) = self.states.first().filter(|_| most > 0 && self.scanned < self.budget) else {
             return Ok(None);

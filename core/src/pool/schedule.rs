@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::Pool;
 use super::options::{TaskOptions, check_name};
@@ -242,6 +243,7 @@ impl Pool {
     /// Removes a schedule, and its task if that has not started.
     ///
     /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    #[boxed]
     pub async fn unschedule(&self, name: &str) -> Result<()> {
         let removed = async {
             let _pass = self.shared.enter()?;
@@ -255,6 +257,7 @@ impl Pool {
     /// Returns information about a schedule.
     ///
     /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    #[boxed]
     pub async fn schedule_info(&self, name: &str) -> Result<ScheduleInfo> {
         let info = async {
             let _pass = self.shared.enter()?;
@@ -267,6 +270,7 @@ impl Pool {
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each as it was at some moment of the search.
     /// *Cost*: two round trips for some hundreds.
+    #[boxed]
     pub async fn schedules(&self) -> Result<Vec<ScheduleInfo>> {
         let all = async {
             let (_pass, mut all) = (self.shared.enter()?, Vec::new());
@@ -294,6 +298,7 @@ impl Pool {
     /// *Errors*: `NotFound` if there is none; `Invalid` for more than 1,000 times; those of [`Pool::enqueue`].
     /// *Consistency*: not atomic; a time whose task is still kept gets no second one; see [`keep_done`](super::WorkOptions::keep_done).
     /// *Cost*: one round trip, and one for each task.
+    #[boxed]
     pub async fn backfill(&self, name: &str, start: u64, end: u64) -> Result<Vec<Task>> {
         let added = async {
             let _pass = self.shared.enter()?;
@@ -321,6 +326,7 @@ impl Pool {
     /// run beside a regular one, unless the schedule [queues](Overlap::Queue) its runs.
     ///
     /// *Errors*: `NotFound` if there is none; those of [`Pool::enqueue`]. *Cost*: two round trips.
+    #[boxed]
     pub async fn trigger(&self, name: &str) -> Result<Task> {
         let added = async {
             let _pass = self.shared.enter()?;
@@ -332,6 +338,7 @@ impl Pool {
     /// Returns the payload of a schedule's tasks.
     ///
     /// *Errors*, *cost*: as [`Pool::schedule_info`].
+    #[boxed]
     pub async fn schedule_payload(&self, name: &str) -> Result<Bytes> {
         let payload = async {
             let _pass = self.shared.enter()?;
@@ -341,6 +348,7 @@ impl Pool {
     }
 
     /// Adds a run that was asked for. A unique name does not refuse it.
+    #[boxed]
     async fn add_run(&self, mut schedule: Schedule, tick: u64) -> Result<Task> {
         let template = &mut schedule.template;
         (template.spec.hold, template.on_taken, template.debounce) = (Hold::None, OnTaken::Refuse, 0);
@@ -350,6 +358,7 @@ impl Pool {
         Ok(self.handle(if let Reply::Existing(old) = reply { old } else { id }))
     }
 
+    #[boxed]
     pub(super) async fn read_schedule(&self, name: &str) -> Result<(records::Schedule, Schedule)> {
         check_name("name", name)?;
         let (key, stored) = self.find_record(keys::SCHEDULES, name).await.map_err(missing)?;

@@ -4,6 +4,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 use smol_str::SmolStr;
 use tokio::sync::watch;
 
@@ -55,6 +56,7 @@ impl Shared {
         Home { engine: self.engine.clone(), scope: self.id.scope.clone(), timeout: self.timeout }
     }
 
+    #[boxed]
     pub(crate) async fn open(
         engine: Arc<dyn Engine>,
         id: PoolId,
@@ -103,6 +105,7 @@ impl Shared {
     }
 
     /// Creates or migrates the pool if that is needed, and checks its settings.
+    #[boxed]
     async fn create(&self) -> Result<()> {
         let stored = self.link.open(self.options.settings(), self.timeout).await?;
         if stored == self.options.settings() {
@@ -147,6 +150,7 @@ impl Shared {
     }
 
     /// Has all workers hand over what they have, and waits for that and for calls in flight.
+    #[boxed]
     pub(crate) async fn close(&self) {
         if !self.gate.close() {
             return;
@@ -163,7 +167,7 @@ impl Shared {
             match attempts.make("the answer", self.link.apply(command.clone())).await? {
                 Some(Reply::Closed(())) if self.options.inspect => return Err(absent()),
                 // The server has lost the pool, or has its data of format 2 again.
-                Some(Reply::Closed(())) => drop(attempts.make("opening", Box::pin(self.create())).await?),
+                Some(Reply::Closed(())) => drop(attempts.make("opening", self.create()).await?),
                 Some(reply) => {
                     return accepted(reply).map_err(|error| error.with_maybe_applied(attempts.repeats));
                 }

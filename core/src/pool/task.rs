@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::Pool;
 use super::options::TaskOptions;
@@ -62,6 +63,7 @@ impl Pool {
     ///
     /// *Errors*: `Conflict` if the task does not wait for this (any more); `Invalid` for a bad token;
     /// `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    #[boxed]
     pub async fn complete(&self, token: &str, end: Result<Bytes, String>) -> Result<()> {
         let completed = async {
             let _pass = self.shared.enter()?;
@@ -107,6 +109,7 @@ impl Task {
     /// assert_eq!(seen, "100 %");
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn next_progress(&self, seen: &[u8]) -> Result<Option<Bytes>> {
         let next = || async {
             let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
@@ -140,6 +143,7 @@ impl Task {
     }
 
     /// Its options and its payload.
+    #[boxed]
     async fn body(&self) -> Result<(Options, Bytes)> {
         let (task, body) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
         if task.head.state == State::Done {
@@ -149,6 +153,7 @@ impl Task {
     }
 
     /// Ends the run that was left open at this start.
+    #[boxed]
     async fn complete(&self, start: u32, outcome: Outcome) -> Result<()> {
         let deadline = time::now() + self.shared.timeout;
         loop {
@@ -167,6 +172,7 @@ impl Task {
     ///
     /// *Errors*: `Timeout` if it still waits, and it may start later; `Conflict` if it has ended without a start; those
     /// of [`Task::info`]. *Cost*: it polls, at first after 2 ms and at last four times a second.
+    #[boxed]
     pub async fn started(&self, within: Duration) -> Result<()> {
         let started = async {
             let mut patience = Patience::new(within);
@@ -193,6 +199,7 @@ impl Task {
     /// *Errors*: `Conflict` if it was given up or cancelled, with the reason; `NotFound` if it ended long
     /// ago; `Closed`, `Timeout`, `Unavailable`. Cancel safe: you can call it again. *Cost*: a round trip, another
     /// when it has ended, and some while it runs, in case a message was lost: about 60 in the first hour.
+    #[boxed]
     pub async fn result(&self) -> Result<Bytes> {
         let end = || async {
             let (task, result) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
@@ -208,6 +215,7 @@ impl Task {
     /// As [`Task::result`], but waits at most for this time.
     ///
     /// *Errors*: `Timeout` if it has not ended by then: it goes on; those of [`Task::result`].
+    #[boxed]
     pub async fn result_within(&self, timeout: Duration) -> Result<Bytes> {
         tokio::select! {
             biased;
@@ -224,6 +232,7 @@ impl Task {
     ///
     /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Consistency*:
     /// idempotent. *Cost*: one round trip.
+    #[boxed]
     pub async fn cancel(&self) -> Result<()> {
         let cancelled = async {
             let _pass = self.shared.enter()?;
@@ -237,6 +246,7 @@ impl Task {
     ///
     /// *Errors*: `Conflict` if it was not given up; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*:
     /// one round trip; two with a payload.
+    #[boxed]
     pub async fn resume(&self, payload: Option<Bytes>) -> Result<()> {
         let resumed = async {
             let _pass = self.shared.enter()?;
@@ -256,6 +266,7 @@ impl Task {
     /// Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.
     ///
     /// *Errors*: `Conflict` if it is neither delayed nor retrying; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    #[boxed]
     pub async fn run_now(&self) -> Result<()> {
         let promoted = async {
             let _pass = self.shared.enter()?;
@@ -269,6 +280,7 @@ impl Task {
     /// Its id is free again.
     ///
     /// *Errors*: `Conflict` if it runs; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    #[boxed]
     pub async fn delete(&self) -> Result<()> {
         let deleted = async {
             let _pass = self.shared.enter()?;
@@ -278,6 +290,7 @@ impl Task {
     }
 
     /// Deletes it unless it has left this state: a dead letter that was resumed meanwhile is wanted again.
+    #[boxed]
     pub(super) async fn delete_in(&self, mut state: State) -> Result<()> {
         let _pass = self.shared.enter()?;
         loop {
@@ -351,6 +364,7 @@ impl Shared {
     }
 
     /// Ends a task that is open.
+    #[boxed]
     pub(super) async fn complete(&self, task: &records::Task, body: &Bytes, outcome: Outcome) -> Result<()> {
         let options = Options::of_body(body).unwrap_or_default().0;
         let end = task.end(&options, outcome, self.engine.now(), time::random_u64());

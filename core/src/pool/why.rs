@@ -1,5 +1,7 @@
 //! Reads the facts from which `model/pool/why.rs` says why a task waits.
 
+use ponos_macros::boxed;
+
 use super::Pool;
 use super::filter::TaskFilter;
 use super::find::SEARCHED;
@@ -31,6 +33,7 @@ impl Shared {
     }
 
     /// All facts but the blocker.
+    #[boxed]
     async fn facts(&self, task: &records::Task) -> Result<Facts> {
         let (records::Task { head, spec, .. }, entry) = (task, keys::entry(task));
         let mut names =
@@ -114,6 +117,7 @@ impl Task {
     /// assert_eq!((why.cause, &*why.reason), (ponos::WaitCause::NoWorker, "the pool has no worker"));
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
+    #[boxed]
     pub async fn why(&self) -> Result<Why> {
         let why = async {
             let _pass = self.shared.enter()?;
@@ -128,6 +132,7 @@ impl Pool {
     ///
     /// *Errors*: `Invalid` for a bad key; `Closed`, `Timeout`, `Unavailable`. *Consistency*, *cost*: as [`Task::why`]; if no task of this
     /// tenant holds the key, a scan of the tasks that have not ended.
+    #[boxed]
     pub async fn why_key(&self, key: &str) -> Result<Why> {
         let why = async {
             let _pass = self.shared.enter()?;

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use ponos_macros::boxed;
+
 use super::Pool;
 use super::shared::Shared;
 use crate::error::{Error, ErrorKind, Result};
@@ -27,6 +29,7 @@ pub(super) fn this_process(concurrency: usize, started: u64) -> Process {
 
 impl Shared {
     /// All workers that have not left and were not evicted, by id.
+    #[boxed]
     pub(super) async fn members(&self) -> Result<Vec<WorkerFacts>> {
         let mut beats = self.read(|| self.link.heartbeats()).await?;
         beats.sort_unstable();
@@ -93,6 +96,7 @@ impl Pool {
     /// of them has a handler for its kind.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips, and one for each worker.
+    #[boxed]
     pub async fn workers(&self) -> Result<Vec<WorkerInfo>> {
         let workers = async {
             let _pass = self.shared.enter()?;
@@ -132,6 +136,7 @@ impl Pool {
     ///
     /// *Errors*: `NotFound` if there is no such worker; `Closed`, `Timeout`, `Unavailable`. *Consistency*: when this returns, the
     /// worker claims nothing new. *Cost*: two round trips.
+    #[boxed]
     pub async fn drain(&self, worker: u64) -> Result<()> {
         let drained = async {
             let _pass = self.shared.enter()?;
@@ -150,6 +155,7 @@ impl Pool {
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. If you cancel this call, the workers still close.
     /// *Cost*: one round trip for each worker; then it polls.
+    #[boxed]
     pub async fn shutdown(&self) -> Result<()> {
         let ended = async {
             let _pass = self.shared.enter()?;

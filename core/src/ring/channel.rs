@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 use tokio::sync::Notify;
 
 use super::Ring;
@@ -216,6 +217,7 @@ impl Channel {
     /// Waits until every peer that is not down knows the announcements that this peer has made so far.
     ///
     /// *Errors*: `Timeout`; `Closed`.
+    #[boxed]
     pub async fn announced(&self) -> Result<()> {
         let mut version = u64::MAX;
         let is_known = |process: &mut Process| {
@@ -230,6 +232,7 @@ impl Channel {
     ///
     /// *Errors*: `Timeout`; `Closed`. *Consistency*: it has all that had returned on members that are not down. *Cost*: none, except that it
     /// waits for the announcements of a member that is new to this peer.
+    #[boxed]
     pub async fn announcements(&self) -> Result<Vec<Announcement>> {
         const NAME: &str = "channel.announcements";
         self.until(NAME, |process| Ok(process.model().is_informed())).await?;

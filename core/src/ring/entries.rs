@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::store::{Found, Store};
 use crate::error::Result;
@@ -73,6 +74,7 @@ impl Store {
     }
 
     /// Fetches the next page that has something, and notes where the one behind it begins.
+    #[boxed]
     pub(super) async fn next_page(
         &self,
         next: &mut Option<Place>,

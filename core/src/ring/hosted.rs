@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 use tokio::sync::{Semaphore, watch};
 
 use super::Store;
@@ -33,6 +34,7 @@ impl Store {
     /// # Errors
     /// `Invalid` also without a name, or for a concurrency out of its limits.
     #[doc(hidden)]
+    #[boxed]
     pub async fn register_hosted(&self, names: Vec<String>, most: Option<usize>) -> Result<HostedWorker> {
         let add = |name: &str, calls: Arc<Calls>, places| {
             let call = move |Command { name, key, payload }| {
@@ -51,6 +53,7 @@ impl Store {
     /// # Errors
     /// As [`Store::register_hosted`].
     #[doc(hidden)]
+    #[boxed]
     pub async fn define_hosted(
         &self,
         names: Vec<String>,

@@ -1,5 +1,7 @@
 //! The metrics of a ring. They have no label for a member, whose address changes with each deploy.
 
+use ponos_macros::boxed;
+
 use super::{MemberInfo, Ring};
 use crate::error::Result;
 use crate::metrics::{Exposition, Labels, names};
@@ -8,6 +10,7 @@ impl Ring {
     /// Returns the metrics of the ring as this peer or client sees it, and of its own calls, as text for Prometheus.
     ///
     /// *Errors*: `Closed`. *Cost*: none.
+    #[boxed]
     pub async fn metrics(&self) -> Result<String> {
         let (status, mut out, labels) = (self.status().await?, Exposition::default(), &Labels::default());
         let sum = |of: fn(&MemberInfo) -> usize| status.members.iter().map(of).sum::<usize>();

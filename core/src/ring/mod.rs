@@ -40,6 +40,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 
 pub use self::channel::{Announcement, Channel};
 pub use self::command::{Command, ExecuteOptions};
@@ -234,6 +235,7 @@ impl Ring {
         Self::begin(Role::Client, url, options).await.map_err(|error| error.at("ring.connect", ""))
     }
 
+    #[boxed]
     async fn begin(role: Role, url: &str, options: JoinOptions) -> Result<Self> {
         let discovery = options.discovery.clone();
         let all = Arc::new(options.with(role, url)?);
@@ -329,6 +331,7 @@ impl Ring {
     ///
     /// *Errors*: `Closed`. *Consistency*: as this peer sees the ring, ten times a second. It remembers 1,000 events: if the numbers have a
     /// gap, read the status. *Cost*: none.
+    #[boxed]
     pub async fn events(&self, after: u64) -> Result<Vec<RingEvent>> {
         let placed = |error: Error| error.at("ring.events", "");
         let is_new = |event: &RingEvent| event.number > after;
@@ -354,6 +357,7 @@ impl Ring {
     /// *Errors*: `Invalid` if one of them is no member, or has sent a heartbeat in the last two seconds; `Unavailable` if the other members do not agree
     /// in the time for joining (`join_timeout`): all that are left have to answer; `Closed`. *Consistency*: when this returns, the ring takes
     /// calls again. Keys that only the lost peers had are lost. *Cost*: as long as the others need to copy what they lack.
+    #[boxed]
     pub async fn declare_lost(&self, peers: &[String]) -> Result<()> {
         let gone = async {
             let lost = self.peer(|peer| peer.declare_lost(peers))??;
@@ -384,6 +388,7 @@ impl Ring {
     /// *Errors*: `Closed` if it has left already; `Timeout` after `leave_timeout` of the URL (default 25 seconds): the peer has ended then,
     /// as after [`Ring::close`]. *Cost*: as long as the others need to copy this peer's keys. It does not wait for a dead peer that the ring
     /// can do without.
+    #[boxed]
     pub async fn leave(&self) -> Result<()> {
         let limit = self.shared.leave_timeout;
         let left = async {
@@ -403,6 +408,7 @@ impl Ring {
     }
 
     /// Leaves the ring as [`Ring::leave`] does, unless this peer has ended. It never fails: a leave that runs out of time is logged.
+    #[boxed]
     pub async fn quit(&self) {
         if let Err(error) = self.leave().await
             && error.kind() != ErrorKind::Closed

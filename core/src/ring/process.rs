@@ -16,6 +16,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use foldhash::HashMap;
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 use tokio::sync::{Notify, mpsc, oneshot};
 
 pub use self::channels::ChannelPeer;
@@ -81,6 +82,7 @@ pub(super) struct Runner {
 
 impl Runner {
     /// Runs until somebody has given up to wait for the peer to leave.
+    #[boxed]
     pub(super) async fn run(mut self) {
         let mut tick = time::now();
         loop {

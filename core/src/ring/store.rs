@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::{BufMut, Bytes, BytesMut};
+use ponos_macros::boxed;
 use tokio::sync::oneshot::Receiver;
 use tracing::Instrument;
 
@@ -289,6 +290,7 @@ impl Store {
     /// *Errors*: `Invalid` if one of the keys or values is bad: nothing is written then. All others are those of [`Store::set_with`], for
     /// each key. *Consistency*: as [`Store::set`] for each key; they are not written in one step. *Cost*: that of one [`Store::set`]: the
     /// keys are written together.
+    #[boxed]
     pub async fn set_many(
         &self,
         entries: Vec<(String, Bytes)>,

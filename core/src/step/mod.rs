@@ -8,6 +8,8 @@ mod companion;
 use std::sync::Arc;
 
 pub(crate) use self::companion::Companion;
+use ponos_macros::boxed;
+
 use crate::engine::Verdict as MapVerdict;
 use crate::engine::step::{Home, Outcome, Settlement, Step};
 use crate::error::{Error, Result};
@@ -140,6 +142,7 @@ impl StepBuilder {
     }
 
     /// Has the step done, once. With a settlement comes whether the group had given the event for sure.
+    #[boxed]
     async fn run(&self, home: &Home, settle: Option<(Settlement, bool)>) -> Result<()> {
         let (settle, was_given) = settle.unzip();
         let _passes = self.enter()?;

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use ponos_macros::boxed;
+
 use super::Stream;
 use super::inspect::{Found, no_group};
 use super::options::SinkOptions;
@@ -31,6 +33,7 @@ pub struct GroupOptions {
 /// lost. *Cost*: up to five round trips.
 impl Stream {
     /// Changes options of a group. A consumer that still asks for the old ones may join, and gets the new ones.
+    #[boxed]
     pub async fn edit_group(&self, group: &str, options: GroupOptions) -> Result<()> {
         let GroupOptions { ack_wait, backoff, max_deliver, dead_letter } = options;
         let options = SinkOptions { ack_wait, backoff, max_deliver, dead_letter, ..SinkOptions::default() };
@@ -50,6 +53,7 @@ impl Stream {
 
     /// Moves a group back or forward, as if it were created with this start. Its pending events are dropped, and their
     /// handlers cancelled.
+    #[boxed]
     pub async fn seek(&self, group: &str, to: Start) -> Result<()> {
         self.call("stream.seek", async {
             let (cursor, _) = self.start(to).await?;
@@ -63,6 +67,7 @@ impl Stream {
     }
 
     /// Settles a pending event for one group, without a dead letter; returns whether it was pending. Its handler is cancelled.
+    #[boxed]
     pub async fn skip(&self, group: &str, event: EventId) -> Result<bool> {
         self.call("stream.skip", async {
             let found = self.find(group).await?;
@@ -112,6 +117,7 @@ impl Stream {
     }
 
     /// Inspects another stream of this scope, if it exists.
+    #[boxed]
     pub(super) async fn neighbour(&self, name: &str) -> Result<Option<Self>> {
         match self.shared.neighbour(name).await {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),

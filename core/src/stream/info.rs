@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use ponos_macros::boxed;
+
 use super::Stream;
 use crate::error::{Error, Result};
 use crate::model::stream::group::Group;
@@ -45,6 +47,7 @@ impl Stream {
     ///
     /// *Consistency*: as the engine has it; each group is read separately. *Cost*: two round trips, and one
     /// for each 500 groups.
+    #[boxed]
     pub async fn info(&self) -> Result<Option<StreamInfo>> {
         let asked = async {
             let _pass = self.shared.enter()?;
@@ -75,6 +78,7 @@ impl Stream {
     /// there. Its number is not used again, and its memory is freed when it would have been trimmed.
     ///
     /// *Cost*: two round trips.
+    #[boxed]
     pub async fn remove(&self, id: EventId) -> Result<bool> {
         let removed = async {
             let _pass = self.shared.enter()?;
@@ -87,6 +91,7 @@ impl Stream {
     /// `Deleted`. They stay open, and continue when the next publish or sink creates the stream again.
     ///
     /// *Cost*: two round trips, and one for each 500 groups after the first 500.
+    #[boxed]
     pub async fn destroy(&self) -> Result<bool> {
         let destroyed = async {
             let _pass = self.shared.enter()?;
@@ -99,6 +104,7 @@ impl Stream {
     /// Close its sinks first: an open sink creates the group again at the next event.
     ///
     /// *Errors*: `Invalid` for a bad name. *Cost*: one round trip.
+    #[boxed]
     pub async fn delete_group(&self, group: &str) -> Result<bool> {
         let deleted = async {
             let _pass = self.shared.enter()?;

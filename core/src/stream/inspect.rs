@@ -16,6 +16,7 @@ use crate::model::stream::settings::{Order, Settings, Start};
 use crate::model::stream::why::Facts;
 use crate::model::{format, name};
 use crate::time;
+use ponos_macros::boxed;
 use ponos_model::why::Why;
 
 /// The most events of one call.
@@ -124,6 +125,7 @@ impl Stream {
     /// event, and is empty at the end.
     ///
     /// *Cost*: a few round trips, and one for each 200 events.
+    #[boxed]
     pub async fn events(&self, from: Start, max: usize) -> Result<Vec<Event>> {
         self.call("stream.events", async {
             check_max(max)?;
@@ -142,6 +144,7 @@ impl Stream {
     }
 
     /// Returns the options and the position of a group. *Cost*: two round trips.
+    #[boxed]
     pub async fn group(&self, group: &str) -> Result<GroupDetails> {
         let found = self.call("stream.group", self.find(group)).await?;
         let settings = &found.settings;
@@ -167,6 +170,7 @@ impl Stream {
     /// Lists the oldest `max` events that a group has taken and not settled.
     ///
     /// *Cost*: two round trips, and one for each run of neighbouring events.
+    #[boxed]
     pub async fn pending(&self, group: &str, max: usize) -> Result<Vec<PendingEvent>> {
         self.call("stream.pending", async {
             check_max(max)?;
@@ -197,6 +201,7 @@ impl Stream {
     /// Says why a group, or one event in it, waits, and what would end the wait.
     ///
     /// *Errors*: `NotFound` also for an event that was never published. *Cost*: as [`Stream::pending`].
+    #[boxed]
     pub async fn why(&self, group: &str, event: Option<EventId>) -> Result<Why> {
         self.call("stream.why", async {
             let found = self.find(group).await?;
@@ -238,6 +243,7 @@ impl Stream {
         call.await.map_err(placed)
     }
 
+    #[boxed]
     pub(super) async fn find(&self, name: &str) -> Result<Found> {
         name::check(name)?;
         let group =
@@ -258,6 +264,7 @@ impl Stream {
     }
 
     /// Reads about `most` events from `next` on, without removed ones, and moves `next` behind them. `None` at the end.
+    #[boxed]
     pub(super) async fn read_on(&self, next: &mut u64, most: usize) -> Result<Option<Vec<Event>>> {
         let batches =
             time::within(self.shared.deadline(), "reading", self.shared.link.read(*next, most)).await?;
@@ -277,6 +284,7 @@ impl Stream {
     }
 
     /// Those of these events that are still there.
+    #[boxed]
     pub(super) async fn summaries(&self, mut seqs: Vec<u64>) -> Result<BTreeMap<u64, Summary>> {
         seqs.sort_unstable();
         let (mut found, mut left) = (BTreeMap::new(), &seqs[..]);

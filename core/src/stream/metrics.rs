@@ -1,5 +1,7 @@
 //! The metrics of a stream: what this process has done, and what the server holds.
 
+use ponos_macros::boxed;
+
 use super::Stream;
 use crate::error::Result;
 use crate::metrics::{Calls, Counter, Exposition, Histogram, Labels, Named, names};
@@ -32,6 +34,7 @@ impl StreamMeters {
 }
 
 impl Stream {
+    #[boxed]
     pub(crate) async fn expose_stored(&self, out: &mut Exposition, labels: &Labels) -> Result<()> {
         let Some(info) = self.info().await? else { return Ok(()) };
         out.add(&names::STREAM_EVENTS, labels, info.len);

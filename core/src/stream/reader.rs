@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ponos_macros::boxed;
 use tokio::sync::watch;
 
 use super::Stream;
@@ -79,6 +80,7 @@ impl Stream {
     ///
     /// *Errors*: `Invalid` for a bad pattern or speed; `NotFound` if the reader is to start after an event,
     /// and the stream was deleted since then.
+    #[boxed]
     pub async fn reader_with(&self, options: ReaderOptions) -> Result<Reader> {
         let opened = async {
             let _pass = self.shared.enter()?;
@@ -98,6 +100,7 @@ impl Stream {
     }
 
     /// Where `start` is, and what was lost in front of it.
+    #[boxed]
     pub(super) async fn start(&self, start: Start) -> Result<(Cursor, Option<Gap>)> {
         let tail = self.shared.ask().await?;
         if let Start::Behind(id) = start

@@ -3,6 +3,8 @@
 //! Nothing is published, since every group would get that. The original event becomes pending again, and only then is its dead
 //! letter removed: a call that fails in between loses nothing.
 
+use ponos_macros::boxed;
+
 use super::Stream;
 use super::edit::changed_meanwhile;
 use super::event::Event;
@@ -45,6 +47,7 @@ impl Stream {
     /// *Errors*: `NotFound` if there is no such group; `Invalid` if it has no `dead_letter`; `Conflict` if events are trimmed
     /// meanwhile; `Closed`, `Timeout`, `Unavailable`. *Consistency*: at least once, if a failed call is repeated. *Cost*: it
     /// reads the dead-letter stream, and takes up to three round trips for each letter.
+    #[boxed]
     pub async fn redrive(&self, group: &str, options: RedriveOptions) -> Result<Redriven> {
         self.call("stream.redrive", async {
             check_max(options.max)?;
@@ -62,6 +65,7 @@ impl Stream {
         .await
     }
 
+    #[boxed]
     async fn send_again(
         &self,
         group: &str,

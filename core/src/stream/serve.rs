@@ -9,6 +9,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 pub use self::hosted::Handlers;
+use ponos_macros::boxed;
+
 use self::run::Run;
 pub use self::work::Fetched;
 use self::work::Work;
@@ -120,6 +122,7 @@ impl Stream {
         Ok(serving)
     }
 
+    #[boxed]
     async fn join(&self, group: &str, options: ServeOptions, fetched: bool) -> Result<(Run, Serving)> {
         let ServeOptions { sink, concurrency, grace } = options;
         check(concurrency).map_err(|error| error.at("stream.serve", self.name()))?;

@@ -5,6 +5,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 
 use super::buffer::DeliveryBuffer;
 use super::local::LocalStream;
@@ -57,6 +58,7 @@ pub(crate) struct Shared {
 
 impl Shared {
     /// Looks where the stream is.
+    #[boxed]
     pub(crate) async fn open(
         engine: Arc<dyn Engine>,
         mut id: StreamId,
@@ -178,6 +180,7 @@ impl Shared {
     }
 
     /// Refuses new calls, waits for those in flight, and ends readers and sinks.
+    #[boxed]
     pub(crate) async fn close(&self) {
         if !self.gate.close() {
             return;

@@ -4,6 +4,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ponos_macros::boxed;
 use tokio::sync::Notify;
 
 use super::Stream;
@@ -87,6 +88,7 @@ impl Stream {
         self.open_sink(group, options).await.map_err(|error| error.at("stream.sink", self.name()))
     }
 
+    #[boxed]
     async fn open_sink(&self, group: &str, options: SinkOptions) -> Result<Sink> {
         let _pass = self.shared.enter()?;
         name::check(group)?;
@@ -271,6 +273,7 @@ impl Sink {
     ///
     /// *Errors*: `Timeout` or `Unavailable` if the engine cannot be reached; then others get the events after
     /// about five seconds. A second call does nothing.
+    #[boxed]
     pub async fn close(&self) -> Result<()> {
         self.inner.buffer.close();
         let ended =

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ponos_macros::boxed;
 use tokio::sync::{Notify, watch};
 
 use super::buffer::DeliveryBuffer;
@@ -134,6 +135,7 @@ impl Task {
     }
 
     /// Works until the sink is closed, or until something is wrong for good.
+    #[boxed]
     pub(super) async fn run(mut self) {
         let ended = self.work().await;
         if let Err(error) = &ended {
@@ -233,6 +235,7 @@ impl Task {
     }
 
     /// Becomes a member again: it was thought dead, or the stream has begun another life.
+    #[boxed]
     async fn rejoin(&mut self) -> Result<()> {
         let before = self.membership.generation();
         self.lanes.clear();
@@ -274,6 +277,7 @@ impl Task {
     }
 
     /// Gives everything back and leaves the group.
+    #[boxed]
     async fn leave(&mut self) -> Result<()> {
         if self.settle().await? != Turn::Fenced {
             self.give_back_unread().await?;

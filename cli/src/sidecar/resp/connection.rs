@@ -7,6 +7,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use bytes::BytesMut;
+use ponos_macros::boxed;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
@@ -48,6 +49,7 @@ impl Buffer {
     }
 }
 
+#[boxed]
 pub(super) async fn serve(mut socket: TcpStream, session: Session) {
     let (parser, input, output) = Default::default();
     let mut connection = Connection { session, parser, input, output };

@@ -10,6 +10,7 @@ use futures_util::future::{join_all, try_join_all};
 use parking_lot::Mutex;
 use ponos::Error;
 use ponos_apps::{Limit, Limiter, LimiterOptions};
+use ponos_macros::boxed;
 
 use super::command::{Class, Command, integer, keyword};
 use super::info;
@@ -46,9 +47,10 @@ impl Database {
                 return Ok(Reply::OK);
             }
         }
-        Box::pin(self.run_other(command, protocol)).await
+        self.run_other(command, protocol).await
     }
 
+    #[boxed]
     async fn run_other(&self, command: &Command, protocol: Protocol) -> Answer {
         let words = &command.arguments;
         match command.name {

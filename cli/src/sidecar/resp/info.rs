@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use ponos_apps::Filter;
+use ponos_macros::boxed;
 
 use super::command::{Command, integer, keyword};
 use super::reply::{Answer, Reply};
@@ -13,6 +14,7 @@ pub(super) const REDIS_VERSION: &str = "7.0.0";
 
 const CONFIG: [(&str, &str); 3] = [("save", ""), ("appendonly", "no"), ("databases", "1")];
 
+#[boxed]
 pub(super) async fn answer(services: &Services, command: &Command) -> Answer {
     let words = &command.arguments;
     match command.name {

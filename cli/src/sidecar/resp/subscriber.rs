@@ -5,6 +5,7 @@ use std::future::pending;
 
 use bytes::{Bytes, BytesMut};
 use ponos_apps::{Filter, PubSub, Received, SubscribeOptions, Subscription};
+use ponos_macros::boxed;
 
 use super::command::Command;
 use super::reply::{Answer, Protocol, Reply, bulk, header};
@@ -31,6 +32,7 @@ impl Subscriber {
         }
     }
 
+    #[boxed]
     pub(super) async fn subscribe(
         &mut self,
         pubsub: &PubSub,
@@ -56,6 +58,7 @@ impl Subscriber {
         Ok(())
     }
 
+    #[boxed]
     pub(super) async fn unsubscribe(
         &mut self,
         pubsub: &PubSub,

@@ -1,6 +1,7 @@
 //! The commands between `MULTI` and `EXEC`. The ring can run them atomically only if they have one key.
 
 use bytes::{Bytes, BytesMut};
+use ponos_macros::boxed;
 
 use super::command::{Class, Command};
 use super::database::Database;
@@ -34,6 +35,7 @@ impl Transaction {
     }
 
     /// Writes the reply of `EXEC`, or its start: the commands that it returns have to run next, and their replies are the rest.
+    #[boxed]
     pub(super) async fn execute(
         self,
         database: &Database,

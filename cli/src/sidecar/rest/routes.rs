@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use hyper::header::WWW_AUTHENTICATE;
 use hyper::{HeaderMap, Method, StatusCode};
+use ponos_macros::boxed;
 
 use super::call::decoded;
 use super::reply::{self, Answer, Refusal, Response};
@@ -17,6 +18,7 @@ pub(super) async fn answer(services: Arc<Services>, request: Request) -> Respons
     route(services, request).await.unwrap_or_else(|refusal| *refusal.0)
 }
 
+#[boxed]
 async fn route(services: Arc<Services>, request: Request) -> Answer {
     admit(&services, request.headers())?;
     let uri = request.uri().clone();

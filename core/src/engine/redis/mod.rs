@@ -36,6 +36,7 @@ use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 use tokio::sync::oneshot;
 
 use super::pool::{PoolEngine, PoolId, PoolSink};
@@ -107,6 +108,7 @@ impl Redis {
     }
 
     /// As [`Redis::open`]; `dial` makes the connections in place of TCP.
+    #[boxed]
     pub(crate) async fn connect(
         settings: &Settings,
         deployment: Deployment,
@@ -116,8 +118,7 @@ impl Redis {
             return Err(Error::invalid("the url names no Redis server"));
         };
         let tcp = Tcp { tls_name: deployment.tls_name.clone(), verifies: !deployment.skips_verify };
-        let opened =
-            Box::pin(open::open(url, deployment, settings, dial.unwrap_or_else(|| Arc::new(tcp)))).await;
+        let opened = open::open(url, deployment, settings, dial.unwrap_or_else(|| Arc::new(tcp))).await;
         let opened = opened.map_err(|error| error.with_maybe_applied(false))?;
         let place = Place { prefix: url.prefix.clone(), database: url.database };
         let (heartbeats, groups, replies) = Default::default();
@@ -153,6 +154,7 @@ impl Redis {
         self.replies.lock().entry(link.slot).or_insert_with(new).clone()
     }
 
+    #[boxed]
     async fn attach(&self, id: MapId, sink: Weak<dyn Sink>) -> Result<Arc<dyn MapEngine>> {
         let (link, keys) = (self.link(&id.scope), self.place.map(&id));
         let (rights, subscribed) = tokio::join!(
@@ -201,7 +203,7 @@ impl Engine for Redis {
     }
 
     fn map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>> {
-        Box::pin(self.attach(id, sink))
+        self.attach(id, sink)
     }
 
     fn stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::runner::{Runner, State};
 use crate::error::{ErrorKind, Result};
@@ -82,6 +83,7 @@ impl Runner {
 
     /// Stores the routes for the current members, unless they are there. If the members change meanwhile, whoever has changed them
     /// does it.
+    #[boxed]
     pub(super) async fn update_routes(&self) {
         let shared = &self.pool.shared;
         let update = async {
@@ -115,6 +117,7 @@ impl Runner {
         }
     }
 
+    #[boxed]
     async fn tick(&self, key: Bytes) -> Result<()> {
         let shared = &self.pool.shared;
         let Some(stored) = shared.get(&[key.to_vec()]).await?.pop().flatten() else { return Ok(()) };
@@ -125,6 +128,7 @@ impl Runner {
         shared.apply(Command::Tick(tick)).await.map(drop)
     }
 
+    #[boxed]
     async fn fail_open(&self, id: TaskId) -> Result<()> {
         let shared = &self.pool.shared;
         let Some((task, body)) = shared.task_with_body(&id).await? else { return Ok(()) };
@@ -132,6 +136,7 @@ impl Runner {
     }
 
     /// Warns of dead letters and parked tasks. Reading an unreadable one warns too.
+    #[boxed]
     async fn report_given_up(&self, ids: Vec<TaskId>) -> Result<()> {
         let shared = &self.pool.shared;
         for task in shared.tasks(&ids).await? {

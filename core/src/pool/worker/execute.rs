@@ -110,9 +110,8 @@ impl Runner {
             run.stop(CancelLevel::Fenced);
             Poll::Pending
         });
-        let mail = async {
-            if run.task.is_resident() { Box::pin(self.fetch_mail(run)).await } else { pending().await }
-        };
+        let mail =
+            async { if run.task.is_resident() { self.fetch_mail(run).await } else { pending().await } };
         let ended = tokio::select! {
             biased;
             ended = guarded => ended,

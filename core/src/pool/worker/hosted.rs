@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 use tokio::sync::{Notify, oneshot};
 
 use super::mailbox::Mailbox;
@@ -148,6 +149,7 @@ impl Pool {
     /// # Errors
     /// The same.
     #[doc(hidden)]
+    #[boxed]
     pub async fn work_hosted(
         &self,
         kinds: Vec<(String, RangeInclusive<u32>, KindOptions)>,

@@ -5,6 +5,8 @@ use std::convert::Infallible;
 use std::future::pending;
 use std::sync::Arc;
 
+use ponos_macros::boxed;
+
 use super::run::Run;
 use super::runner::Runner;
 use crate::error::{Error, Result};
@@ -15,6 +17,7 @@ use crate::model::pool::wire::Wire;
 use crate::time;
 
 impl Runner {
+    #[boxed]
     pub(super) async fn fetch_mail(&self, run: &Run) -> Infallible {
         loop {
             run.until(|control| control.mail.has_news).await;

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::run::Run;
 use super::runner::Runner;
@@ -161,6 +162,7 @@ impl Job {
     /// their order. That of a task that has failed or was cancelled is `None`.
     ///
     /// *Errors*: `Fenced` if another worker owns the task now; `Timeout`, `Unavailable`. *Cost*: one round trip.
+    #[boxed]
     pub async fn results(&self) -> Result<Vec<Option<Bytes>>> {
         let (options, inputs) = (&self.run.options, keys::parts(&self.run.task).then(part::INPUT));
         let count = options.after.len() as u64 + u64::from(options.batch);
@@ -222,6 +224,7 @@ impl Job {
             .map_err(|error| error.at("job.progress", self.kind()))
     }
 
+    #[boxed]
     async fn write_part(&self, part: keys::Key, value: Bytes) -> Result<()> {
         self.write(
             Command::Write(Write { claim: self.run.task.claim(), part: part.into(), value }),

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use ponos_macros::boxed;
+
 use super::runner::Runner;
 use crate::model::pool::{WorkerId, keys};
 
@@ -30,6 +32,7 @@ impl Runner {
         }
     }
 
+    #[boxed]
     async fn mend(&self, me: WorkerId, members: &[WorkerId]) {
         let pool = self.pool.name();
         let lost = match self.pool.shared.read(|| self.link.mend(me, members)).await {

@@ -4,6 +4,8 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use ponos_macros::boxed;
+
 use super::runner::Runner;
 use super::session::Session;
 use crate::engine::pool::Topic;
@@ -22,6 +24,7 @@ const CHECK: u64 = 5;
 
 impl Runner {
     /// Becomes a member under a new id.
+    #[boxed]
     pub(super) async fn join(self: &Arc<Self>) -> Result<()> {
         let (shared, options) = (&self.pool.shared, &self.options);
         let member = Member {
@@ -62,6 +65,7 @@ impl Runner {
         self.pool.shared.apply(Command::Leave(Leave { worker, beat: NEVER, crashed: false })).await.map(drop)
     }
 
+    #[boxed]
     pub(super) async fn keep_lease(self: &Arc<Self>) -> Infallible {
         let mut had_lease = true;
         loop {

@@ -28,6 +28,8 @@ pub(crate) use self::hosted::{Calls, Given, Source};
 pub use self::hosted::{FetchedJobs, HostedJob, HostedWorker};
 pub use self::job::{Done, Job};
 pub use self::resident::{Letter, Resident, Turn};
+use ponos_macros::boxed;
+
 use self::runner::Runner;
 use super::Pool;
 use super::options::{KindOptions, WorkOptions, check_name};
@@ -226,6 +228,7 @@ impl Pool {
     /// As [`Pool::work`], with another concurrency, weight or grace.
     ///
     /// *Errors*: `Invalid` for an option out of its limits.
+    #[boxed]
     pub async fn work_with(&self, handlers: Handlers, options: WorkOptions) -> Result<Worker> {
         let begun = async {
             let _pass = self.shared.enter()?;

@@ -9,6 +9,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 use smol_str::SmolStr;
 use tokio::sync::{Notify, watch};
 
@@ -125,6 +126,7 @@ impl Drop for Ending {
 
 impl Runner {
     /// Joins the pool and begins to work.
+    #[boxed]
     pub(super) async fn begin(pool: &Pool, handlers: Handlers, options: WorkOptions) -> Result<Arc<Self>> {
         let (shared, subscriber) = (&pool.shared, Arc::new(Subscriber::default()));
         let sink: Arc<dyn PoolSink> = subscriber.clone();

@@ -5,6 +5,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ponos_macros::boxed;
+
 use super::runner::{Runner, State};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::backoff::doubled;
@@ -44,6 +46,7 @@ async fn pause(failures: u32) {
 
 impl Runner {
     /// Works until the worker has closed. It joins again whenever it loses its membership.
+    #[boxed]
     pub(super) async fn work(self: &Arc<Self>) {
         loop {
             let is_evicted = self.schedule().await.is_err();

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ponos_macros::boxed;
 use tokio::sync::oneshot;
 
 use super::job::Job;
@@ -58,6 +59,7 @@ impl Runner {
         self.has_lease() && !run.control.borrow().is_over
     }
 
+    #[boxed]
     pub(super) async fn commit(
         &self,
         run: &Run,

@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use foldhash::HashMap;
+use ponos_macros::boxed;
 use tokio::sync::mpsc;
 
 use super::super::checks::{check_protection, count_others};
@@ -31,6 +32,7 @@ const ENDED: usize = 64;
 
 impl Process {
     /// Begins to listen, and runs in one of the `tasks`. Returns where others reach it.
+    #[boxed]
     pub(in super::super) async fn begin(
         url: Arc<PeerUrl>,
         discovery: Option<Arc<dyn Discovery>>,

@@ -4,6 +4,8 @@
 
 use std::sync::Arc;
 
+use ponos_macros::boxed;
+
 use super::run::event;
 use super::work::Fetched;
 use super::{ServeOptions, Serving};
@@ -27,6 +29,7 @@ impl Stream {
     /// # Errors
     /// The same.
     #[doc(hidden)]
+    #[boxed]
     pub async fn serve_hosted(&self, group: &str, options: ServeOptions) -> Result<Handlers> {
         let (run, serving) = self.join(group, options, true).await?;
         let (sink, answers) = (run.sink.clone(), Tasks::new().ok_or_else(|| self.shared.closed())?);

@@ -4,6 +4,7 @@ use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ponos_macros::boxed;
 use tracing::Instrument;
 
 use super::work::Work;
@@ -54,6 +55,7 @@ impl Run {
     }
 
     /// Lets handlers of another language [fetch](super::Handlers) events, until it is closed or the sink has ended.
+    #[boxed]
     pub(super) async fn attend(self) {
         let Some(tasks) = Tasks::new() else { return };
         self.keep_events(&tasks);

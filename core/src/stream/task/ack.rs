@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use ponos_macros::boxed;
+
 use super::{Task, Turn};
 use crate::engine::step::{Outcome, Settlement, Step};
 use crate::engine::stream::StreamId;
@@ -165,6 +167,7 @@ impl Task {
     }
 
     /// Gives events up: they go to the dead letter, and the group is done with them, in one step.
+    #[boxed]
     async fn dead_letter(&mut self, ack: &PendingAck) -> Result<Turn> {
         let AckKind::Dead { reason, error } = &ack.fate else { return Ok(Turn::Worked) };
         for handed in &ack.events {

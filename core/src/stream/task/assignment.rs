@@ -3,6 +3,8 @@
 
 use std::sync::Arc;
 
+use ponos_macros::boxed;
+
 use super::ack::{key, runs};
 use super::{Lane, Task, Turn};
 use crate::error::Result;
@@ -14,6 +16,7 @@ use crate::time;
 
 impl Task {
     /// Looks at the group again.
+    #[boxed]
     pub(super) async fn refresh_group(&mut self) -> Result<Turn> {
         (self.look, self.handing_on) = (false, false);
         let reading = self.membership.state();

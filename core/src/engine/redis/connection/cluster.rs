@@ -4,6 +4,8 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ponos_macros::boxed;
+
 use super::clock;
 use super::node::Role;
 use super::pause::Pause;
@@ -24,6 +26,7 @@ const PAUSES: [Duration; 2] = [Duration::from_millis(250), Duration::from_secs(2
 const FAILOVER: Duration = Duration::from_secs(30);
 
 /// Asks a node for all shards.
+#[boxed]
 pub(super) async fn shards(session: &Session) -> Result<Vec<Shard>> {
     let answer = session.ask(redis::cmd("CLUSTER").arg("SLOTS")).await.map_err(answers::greeted)?;
     let small = |value: &Value| u16::try_from(number(value)?).ok();

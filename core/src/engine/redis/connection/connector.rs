@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 
 use super::barrier::Barrier;
 use super::dial::Dial;
@@ -61,6 +62,7 @@ impl Connector {
     }
 
     /// Connects to any kind of server; `router` gets its messages.
+    #[boxed]
     pub(super) async fn connect_as(
         &self,
         endpoint: &Endpoint,
@@ -96,6 +98,7 @@ impl Connector {
     }
 
     /// Makes a new session fit for its role, if its server is a primary.
+    #[boxed]
     pub(super) async fn prepare(&self, session: Session, role: Role) -> Result<Session> {
         if let Some(error) = session.why_no_primary(&session.hello).await? {
             return Err(error);
@@ -119,6 +122,7 @@ impl Connector {
         Ok(session)
     }
 
+    #[boxed]
     async fn connect_barrier(&self, commands: &Session) -> Result<(Arc<Barrier>, Box<Session>)> {
         let session = self.select(self.connect(&commands.endpoint).await?).await?;
         if session.run != commands.run {

@@ -6,6 +6,7 @@ use std::time::Duration;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use parking_lot::Mutex;
+use ponos_macros::boxed;
 
 use super::cluster::{self, Refresher};
 use super::connector::Connector;
@@ -36,6 +37,7 @@ impl Drop for Opened {
 }
 
 /// Connects within `connect_timeout`.
+#[boxed]
 pub(in crate::engine::redis) async fn open(
     url: &RedisUrl,
     deployment: Deployment,
@@ -108,6 +110,7 @@ async fn insist<T, F: Future<Output = Result<T>>>(deadline: Instant, attempt: im
 }
 
 /// The first server of the URL that answers, and the shards of its cluster if it has one.
+#[boxed]
 async fn first_seed(connector: &Connector, deadline: Instant) -> Result<(Session, Vec<Shard>)> {
     let mut attempts = FuturesUnordered::new();
     for seed in &connector.deployment.seeds {
@@ -130,6 +133,7 @@ async fn first_seed(connector: &Connector, deadline: Instant) -> Result<(Session
     Err(refused.unwrap_or_else(|| Error::unavailable(format!("no server of the url answers: {causes}"))))
 }
 
+#[boxed]
 async fn ask_seed(connector: &Connector, seed: &Endpoint) -> Result<(Session, Vec<Shard>)> {
     let session = connector.connect(seed).await?;
     match session.hello.mode.as_str() {
@@ -147,6 +151,7 @@ async fn ask_seed(connector: &Connector, seed: &Endpoint) -> Result<(Session, Ve
     }
 }
 
+#[boxed]
 async fn open_single(servers: &Arc<Servers>, commands: Session, deadline: Instant) -> Result<()> {
     let owner = Owner { endpoint: commands.endpoint.clone(), announcer: None };
     let pushes = insist(deadline, || servers.connector.connect_primary(&owner, Role::Pushes)).await?;
@@ -208,6 +213,7 @@ async fn check_cluster(servers: &Servers, seed: &Session, shards: &[Shard]) -> R
 }
 
 /// One primary in reach is enough: a failed shard delays only its own scopes.
+#[boxed]
 async fn open_cluster(
     servers: &Arc<Servers>,
     seed: &Session,

@@ -3,6 +3,8 @@
 
 use std::sync::atomic::Ordering;
 
+use ponos_macros::boxed;
+
 use super::link::Link;
 use super::mux::Expects;
 use super::node::Role;
@@ -23,6 +25,7 @@ use crate::error::{Error, Result};
 type Command<'a> = Vec<&'a [u8]>;
 
 /// Refuses a server that is too old, may evict keys, or lacks a command. Warns of what it cannot check.
+#[boxed]
 pub(super) async fn server(servers: &Servers, session: &Session) -> Result<()> {
     if !refuse_eviction(session).await? {
         tracing::warn!(
@@ -104,6 +107,7 @@ pub(in crate::engine::redis) async fn pool(link: &Link, keys: &PoolKeys) -> Resu
     rights(link, commands_of_pool(keys)).await
 }
 
+#[boxed]
 async fn rights(link: &Link, commands: Vec<Command<'_>>) -> Result<()> {
     let commands = for_topology(&link.servers, commands);
     let answer = link.run(&PROBE, &[], &arguments(&commands)).await.map_err(answers::greeted)?;

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use futures_util::future::join_all;
+use ponos_macros::boxed;
 
 use super::servers::Servers;
 use crate::engine::redis::answers::{self, unexpected_reply};
@@ -26,6 +27,7 @@ impl Servers {
 
     /// The keys that begin with `prefix` and go on as the glob `rest` says, without that prefix; and the primaries that have
     /// failed. It is an error if all have.
+    #[boxed]
     pub(in crate::engine::redis) async fn scan(
         self: &Arc<Self>,
         prefix: &str,

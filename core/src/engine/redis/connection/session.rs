@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ponos_macros::boxed;
 use redis::Cmd;
 use tokio::sync::oneshot;
 
@@ -88,6 +89,7 @@ impl Session {
     }
 
     /// Asks for lines of `name:value`, such as a section of `INFO`.
+    #[boxed]
     pub(super) async fn info(&self, command: &str, section: &str) -> Result<Info> {
         let answer = answers::if_allowed(self.ask(redis::cmd(command).arg(section)).await)?;
         let Value::Text(lines) = answer else { return Ok(Info::default()) };

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ponos_macros::boxed;
+
 use super::link::Link;
 use super::mux::Expects;
 use super::node::{Node, Role};
@@ -106,6 +108,7 @@ impl Servers {
     }
 
     /// Subscribes to all channels of a node's slots that are not active on this connection, in one round trip.
+    #[boxed]
     pub(super) async fn subscribe_missing(self: &Arc<Self>, session: &Session) -> Result<()> {
         let mut missing = BTreeMap::<Slot, Vec<Vec<u8>>>::new();
         for (slot, channel) in self.connector.router.missing_on(session.mux.id()) {

@@ -12,6 +12,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures_util::future::select_all;
+use ponos_macros::boxed;
 
 use super::node::{Node, Role, State};
 use super::pause::Pause;
@@ -135,6 +136,7 @@ impl Supervisor {
     }
 
     /// Tries until there is a connection, which replaces the one `before`.
+    #[boxed]
     async fn connect(&self, pause: &mut Pause, before: Option<&Session>) -> Arc<Session> {
         let Self { servers, node, role } = self;
         // Calls wait for a failover, so its end has to be noticed soon.

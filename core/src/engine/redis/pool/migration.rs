@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::{RedisPool, bytes};
 use crate::engine::pool::{PoolEngine, opened, unreadable};
@@ -49,6 +50,7 @@ fn slot_keys(pool: &RedisPool, slot: SlotId) -> [Vec<u8>; 2] {
 }
 
 /// Deletes the keys of both formats.
+#[boxed]
 pub(super) async fn destroy(pool: &RedisPool) -> Result<bool> {
     let slots = match used_slots(pool).await {
         Err(error) if answers::refusal(&error).is_some_and(|refusal| refusal.code() == "WRONGTYPE") => {
@@ -67,10 +69,12 @@ impl Opening<'_> {
         time::within(time::now() + self.timeout, "opening", call).await
     }
 
+    #[boxed]
     async fn run(&self, script: &Script, keys: &[Vec<u8>]) -> Result<Value> {
         self.call(self.pool.link.run(script, keys, &Args::default())).await
     }
 
+    #[boxed]
     async fn hash(&self, part: &str) -> Result<Cells> {
         Ok(cells(self.call(self.pool.hash(&self.pool.keys.in_format_2(part))).await?).collect())
     }

@@ -234,7 +234,7 @@ impl PoolEngine for RedisPool {
     }
 
     fn destroy(&self) -> Reply<'_, bool> {
-        Box::pin(migration::destroy(self))
+        migration::destroy(self)
     }
 }
 

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::io::Read;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 
 use super::ScopeKeys;
 use super::archive::{Archive, END};
@@ -102,6 +103,7 @@ impl Import<'_> {
         self.call(&COMMIT_IMPORT, &keys, &args).await
     }
 
+    #[boxed]
     async fn call(&self, script: &Script, keys: &[Vec<u8>], args: &Args) -> Result<()> {
         let link = &self.target.link;
         let answer = link.servers.in_time(async { Ok(link.run(script, keys, args).await) }).await;

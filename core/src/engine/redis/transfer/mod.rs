@@ -10,6 +10,7 @@ mod import;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use ponos_macros::boxed;
 use redis::Cmd;
 
 use super::connection::link::Link;
@@ -34,6 +35,7 @@ impl ScopeKeys {
     }
 
     /// Sends a command that reads a key.
+    #[boxed]
     async fn read(&self, command: &str, key: &str, words: &[&str]) -> Result<Value> {
         let mut whole = Cmd::new();
         whole.arg(command).arg(format!("{}{key}", self.prefix)).arg(words);
