@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what building and testing need beyond the four toolchains: a JDK, Maven, redis-server, etcd, Prometheus, Chromium and openssl (by apt), the tools of
+# Installs what building and testing need beyond the four toolchains: a JDK, Maven, redis-server, etcd, Prometheus, Chromium, openssl and ip (by apt), cargo-nextest, the tools of
 # tools/requirements.txt in .venv, the packages of bindings-node, tests/browser and tests/sidecar. Nothing else leaves this tree.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -87,6 +87,21 @@ node_packages() {
     node_state "$1" >"$1/node_modules/.ponos-setup"
 }
 
+# It runs each Rust test in a process of its own. conda-forge has it built; compiling it takes some minutes.
+nextest() {
+    local version=0.9.132
+    if PATH=$PWD/target/nextest/bin:$PATH command -v cargo-nextest >/dev/null; then
+        say "cargo-nextest: skipped, it is there"
+        return
+    fi
+    say "cargo-nextest: installing into target/nextest"
+    if command -v micromamba >/dev/null &&
+        micromamba create --yes --quiet --prefix "$PWD/target/nextest" --channel conda-forge "cargo-nextest=$version"; then
+        return
+    fi
+    CARGO_PROFILE_DEV_DEBUG=0 cargo install --quiet --locked --debug --root target/nextest "cargo-nextest@$version"
+}
+
 toolchains
 # Packages need no servers, which only apt can install.
 if [ "${1:-}" = packaging ]; then python_tools; node_packages bindings-node; exit; fi
@@ -97,8 +112,10 @@ server redis-benchmark redis-tools
 server etcd etcd-server
 server etcdctl etcd-client
 server openssl openssl
+server ip iproute2
 server prometheus prometheus
 server "${PONOS_CHROMIUM:-chromium}" chromium
+nextest
 python_tools
 python_clients
 node_packages bindings-node

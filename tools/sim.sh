@@ -1,18 +1,24 @@
 #!/usr/bin/env bash
-# The whole client under simulation: `tools/sim.sh` runs 1,000 seeds of ten simulated minutes; `tools/sim.sh --seed 7 --shrink`
-# repeats one and makes it smaller if it fails; `tools/sim.sh --forever` goes on until it is stopped.
+# The whole client under simulation.
+#
+#   tools/sim.sh                     runs 1,000 seeds of ten simulated minutes
+#   tools/sim.sh --seed 7 --shrink   repeats one, and makes it smaller if it fails
+#   tools/sim.sh --forever           goes on until it is stopped
+#   tools/sim.sh test [NAME]         runs the tests of sim/, with any arguments of `cargo nextest run`
+#   tools/sim.sh list                lists them
 #
 # It is built apart from the rest: with tokio_unstable the runtime draws its chance from the seed, so that a seed repeats its run.
+# With PONOS_SIM_PROFILE=dev it builds sooner after an edit, and runs slower.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 export CARGO_TARGET_DIR=$PWD/target/sim
-export RUSTFLAGS="--cfg tokio_unstable -C target-cpu=native"
-# It runs where it is built. Thin LTO builds on all cores, which counts for more in a run of some hundred seeds.
-export CARGO_PROFILE_RELEASE_LTO=thin
-export CARGO_PROFILE_RELEASE_DEBUG=0
+export RUSTFLAGS="--cfg tokio_unstable"
+export PATH=$PWD/target/nextest/bin:$PATH
+profile=${PONOS_SIM_PROFILE:-sim}
 
-if [ $# -eq 0 ]; then
-    set -- --seeds 1000 --minutes 10
-fi
-exec cargo run --release -p ponos-sim -- "$@"
+case ${1:-} in
+test) exec cargo nextest run --cargo-profile "$profile" --package ponos-sim --test-threads num-cpus "${@:2}" ;;
+list) exec cargo nextest list --cargo-profile "$profile" --package ponos-sim "${@:2}" ;;
+*) exec cargo run --profile "$profile" --package ponos-sim -- "$@" ;;
+esac

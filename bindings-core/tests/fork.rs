@@ -64,6 +64,9 @@ fn fork_and_play() -> Option<i32> {
 #[test]
 fn a_child_waits_for_no_lock_of_its_parents_threads() {
     static OVER: AtomicBool = AtomicBool::new(false);
+    if ponos_test_support::ran_in_own_process() {
+        return;
+    }
     // The parent's level stays as it is: the lock that `tracing` takes to change it is not ours to mend.
     let number = log::listen("trace", |_| ()).expect("a level");
     session();

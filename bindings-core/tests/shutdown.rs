@@ -20,6 +20,9 @@ fn ask(on: &Object, op: &str, args: Vec<Plain>) -> Result<Plain> {
 
 #[test]
 fn calls_that_meet_the_end_are_done_or_refused() {
+    if ponos_test_support::ran_in_own_process() {
+        return;
+    }
     std::panic::set_hook(Box::new(|panic| {
         eprintln!("{panic}");
         PANICKED.store(true, Ordering::SeqCst);

@@ -56,11 +56,11 @@ impl Context {
     }
 
     /// Opens a "map", "stream" or "pool" by `open`, which has to fail with `NotFound` if the scope has none of this name.
-    pub(crate) async fn open<T>(
+    pub(crate) async fn open<T, F: Future<Output = ponos::Result<T>>>(
         &self,
         kind: &str,
         name: &str,
-        open: impl AsyncFn(Scope) -> ponos::Result<T>,
+        open: impl Fn(Scope) -> F,
     ) -> Outcome<T> {
         let client = self.client().await?;
         // Most objects are in the scope of their own name, and are found without a scan.

@@ -1,4 +1,5 @@
 //! A clock that tests set forward: what would take hours happens at once, in its order.
+//! The clock belongs to the whole process, so each test has a process of its own.
 #![allow(
     clippy::disallowed_methods,
     clippy::unwrap_used,
@@ -10,17 +11,15 @@ use std::time::{Duration, Instant};
 use ponos::pool::{Handlers, Job, Overlap, ScheduleOptions, TaskOptions, When};
 use ponos::stream::{PublishOptions, SinkOptions};
 use ponos::{ErrorKind, Event, Ponos, Result, SetOptions};
-use ponos_test_support::soon;
-use tokio::sync::Mutex;
-
-/// The clock is the whole process's: one test at a time.
-static CLOCK: Mutex<()> = Mutex::const_new(());
+use ponos_test_support::{ran_in_own_process, soon};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
 #[tokio::test]
 async fn entries_expire_in_their_order() -> Result<()> {
-    let _one = CLOCK.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let began = Instant::now();
     let client = Ponos::open("memory://expire?clock=test").await?;
     let map = client.map("m").await?;
@@ -46,7 +45,9 @@ async fn entries_expire_in_their_order() -> Result<()> {
 
 #[tokio::test]
 async fn events_are_delayed_and_delivered_again_when_that_is_due() -> Result<()> {
-    let _one = CLOCK.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let client = Ponos::open("memory://delay?clock=test").await?;
     let stream = client.stream("s").await?;
     let options = SinkOptions::default().ack_wait(HOUR).backoff([HOUR * 2]);
@@ -73,7 +74,9 @@ async fn events_are_delayed_and_delivered_again_when_that_is_due() -> Result<()>
 
 #[tokio::test]
 async fn an_event_that_no_handler_can_process_does_not_keep_its_group_busy() -> Result<()> {
-    let _one = CLOCK.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let client = Ponos::open("memory://poison?clock=test").await?;
     let stream = client.stream("s").await?;
     let serving = stream.serve("g", async |_, _| Err::<(), _>("never")).await?;
@@ -88,7 +91,9 @@ async fn an_event_that_no_handler_can_process_does_not_keep_its_group_busy() -> 
 
 #[tokio::test]
 async fn deadlines_pass_and_time_goes_on_by_itself() -> Result<()> {
-    let _one = CLOCK.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let client = Ponos::open("memory://deadline?clock=test").await?;
     let stream = client.stream("s").await?;
     let asks = {
@@ -113,7 +118,9 @@ async fn deadlines_pass_and_time_goes_on_by_itself() -> Result<()> {
 
 #[tokio::test]
 async fn a_task_waits_from_the_moment_at_which_it_is_due() -> Result<()> {
-    let _one = CLOCK.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let client = Ponos::open("memory://backlog?clock=test").await?;
     let pool = client.pool("p").await?;
     pool.enqueue("mail", "old").await?;
@@ -131,7 +138,9 @@ async fn a_task_waits_from_the_moment_at_which_it_is_due() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn a_month_with_a_worker_on_another_thread_has_all_its_ticks() -> Result<()> {
-    let _one = CLOCK.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let client = Ponos::open("memory://month?clock=test").await?;
     let (pool, _map) = (client.pool("p").await?, client.map("m").await?);
     let (tell, ticks) = tokio::sync::mpsc::unbounded_channel();

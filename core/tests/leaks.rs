@@ -1,4 +1,5 @@
 //! Opening, closing and cancelling leave nothing behind: tasks, file descriptors and memory stay flat.
+//! These belong to the whole process, so each test has a process of its own.
 #![allow(
     clippy::disallowed_methods,
     clippy::unwrap_used,
@@ -10,10 +11,7 @@ use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 use ponos::{Ponos, Result};
-use ponos_test_support::{Proxy, RedisServer, give_back, until};
-
-/// What is measured belongs to the whole process: one test at a time.
-static ALONE: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
+use ponos_test_support::{Proxy, RedisServer, give_back, ran_in_own_process, until};
 
 /// Open file descriptors, and resident memory in KiB.
 fn usage() -> (usize, usize) {
@@ -67,13 +65,17 @@ async fn stays_flat(url: &str, times: usize) -> Result<()> {
 
 #[tokio::test]
 async fn ten_thousand_clients_in_memory_leave_nothing() -> Result<()> {
-    let _alone = ALONE.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     stays_flat("memory://leaks", 10_000).await
 }
 
 #[tokio::test]
 async fn a_thousand_clients_of_a_server_leave_nothing() -> Result<()> {
-    let _alone = ALONE.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let server = RedisServer::start();
     stays_flat(&server.url(), 1_000).await?;
     let list = server.command(&["CLIENT", "LIST"]);
@@ -83,7 +85,9 @@ async fn a_thousand_clients_of_a_server_leave_nothing() -> Result<()> {
 
 #[tokio::test]
 async fn clients_that_are_dropped_unclosed_leave_nothing() -> Result<()> {
-    let _alone = ALONE.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let server = RedisServer::start();
     let before = tasks();
     for _ in 0..50 {
@@ -100,7 +104,9 @@ async fn clients_that_are_dropped_unclosed_leave_nothing() -> Result<()> {
 /// A hundred thousand writes are given up at their first wait: nothing is kept of them, and the map works.
 #[tokio::test]
 async fn cancelled_calls_leave_nothing() -> Result<()> {
-    let _alone = ALONE.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let map = client.map("m").await?;
@@ -135,7 +141,9 @@ async fn cancelled_calls_leave_nothing() -> Result<()> {
 /// A network that lets nothing pass makes attempts to connect time out: none of their connections stays.
 #[tokio::test]
 async fn attempts_to_connect_that_are_given_up_leave_nothing() -> Result<()> {
-    let _alone = ALONE.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
     let client = Ponos::open(&format!("{}?connect_timeout=50ms", proxy.url())).await?;
@@ -165,7 +173,9 @@ async fn attempts_to_connect_that_are_given_up_leave_nothing() -> Result<()> {
 async fn an_entry_takes_no_more_memory_than_documented() -> Result<()> {
     const KEYS: usize = 50_000;
     const KEY_AND_VALUE: usize = 28;
-    let _alone = ALONE.lock().await;
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let server = RedisServer::start();
     let mut open = Vec::new();
     for (url, most) in [(server.url(), 650), (server.url(), 400), ("memory://sizes".to_owned(), 1_000)] {

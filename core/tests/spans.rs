@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use ponos::Ponos;
 use ponos::pool::{Handlers, Job};
-use ponos_test_support::soon;
+use ponos_test_support::{ran_in_own_process, soon};
 use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Metadata, Subscriber};
@@ -56,6 +56,9 @@ impl Subscriber for Notes {
 
 #[test]
 fn calls_and_handlers_have_a_span_with_their_operation_and_their_object() {
+    if ran_in_own_process() {
+        return;
+    }
     let notes = Notes::default();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     tracing::subscriber::with_default(notes.clone(), || {

@@ -48,12 +48,6 @@ impl Seeds {
         Ok(true)
     }
 
-    /// Whether this seed is one of them.
-    #[must_use]
-    pub const fn contains(&self, seed: u64) -> bool {
-        seed >= self.first && seed - self.first < self.count
-    }
-
     /// Runs each seed once; a thread takes the next one when it is free.
     pub fn run(&self, one: impl Fn(u64) + Sync) {
         let next = AtomicU64::new(self.first);

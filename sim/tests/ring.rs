@@ -1,10 +1,14 @@
 //! Rings of peers through faults: no promise breaks. `tools/sim.sh ring` runs many more of them.
 
 use ponos_sim::ring::case::Case;
-use ponos_sim::ring::command::{REGRESSIONS, SEEDS};
+use ponos_sim::ring::command::SEEDS;
 use ponos_sim::ring::run::{Report, Story, run};
 
 const TEN_MINUTES: u64 = 600_000;
+
+/// Rings in which wrong changes show that few others notice: those of tools/mutants.toml. If the simulation changes, others do.
+const REGRESSIONS: [u64; 18] =
+    [2, 3, 8, 11, 13, 14, 19, 24, 26, 53, 248, 615, 644, 860, 1_390, 14_771, 42_157, 50_227];
 
 /// Runs cases on both cores.
 fn run_all(seeds: impl Iterator<Item = u64> + Clone + Send) -> Vec<(u64, Report)> {
@@ -54,7 +58,6 @@ fn whatever_happens_to_a_ring_no_promise_breaks() {
 }
 
 #[test]
-#[ignore = "for `make mutants`: `tools/sim.sh ring` runs the same seeds, optimised"]
 fn no_promise_breaks_where_mistakes_show() {
     for (seed, report) in run_all(REGRESSIONS.into_iter()) {
         assert!(report.broken.is_empty(), "tools/sim.sh ring --shrink --seed {seed}: {:#?}", report.broken);

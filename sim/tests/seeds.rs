@@ -1,7 +1,6 @@
 //! Runs without faults, and with one kind of them, in which nothing is broken.
 //!
-//! `tools/sim.sh` runs many more, with faults: it builds them so that the runtime draws its chance from the seed. Here `select!`
-//! has chance of its own, and a seed is another run each time.
+//! `tools/sim.sh` runs many more, with all kinds of faults.
 
 use ponos_sim::case::{Act, Case, Errand, Step};
 use ponos_sim::fault::{Climate, Fault, Trouble, Which};

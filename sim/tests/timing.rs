@@ -26,7 +26,7 @@ const fn ms(ms: u64) -> Duration {
     Duration::from_millis(ms)
 }
 
-async fn client(net: &Net, number: usize) -> Ponos {
+pub(crate) async fn client(net: &Net, number: usize) -> Ponos {
     ponos::simulation::open("redis://simulated", Arc::new(net.dialer(number))).await.unwrap()
 }
 

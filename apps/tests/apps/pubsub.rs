@@ -18,6 +18,16 @@ async fn subscribe(peer: &Ring, filter: &str, group: Option<&str>, buffer: Optio
     open(peer).await.subscribe_with(Filter::Topics(filter.into()), options).await.unwrap()
 }
 
+/// As [`next`], but skips gaps of unknown size: each says only that a peer was silent for a while.
+async fn after_outages(subscription: &Subscription) -> Result<u64, Option<u64>> {
+    loop {
+        let received = next(subscription).await;
+        if received != Err(None) {
+            return received;
+        }
+    }
+}
+
 /// The number in the next message, or the size of a gap.
 async fn next(subscription: &Subscription) -> Result<u64, Option<u64>> {
     match soon("a message", subscription.next()).await.unwrap().unwrap() {
@@ -55,7 +65,7 @@ async fn a_new_member_or_client_knows_all_filters_before_it_publishes() -> Resul
     for (number, peer) in [(3, &member), (filters - 1, &client)] {
         open(peer).await.publish(&format!("t.{number}.x"), "1").await?;
         // All peers share this thread, and very many filters keep it busy for longer than heartbeats may be late.
-        while next(&all[number]).await == Err(None) {}
+        assert_eq!(after_outages(&all[number]).await, Ok(1));
     }
     assert_eq!(open(&client).await.subscribe("t").await.unwrap_err().kind(), ErrorKind::Invalid);
     Ok(())
@@ -91,10 +101,11 @@ async fn a_lost_last_message_arrives_and_an_outage_or_a_dead_publisher_is_a_gap(
     assert_eq!(publisher.publish("new", "1").await?.peers, 0);
     proxy.open();
     assert_eq!(next(&new).await, Err(None));
-    while next(&old).await != Ok(1) {}
+    assert_eq!(after_outages(&old).await, Ok(1));
     until("it is known", async || publisher.publish("new", "2").await.map(|sent| sent.peers == 1)).await?;
     publisher.publish("new", "3").await?;
-    while next(&new).await != Ok(3) {}
+    assert_eq!(after_outages(&new).await, Ok(2));
+    assert_eq!(after_outages(&new).await, Ok(3));
     first.close().await;
     assert_eq!(next(&new).await, Err(None));
     second.close().await;

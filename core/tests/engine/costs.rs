@@ -6,11 +6,11 @@
 )]
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ponos::stream::{Message, PublishOptions, ReaderOptions, Start, StreamOptions};
 use ponos::{Bytes, Ponos, Result};
-use ponos_test_support::{Proxy, RedisServer, soon, until};
+use ponos_test_support::{Proxy, RedisServer, Spent, soon, until};
 
 /// The commands that the server has run since it was asked last, those of scripts as well.
 fn ran(server: &RedisServer) -> BTreeSet<String> {
@@ -131,9 +131,10 @@ async fn many_items_are_added_to_a_large_set_at_once() -> Result<()> {
     let map = client.map("m").await?;
     let items = |from: u32| (from..from + 30_000).map(|number| format!("{number}").into()).collect();
     map.set_add("k", items(100_000)).await?;
-    let start = Instant::now();
+    let before = Spent::now(&server);
     assert_eq!(map.set_add("k", items(200_000)).await?.len, 60_000);
-    assert!(start.elapsed() < Duration::from_secs(1), "it took {:?}", start.elapsed());
+    let cost = before.each(&server, 1);
+    assert!(cost.cpu_us < 1e6, "{cost:?}");
     Ok(())
 }
 

@@ -5,7 +5,7 @@
     reason = "tests have a clock of their own and may panic"
 )]
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ponos::StepBuilder;
 use ponos::stream::{Item, Order, ReaderOptions, SinkOptions, Start};
@@ -23,7 +23,8 @@ fn handles_that_outlive_their_runtime_are_closed_at_once() -> Result<()> {
     for url in ["memory://outlived".to_owned(), server.url()] {
         let first = runtime();
         let (client, map, stream, mut watcher, mut reader, sink) = first.block_on(async {
-            let client = Ponos::open(&url).await?;
+            // A call that waits for its deadline is then a hang.
+            let client = Ponos::open(&format!("{url}?timeout=10m")).await?;
             let (map, stream) = (client.map("m").await?, client.stream("s").await?);
             map.set("a", "1").await?;
             let (watcher, reader, sink) = (map.watch("*"), stream.reader().await?, stream.sink("g").await?);
@@ -31,7 +32,6 @@ fn handles_that_outlive_their_runtime_are_closed_at_once() -> Result<()> {
         })?;
         drop(first);
         runtime().block_on(soon("the end of all calls", async {
-            let began = Instant::now();
             assert_eq!(map.status(), Status::Closed, "{url}");
             assert_eq!(map.get("a").as_deref(), Some(&b"1"[..]), "the last state stays readable");
             let closed = |kind: Option<ErrorKind>| assert_eq!(kind, Some(ErrorKind::Closed), "{url}");
@@ -43,7 +43,6 @@ fn handles_that_outlive_their_runtime_are_closed_at_once() -> Result<()> {
             assert!(sink.next().await.is_none() && reader.next().await.is_none());
             while watcher.next().await.is_some() {}
             client.close().await;
-            assert!(began.elapsed() < Duration::from_secs(2), "{url}: {:?}", began.elapsed());
         }));
     }
     Ok(())

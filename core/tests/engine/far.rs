@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use ponos::{Blocking, Callers, Error, ErrorKind, Event, Map, OpenOptions, Ponos, Result};
-use ponos_test_support::{Proxy, RedisServer, soon, until};
+use ponos_test_support::{Proxy, RedisServer, real_time_bound, soon, until};
 use tokio::runtime::Handle;
 
 async fn map(url: &str, blocking: Blocking) -> Result<(Ponos, Map)> {
@@ -98,14 +98,14 @@ async fn changes_of_others_are_heard_beside_a_lone_caller() -> Result<()> {
 
 /// Cut connections and a server that stops answering end a call as they would without it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn faults_end_the_call_of_who_reads() -> Result<()> {
+async fn faults_end_the_call_of_who_reads_soon() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
     let (_client, map) = map(&format!("{}?timeout=400ms", proxy.url()), |wait| wait()).await?;
     let counting = map.clone();
     let counting = caller(async move {
         let (mut sure, mut perhaps, start) = (0_i64, 0, Instant::now());
-        while start.elapsed() < Duration::from_millis(800) {
+        while sure == 0 || start.elapsed() < Duration::from_millis(800) {
             match counting.incr("n", 1).await {
                 Ok(_) => sure += 1,
                 Err(error) if error.maybe_applied() => perhaps += 1,
@@ -143,7 +143,7 @@ async fn faults_end_the_call_of_who_reads() -> Result<()> {
     proxy.freeze();
     let (error, taken) = joined(frozen).await;
     assert_eq!((error.kind(), error.maybe_applied()), (ErrorKind::Timeout, true), "{error}");
-    assert!(taken < Duration::from_secs(2), "{taken:?}");
+    real_time_bound(taken, Duration::from_secs(2));
     proxy.thaw();
     Ok(())
 }

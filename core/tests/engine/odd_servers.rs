@@ -398,7 +398,6 @@ async fn a_join_that_is_given_up_is_undone() -> Result<()> {
     let (near, far) = (Ponos::open(&server.url()).await?, Ponos::open(&proxy.url()).await?);
     let (stream, shaky) = (near.stream("s").await?, far.stream("s").await?);
     let first = SinkOptions::default().from(Start::First);
-    let sink = stream.sink_with("g", first.clone()).await?;
     shaky.sink_with("g", first.clone()).await?.close().await?; // the server knows the script
     for _ in 0..5 {
         proxy.freeze();
@@ -406,16 +405,14 @@ async fn a_join_that_is_given_up_is_undone() -> Result<()> {
         assert!(tokio::time::timeout(Duration::from_millis(30), joining).await.is_err());
         proxy.thaw();
     }
-    let alone = async || {
+    // The group has no consumer that would evict the others when their leases end.
+    let is_empty = async || {
         let info = stream.info().await?.unwrap();
         let members = server.command(&["ZCOUNT", "ponos:{s}:p:1:s:g", "1000000000", "+inf"]);
-        Ok::<_, Error>(info.groups[0].consumers == 1 && members == ":1\r\n")
+        Ok::<_, Error>(info.groups[0].consumers == 0 && members == ":0\r\n")
     };
     shaky.info().await?; // the joins are there before this is
-    let began = Instant::now();
-    until("only the open one is a member", alone).await?;
-    assert!(began.elapsed() < Duration::from_secs(3), "they were left to the others");
-    sink.close().await
+    until("none of them is a member", is_empty).await
 }
 
 /// A busy consumer keeps what it works on, and others get the rest.

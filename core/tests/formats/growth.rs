@@ -4,7 +4,7 @@ use ponos::pool::{Handlers, Job};
 use ponos::{Error, ErrorKind, Item, MapOptions, Ponos, Result};
 use ponos_test_support::{Log, soon};
 
-use crate::{digest, has_warned, lua, read, server, text};
+use super::{digest, has_warned, lua, read, server, text};
 
 #[tokio::test]
 async fn the_head_and_the_changes_of_a_map_can_grow() -> Result<()> {

@@ -7,7 +7,7 @@ use ponos::stream::SinkOptions;
 use ponos::{ErrorKind, Item, Ponos, Result, StreamOptions};
 use ponos_test_support::{Proxy, RedisServer, soon, until};
 
-use crate::{digest, keys, lua, read, server, text};
+use super::{digest, keys, lua, read, server, text};
 
 /// More than two steps of a migration copy.
 const EVENTS: usize = 2_500;

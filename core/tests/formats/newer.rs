@@ -6,7 +6,7 @@ use ponos::pool::{Handlers, Job};
 use ponos::{Error, ErrorKind, Item, Ponos, Result, Status};
 use ponos_test_support::{Log, soon, until};
 
-use crate::{digest, has_warned, keys, lua, server};
+use super::{digest, has_warned, keys, lua, server};
 
 #[track_caller]
 fn assert_refused<T: std::fmt::Debug>(result: Result<T>) {

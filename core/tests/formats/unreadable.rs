@@ -7,7 +7,7 @@ use ponos::stream::{Message, Order, SinkOptions, Start};
 use ponos::{Error, ErrorKind, Item, Ponos, Result, Sink};
 use ponos_test_support::{Log, soon, until};
 
-use crate::{digest, has_warned, keys, lua, read, server, text};
+use super::{digest, has_warned, keys, lua, read, server, text};
 
 #[tokio::test]
 async fn entries_of_a_map() -> Result<()> {

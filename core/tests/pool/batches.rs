@@ -8,7 +8,7 @@ use ponos::pool::{
 use ponos::{Error, ErrorKind, Ponos, Result};
 use ponos_test_support::until;
 
-use crate::everywhere;
+use super::everywhere;
 
 async fn open(client: &Ponos) -> Result<Pool> {
     client.pool_with("p", PoolOptions::default().slots(64)).await

@@ -11,7 +11,7 @@ use ponos::pool::{
 use ponos::{ErrorKind, Ponos, Result};
 use ponos_test_support::{soon, until};
 
-use crate::everywhere;
+use super::everywhere;
 
 /// Few slots: a test has few keys.
 async fn open(client: &Ponos) -> Result<Pool> {

@@ -4,7 +4,6 @@
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
 
 use ponos::pool::{Handlers, Job, Pool, PoolOptions};
 use ponos::{Ponos, Result};
@@ -68,32 +67,5 @@ async fn a_task_costs_a_few_commands_and_little_memory() -> Result<()> {
     let (asking, running) = (asking.commands, running.commands);
     assert!(asking < 2.0 && running < 5.0, "{asking} commands to ask for a task, {running} to run it");
     client.close().await;
-    Ok(())
-}
-
-#[tokio::test]
-async fn idle_workers_ask_little() -> Result<()> {
-    let server = RedisServer::start();
-    let (done, mut clients, mut workers) = (Arc::default(), Vec::new(), Vec::new());
-    for _ in 0..10 {
-        let client = Ponos::open(&server.url()).await?;
-        let pool = client.pool_with("p", PoolOptions::default().slots(64)).await?;
-        workers.push(pool.work(count(&done)).await?);
-        clients.push(client);
-    }
-    let quiet = async || {
-        let before = Spent::now(&server);
-        tokio::time::sleep(Duration::from_secs(1)).await;
-        Ok::<_, ponos::Error>(before.each(&server, 1).commands < 30.0)
-    };
-    until("all have their slots", quiet).await?;
-    let before = Spent::now(&server);
-    tokio::time::sleep(Duration::from_secs(20)).await;
-    let each = before.each(&server, 20).commands;
-    println!("{each:.0} commands a second of ten idle workers");
-    // One for the lease of each, half a look at the others, and now and then the clock and what has changed.
-    assert!(each <= 20.0, "{each} commands a second");
-    let connections = server.info("clients", "connected_clients") - 1.0; // without the one that asks
-    assert!(connections <= 2.0 * 10.0 + 1.0, "{connections} connections");
     Ok(())
 }

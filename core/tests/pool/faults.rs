@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use ponos::pool::{Handlers, Job, Pool, PoolOptions, ScheduleOptions, Task, TaskOptions, TaskState, When};
 use ponos::{Error, Ponos, Result};
-use ponos_test_support::{Proxy, RedisServer, Victim, soon, until};
+use ponos_test_support::{Proxy, RedisServer, Victim, real_time_bound, soon, until};
 
 const LEASE: Duration = Duration::from_secs(1);
 
@@ -36,11 +36,11 @@ async fn holds() {
 }
 
 #[tokio::test]
-async fn what_a_killed_worker_had_runs_elsewhere_after_a_lease_and_costs_no_retry() -> Result<()> {
+async fn what_a_killed_worker_had_runs_elsewhere_soon_after_a_lease_and_costs_no_retry() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let pool = open(&client).await?;
-    let victim = Victim::start("faults::holds", &server.url());
+    let victim = Victim::start("pool::faults::holds", &server.url());
     let mut tasks = Vec::new();
     for _ in 0..50 {
         tasks.push(pool.enqueue_with("hold", "", TaskOptions::default().retries(0)).await?);
@@ -59,7 +59,7 @@ async fn what_a_killed_worker_had_runs_elsewhere_after_a_lease_and_costs_no_retr
     }
     let took = killed.elapsed();
     println!("all have run elsewhere {took:?} after the kill, with a lease of {LEASE:?}");
-    assert!(took < LEASE * 4, "{took:?}");
+    real_time_bound(took, LEASE * 4);
     client.close().await;
     Ok(())
 }
@@ -69,7 +69,7 @@ async fn a_worker_that_was_stopped_for_a_while_writes_nothing_over_what_others_d
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let pool = open(&client).await?;
-    let victim = Victim::start("faults::holds", &server.url());
+    let victim = Victim::start("pool::faults::holds", &server.url());
     let task = pool.enqueue("hold", "").await?;
     until("it says something", async || Ok::<_, Error>(task.info().await?.progress == "old")).await?;
     victim.pause();

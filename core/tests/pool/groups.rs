@@ -9,7 +9,7 @@ use ponos::pool::{
 };
 use ponos::{ErrorKind, Ponos, Result};
 
-use crate::everywhere;
+use super::everywhere;
 
 const HOUR: Duration = Duration::from_secs(3_600);
 

@@ -10,7 +10,7 @@ use ponos::pool::{Handlers, Job, Limit, Pool, PoolOptions, Whose};
 use ponos::{Ponos, Result};
 use ponos_test_support::until;
 
-use crate::everywhere;
+use super::everywhere;
 
 /// What the handlers of a test do together.
 #[derive(Default)]

@@ -4,7 +4,7 @@ use ponos::pool::{TaskOptions, Whose};
 use ponos::stream::{SinkOptions, Start};
 use ponos::{Item, MetricsOptions, Ponos};
 
-use crate::{everywhere, sleepers};
+use super::{everywhere, sleepers};
 
 #[track_caller]
 fn assert_has(text: &str, samples: &[&str]) {

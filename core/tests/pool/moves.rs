@@ -9,7 +9,7 @@ use ponos::pool::{Handlers, Moves, Pool, PoolOptions, Resident, TaskOptions, Wor
 use ponos::{Ponos, Result};
 use tokio::sync::Notify;
 
-use crate::everywhere;
+use super::everywhere;
 
 const SECOND: Duration = Duration::from_secs(1);
 /// In so much time a worker that has joined gets what moves at once.

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use ponos::pool::{Handlers, Job, Pool, PoolOptions, Task, TaskOptions, TaskState, Worker};
 use ponos::{Ponos, Result};
-use ponos_test_support::{RedisServer, SavedServer, Spent, soon, time_limit, until};
+use ponos_test_support::{RedisServer, SavedServer, Spent, real_time_bound, soon, until};
 use tokio::sync::Notify;
 
 const LEASE: Duration = Duration::from_secs(1);
@@ -121,7 +121,7 @@ async fn work_goes_on_soon_after_its_server_was_restarted_with_its_data() -> Res
     println!("what ran and what waited was done {took:.1?} after the server was back");
     until("it can be read", async || Ok::<_, ponos::Error>(runs_now.info().await.is_ok())).await?;
     assert_eq!(runs_now.info().await?.starts, 1, "it ran on meanwhile");
-    assert!(took < time_limit(Duration::from_secs(2), Duration::from_secs(10)), "{took:?}");
+    real_time_bound(took, Duration::from_secs(2));
     Ok(())
 }
 

@@ -9,7 +9,7 @@ use ponos::pool::{
 };
 use ponos::{ErrorKind, Ponos, Result, WaitCause};
 
-use crate::{everywhere, sleepers};
+use super::{everywhere, sleepers};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 

@@ -11,7 +11,7 @@ use ponos::{Bytes, Error, ErrorKind, Ponos, Result};
 use ponos_test_support::{RedisServer, Spent, soon};
 use tokio::time::{Instant, sleep};
 
-use crate::{everywhere, sleepers};
+use super::{everywhere, sleepers};
 
 const SECOND: Duration = Duration::from_secs(1);
 const MINUTE: Duration = Duration::from_secs(60);

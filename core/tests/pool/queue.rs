@@ -11,7 +11,7 @@ use ponos::{Error, Ponos, Result};
 use ponos_test_support::{RedisServer, Victim, soon, until};
 use tokio::time::{Instant, sleep};
 
-use crate::{everywhere, sleepers};
+use super::{everywhere, sleepers};
 
 const SECOND: Duration = Duration::from_secs(1);
 const HOUR: &str = "3600000";
@@ -194,10 +194,10 @@ async fn a_task_that_kills_its_workers_is_the_only_dead_letter() -> Result<()> {
         pool.enqueue_many("k", ["200"; 4], BatchOptions::default().task(options.clone())).await?.tasks;
     let poison = pool.enqueue_with("poison", "", options).await?;
     for _ in 0..3 {
-        let _victim = Victim::start("queue::dies_of_poison", &server.url());
+        let _victim = Victim::start("pool::queue::dies_of_poison", &server.url());
         soon("its death", died.recv()).await;
     }
-    let _survivor = Victim::start("queue::dies_of_poison", &server.url());
+    let _survivor = Victim::start("pool::queue::dies_of_poison", &server.url());
     until("a dead letter", async || Ok::<_, Error>(poison.info().await?.state == TaskState::Dead)).await?;
     assert_eq!(poison.info().await?.error.as_deref(), Some("3 workers died under it"));
     for task in sound {

@@ -12,7 +12,7 @@ use ponos::pool::{
 use ponos::{ErrorKind, Ponos, Result};
 use ponos_test_support::{RedisServer, soon};
 
-use crate::everywhere;
+use super::everywhere;
 
 const SECOND: Duration = Duration::from_secs(1);
 

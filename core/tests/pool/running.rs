@@ -12,7 +12,7 @@ use ponos::{Error, ErrorKind, Ponos, Result};
 use ponos_test_support::{RedisServer, until};
 use tokio::sync::mpsc;
 
-use crate::everywhere;
+use super::everywhere;
 
 /// A worker whose handlers never end, and the jobs that they are given.
 async fn holding(pool: &Pool, options: WorkOptions) -> Result<(Worker, mpsc::Receiver<Job>)> {

@@ -4,7 +4,7 @@ use ponos::pool::{BatchOptions, TaskState, WorkOptions};
 use ponos::{Ponos, Result};
 use ponos_test_support::{Proxy, RedisServer, soon};
 
-use crate::sleepers;
+use super::sleepers;
 
 /// How many bytes a new client gets from the server until it runs a task, has the counts, and has a page of tasks.
 async fn bytes_to_start(server: &RedisServer) -> Result<usize> {

@@ -160,7 +160,7 @@ async fn sales_are_exact_though_workers_are_killed_and_lines_are_cut() -> Result
     let _worker = theirs.work(seller(&their_map)).await?;
     let faults = async {
         for _ in 0..6 {
-            let victim = Victim::start("steps::sells", &server.url());
+            let victim = Victim::start("pool::steps::sells", &server.url());
             until("it works", async || Ok::<_, ponos::Error>(pool.workers().await?.len() > 1)).await?;
             tokio::time::sleep(Duration::from_millis(50)).await;
             victim.kill();
@@ -187,7 +187,7 @@ async fn sales_are_exact_though_workers_stand_still_for_longer_than_their_lease(
         until(&what, async || Ok::<_, ponos::Error>(pool.workers().await?.len() == count)).await
     };
     for round in 0..3 {
-        let victim = Victim::start("steps::sells", &server.url());
+        let victim = Victim::start("pool::steps::sells", &server.url());
         workers(2).await?;
         let stop = async {
             tokio::time::sleep(Duration::from_millis(10 * round)).await;

@@ -223,7 +223,7 @@ async fn nothing_counts_that_a_stopped_worker_writes_for_what_it_had() -> Result
     let (says, shop) =
         (Ponos::open(&server.url()).await?.map("says").await?, Shop::open(&server.url()).await?);
     says.set("line", line.url()).await?;
-    let victim = Victim::start("stopped::lingers", &server.url());
+    let victim = Victim::start("pool::stopped::lingers", &server.url());
     let mut tasks = Vec::new();
     for number in 0..EACH {
         let (task, stay) = (format!("task {number}"), format!("stay {number}"));

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ponos::pool::{ScheduleOptions, TaskOptions, When, While};
 use ponos::{ErrorKind, Ponos};
 
-use crate::everywhere;
+use super::everywhere;
 
 #[tokio::test]
 async fn tenants_with_the_same_names_do_not_collide() {

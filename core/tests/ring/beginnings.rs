@@ -10,7 +10,7 @@ use ponos::ring::{Discovery, JoinOptions, Ring};
 use ponos::{ErrorKind, Result};
 use ponos_test_support::{free_address, soon, until};
 
-use crate::faults::{self, addresses, is_whole};
+use super::faults::{self, addresses, is_whole};
 
 async fn join(address: &str, peers: &str) -> Ring {
     let url = format!("ring://{address}/test?partitions=32{peers}");

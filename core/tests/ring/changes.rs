@@ -7,7 +7,7 @@ use ponos::ring::{Condition, IncrOptions, Level, ReadOptions, Ring, Store, Versi
 use ponos::{ErrorKind, Result};
 use ponos_test_support::Victim;
 
-use crate::faults::{addresses, join_all, url};
+use super::faults::{addresses, join_all, url};
 
 /// Calls whose peers are dead end soon.
 const SHORT: &str = "&timeout=2s";
@@ -108,7 +108,7 @@ async fn count(store: Store, end: Instant) -> (i64, i64) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_counter_is_exact_while_a_peer_is_killed() {
     let all: [String; 4] = addresses();
-    let victim = Victim::start("changes::a_peer", &url(&all[3], &all, SHORT));
+    let victim = Victim::start("ring::changes::a_peer", &url(&all[3], &all, SHORT));
     let peers = join_all(&all[..3], &all, SHORT).await;
     let end = Instant::now() + Duration::from_secs(6);
     let counting: Vec<_> =

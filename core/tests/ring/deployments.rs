@@ -8,7 +8,7 @@ use ponos::ring::{Level, Ring, RingEventKind, Store, WriteOptions};
 use ponos::{ErrorKind, Result};
 use ponos_test_support::{free_address, soon};
 
-use crate::faults::{addresses, is_whole, join_all, until, url};
+use super::faults::{addresses, is_whole, join_all, until, url};
 
 pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
 

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use ponos::ring::{Command, Level, ReadOptions, Ring, RingStatus, Store, WriteOptions};
 use ponos::{ErrorKind, Result};
-use ponos_test_support::{Line, Log, Victim, free_address, soon};
+use ponos_test_support::{Line, Log, Victim, free_address, real_time_bound, soon};
 
 /// Members that are silent for so long are replaced.
 const REMOVED: Duration = Duration::from_secs(30);
@@ -120,9 +120,9 @@ async fn load(store: Store, ends: Arc<AtomicBool>) -> Result<(Vec<String>, Durat
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn no_call_fails_when_one_of_three_is_killed() {
+async fn all_calls_succeed_soon_when_one_of_three_is_killed() {
     let all: [String; 3] = addresses();
-    let victim = Victim::start("faults::a_peer", &url(&all[2], &all, "&copies=2"));
+    let victim = Victim::start("ring::faults::a_peer", &url(&all[2], &all, "&copies=2"));
     let peers = join_all(&all[..2], &all, "&copies=2").await;
     let ends = Arc::new(AtomicBool::new(false));
     let stores =
@@ -135,7 +135,7 @@ async fn no_call_fails_when_one_of_three_is_killed() {
     for (load, store) in loads.into_iter().zip(stores) {
         let (keys, slowest) = load.await.expect("no panic").expect("no call fails");
         println!("{} writes and reads, the slowest took {slowest:?}", keys.len());
-        assert!(slowest < Duration::from_secs(1), "{slowest:?}");
+        real_time_bound(slowest, Duration::from_secs(1));
         for key in keys {
             let found = store.get_with(&key, one().0).await.expect("an answer").value;
             assert_eq!(found.as_deref(), Some(key.as_bytes()));
@@ -147,7 +147,8 @@ async fn no_call_fails_when_one_of_three_is_killed() {
 async fn two_peers_may_die_one_after_the_other_with_two_copies() {
     const KEYS: usize = 500;
     let all: [String; 3] = addresses();
-    let [first, second] = [1, 2].map(|at| Victim::start("faults::a_peer", &url(&all[at], &all, "&copies=2")));
+    let [first, second] =
+        [1, 2].map(|at| Victim::start("ring::faults::a_peer", &url(&all[at], &all, "&copies=2")));
     let peer = join_all(&all[..1], &all, "&copies=2").await.remove(0);
     let store = peer.store("kept").expect("a name");
     for key in 0..KEYS {
@@ -181,7 +182,7 @@ async fn status_and_log_name_a_dead_peer_that_had_the_only_copies_until_it_is_de
 #[tokio::test(flavor = "multi_thread")]
 async fn a_peer_that_was_stopped_reads_nothing_old() {
     let all: [String; 3] = addresses();
-    let victim = Victim::start("faults::a_peer", &url(&all[2], &all, ""));
+    let victim = Victim::start("ring::faults::a_peer", &url(&all[2], &all, ""));
     let peers = join_all(&all[..2], &all, "").await;
     let store = peers[0].store("s").expect("a name");
     let (mut written, mut next) = (Vec::new(), 1_u64);
@@ -209,7 +210,7 @@ async fn a_peer_that_was_stopped_reads_nothing_old() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_ring_that_was_split_heals_by_itself_and_deleted_keys_stay_deleted() {
+async fn a_ring_that_was_split_soon_heals_by_itself_and_deleted_keys_stay_deleted() {
     let Some(line) = Line::new() else {
         println!("skipped: this user may not make networks");
         return;
@@ -218,7 +219,7 @@ async fn a_ring_that_was_split_heals_by_itself_and_deleted_keys_stay_deleted() {
     let split = std::env::var("PONOS_SPLIT").ok().and_then(|seconds| seconds.parse().ok()).unwrap_or(35);
     let all = [(&line.here, 7401), (&line.here, 7402), (&line.there, 7401)];
     let all = all.map(|(host, port)| format!("{host}:{port}"));
-    let _victim = Victim::start_apart(&line, "faults::a_peer", &url(&all[2], &all, "&secret=s"));
+    let _victim = Victim::start_apart(&line, "ring::faults::a_peer", &url(&all[2], &all, "&secret=s"));
     let peers = join_all(&all[..2], &all, "&secret=s").await;
     let store = peers[0].store("s").expect("a name");
     let everywhere = {
@@ -237,7 +238,8 @@ async fn a_ring_that_was_split_heals_by_itself_and_deleted_keys_stay_deleted() {
     }
     tokio::time::sleep(Duration::from_secs(split)).await;
     line.cut(false);
-    let healed = until(&peers[1], Duration::from_secs(15), is_whole(3)).await;
+    let healed = until(&peers[1], REMOVED * 3, is_whole(3)).await;
+    real_time_bound(healed, Duration::from_secs(15));
     println!("split for {split} s, whole again after {healed:?}");
     looks(&store, "unread", "ready=true live=3 value=None").await;
     let found = soon("an answer of all", async {
@@ -248,4 +250,8 @@ async fn a_ring_that_was_split_heals_by_itself_and_deleted_keys_stay_deleted() {
         }
     });
     assert_eq!(found.await.value, None, "a deleted key is back");
+    // The line ends with the other process, and its address must not be dialled after that.
+    for peer in peers {
+        peer.close().await;
+    }
 }

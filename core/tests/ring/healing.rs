@@ -9,8 +9,8 @@ use ponos::{ErrorKind, Result};
 use ponos_test_support::{Authority, free_address, soon};
 use tokio::net::TcpListener;
 
-use crate::deployments::{PATIENCE, assert_filled, fill};
-use crate::faults::{addresses, is_whole, join_all, until, url};
+use super::deployments::{PATIENCE, assert_filled, fill};
+use super::faults::{addresses, is_whole, join_all, until, url};
 
 /// Waits for the first event that reports a loss, and returns its partitions.
 async fn reported_loss(ring: &Ring) -> Result<Vec<usize>> {

@@ -8,8 +8,8 @@ use futures_util::future::join_all as all_of;
 use ponos::ring::{EditOptions, Level, ReadOptions, Ring, Store, StoreOptions};
 use ponos::{ErrorKind, Result};
 
-use crate::deployments::{PATIENCE, assert_filled, fill};
-use crate::faults::{addresses, is_whole, join_all, until};
+use super::deployments::{PATIENCE, assert_filled, fill};
+use super::faults::{addresses, is_whole, join_all, until};
 
 fn store(ring: &Ring, copies: Option<usize>, answers: Option<Level>) -> Result<Store> {
     let mut options = StoreOptions::default();

@@ -16,7 +16,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
-use crate::faults::{is_whole, until};
+use super::faults::{is_whole, until};
 
 /// Long enough for a loaded machine.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -70,7 +70,8 @@ impl Remote {
     async fn join_at(address: String, seed: &Ring, more: &str) -> Self {
         let control = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("ring://{address}?{PARAMETERS}&peers={}{more}", seed.address());
-        let process = Victim::start("processes::a_peer", &format!("{} {url}", control.local_addr().unwrap()));
+        let process =
+            Victim::start("ring::processes::a_peer", &format!("{} {url}", control.local_addr().unwrap()));
         let control = BufReader::new(soon("the join", control.accept()).await.unwrap().0);
         Self { process, control, address }
     }

@@ -6,7 +6,7 @@ use ponos::ring::Ring;
 use ponos::{ErrorKind, Result};
 use ponos_test_support::{Authority, free_address};
 
-use crate::faults::addresses;
+use super::faults::addresses;
 
 /// Joins with a file of peers that has these bytes. With `min_members=1`, a peer that finds nobody begins a ring of its own.
 async fn join_by_file(name: &str, content: Vec<u8>) -> Result<Ring> {

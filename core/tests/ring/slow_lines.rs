@@ -8,7 +8,7 @@ use ponos::ErrorKind;
 use ponos::ring::{Level, ReadOptions, Ring, RingEventKind, Version, WriteOptions};
 use ponos_test_support::{Proxy, free_address};
 
-use crate::faults::{is_whole, until};
+use super::faults::{is_whole, until};
 
 const PATIENCE: Duration = Duration::from_secs(90);
 /// In bytes a second: 40 Mbit/s.

@@ -19,7 +19,7 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Status};
 use tonic_prost::ProstCodec;
 
-use crate::faults::{is_whole, until};
+use super::faults::{is_whole, until};
 
 /// What a connection without TLS begins with, and the settings of HTTP/2 that have to follow.
 const HELLO: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0";
@@ -42,7 +42,7 @@ async fn hung_up_on(mut stream: TcpStream) -> Instant {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_thousand_connections_that_never_read_are_closed_and_take_little_memory() -> Result<()> {
     let (ring, address) = (Ring::join("ring://127.0.0.1:0?partitions=16&timeout=30s").await?, free_address());
-    let victim = Victim::start("faults::a_peer", &format!("ring://{address}?peers={}", ring.address()));
+    let victim = Victim::start("ring::faults::a_peer", &format!("ring://{address}?peers={}", ring.address()));
     until(&ring, Duration::from_secs(60), is_whole(2)).await;
     let before = victim.peak_memory();
     // Some say nothing at all, some only begin, and some stop in the middle of a frame of 16 KiB.

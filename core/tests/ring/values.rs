@@ -5,7 +5,7 @@ use bytes::Bytes;
 use ponos::ErrorKind;
 use ponos::ring::{EditOptions, Level, Multistore, ReadOptions, Ring};
 
-use crate::faults::{addresses, join_all};
+use super::faults::{addresses, join_all};
 
 /// One answer is enough.
 fn alone() -> EditOptions {

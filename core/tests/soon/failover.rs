@@ -12,9 +12,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use ponos::pool::{Handlers, Job, Pool, PoolOptions, Resident, Task, TaskOptions, Worker};
 use ponos::{Error, Ponos, Result};
-use ponos_test_support::{RedisServer, Victim, soon, until};
-
-use crate::ALONE;
+use ponos_test_support::{RedisServer, Victim, real_time_bound, soon, until};
 
 /// Tasks that run until their worker is killed, if it is the one that is.
 const LONG: usize = 60;
@@ -118,7 +116,7 @@ async fn fail_over(lease: u64, load: Load, wait: Duration) -> Result<Vec<Duratio
     let (pool, other) = (open(&clients[0]).await?, open(&clients[1]).await?);
     let starts = Starts::default();
     let _workers = [work(&pool, &starts, false).await?, work(&other, &starts, false).await?];
-    let victim = Victim::start("failover::one_of_three", &server.url());
+    let victim = Victim::start("soon::failover::one_of_three", &server.url());
     let settled = async || {
         let slots: Vec<usize> = pool.workers().await?.iter().map(|worker| worker.slots).collect();
         let all = slots.len() == 3 && slots.iter().sum::<usize>() == 1_024;
@@ -158,14 +156,10 @@ async fn fail_over(lease: u64, load: Load, wait: Duration) -> Result<Vec<Duratio
     Ok(gaps)
 }
 
-/// `wanted` are the median and the longest time, if the build is optimised and the machine has nothing else to do: `make soak` measures
-/// that, and says by `PONOS_KILLS` how often a worker is killed. Otherwise there is less to do, and more time for it.
+/// `wanted` are the median and the longest time, in milliseconds. `PONOS_KILLS` says how often a worker is killed.
 async fn within(lease: u64, wanted: [u64; 2]) -> Result<()> {
     let kills = std::env::var("PONOS_KILLS").ok().and_then(|text| text.parse().ok());
-    let (load, room) = match kills {
-        Some(_) => (Load { residents: 1_000, tasks: 10_000 }, 0),
-        None => (Load { residents: 300, tasks: 2_000 }, 5_000),
-    };
+    let load = Load { residents: 1_000, tasks: 10_000 };
     let mut gaps = Vec::new();
     let kills = kills.unwrap_or(1);
     for kill in 0..kills {
@@ -175,14 +169,14 @@ async fn within(lease: u64, wanted: [u64; 2]) -> Result<()> {
     gaps.sort_unstable();
     let measured = [gaps[gaps.len() / 2], gaps[gaps.len() - 1]];
     println!("{} ran elsewhere after {measured:.2?} (median, last), with a lease of {lease} s", gaps.len());
-    let most = wanted.map(|most| Duration::from_millis(most + room));
-    assert!(measured[0] <= most[0] && measured[1] <= most[1], "{measured:?}, and wanted are {most:?}");
+    for (took, bound) in measured.into_iter().zip(wanted) {
+        real_time_bound(took, Duration::from_millis(bound));
+    }
     Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_a_killed_worker_had_runs_elsewhere_soon() -> Result<()> {
-    let _alone = ALONE.lock().await;
     within(5, [5_000, 6_500]).await?;
     within(1, [1_500, 1_500]).await
 }

@@ -13,9 +13,7 @@ use parking_lot::Mutex;
 use ponos::model::pool::assign::slot_of;
 use ponos::pool::{BatchOptions, Handlers, Job, Pool, Resident, TaskOptions, Worker};
 use ponos::{Error, Ponos, Result};
-use ponos_test_support::{RedisServer, time_limit, until};
-
-use crate::ALONE;
+use ponos_test_support::{RedisServer, real_time_bound, until};
 
 const RESIDENTS: usize = 300;
 
@@ -158,12 +156,11 @@ fn tell(what: &str, mut gaps: Vec<Duration>) {
         "{} {what} started again {half:.1?} (median) and {last:.1?} (last) after their worker was closed",
         gaps.len()
     );
-    assert!(half < time_limit(Duration::from_millis(50), Duration::from_secs(2)), "{half:?}");
+    real_time_bound(half, Duration::from_millis(50));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_a_worker_had_that_closes_starts_elsewhere_at_once() -> Result<()> {
-    let _alone = ALONE.lock().await;
     let server = RedisServer::start();
     let mut team = Team::start(&server, 3).await?;
     let pool = team.pools[1].clone();
@@ -214,7 +211,6 @@ fn keys() -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn little_moves_when_a_tenth_worker_comes_and_when_the_oldest_goes() -> Result<()> {
-    let _alone = ALONE.lock().await;
     let server = RedisServer::start();
     let mut team = Team::start(&server, 9).await?;
     for key in keys() {

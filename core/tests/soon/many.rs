@@ -9,9 +9,7 @@ use std::time::{Duration, Instant};
 
 use ponos::pool::{BatchOptions, Handlers, Job, Pool, PoolOptions, Task, TaskState, WorkOptions};
 use ponos::{Error, Ponos, Result};
-use ponos_test_support::{RedisServer, Victim, until};
-
-use crate::ALONE;
+use ponos_test_support::{RedisServer, Victim, checks_real_time, real_time_bound, until};
 
 /// How many tasks are asked for in one step.
 const STEP: usize = 100;
@@ -19,10 +17,10 @@ const STEP: usize = 100;
 /// A call that takes longer than so many microseconds is slow.
 const SLOW: &str = "5000";
 
-/// How many tasks there are, and whether nothing else runs beside: `make soak` has a million.
-fn tasks() -> (usize, bool) {
+/// How many tasks there are: `make soak` has a million.
+fn tasks() -> usize {
     let said = std::env::var("PONOS_TASKS").ok().and_then(|text| text.parse().ok());
-    (said.unwrap_or(20_000), said.is_some())
+    said.unwrap_or(20_000)
 }
 
 /// Lets no other process interrupt the server, if this user may: its log of slow calls also counts the time in which it did not run.
@@ -40,7 +38,7 @@ struct Watched(RedisServer, bool);
 impl Watched {
     fn start() -> Self {
         let server = RedisServer::with(&["--slowlog-log-slower-than", SLOW, "--slowlog-max-len", "100000"]);
-        let has_priority = tasks().1 && prefer(&server);
+        let has_priority = checks_real_time() && prefer(&server);
         Self(server, has_priority)
     }
 
@@ -50,11 +48,13 @@ impl Watched {
 
     /// Checks all calls but the first `earlier` slow ones.
     fn assert_no_slow_calls(&self, when: &str, earlier: usize) {
-        let ((tasks, is_alone), slow) = (tasks(), self.slow_calls() - earlier);
+        let slow = self.slow_calls() - earlier;
         println!("{slow} calls took more than {SLOW} us {when}");
-        // Beside other tests the server itself has to wait.
-        let interrupted = if self.1 { 0 } else { tasks / 10_000 };
-        assert!(!is_alone || slow <= interrupted, "{}", self.0.command(&["SLOWLOG", "GET", "3"]));
+        // Without priority the server is interrupted now and then.
+        let interrupted = if self.1 { 0 } else { tasks() / 10_000 };
+        if checks_real_time() {
+            assert!(slow <= interrupted, "{}", self.0.command(&["SLOWLOG", "GET", "3"]));
+        }
     }
 }
 
@@ -67,7 +67,7 @@ async fn open(client: &Ponos) -> Result<Pool> {
 async fn runs_them_for_ever() {
     let client = Ponos::open(&Victim::url()).await.expect("the server is there");
     let pool = open(&client).await.expect("the pool is there");
-    let options = WorkOptions::default().concurrency(tasks().0 / 10);
+    let options = WorkOptions::default().concurrency(tasks() / 10);
     let handlers =
         Handlers::new().on("count", |_: Job| std::future::pending::<std::result::Result<(), Infallible>>());
     let _worker = pool.work_with(handlers, options).await.expect("it can join");
@@ -76,12 +76,11 @@ async fn runs_them_for_ever() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
-    let _alone = ALONE.lock().await;
-    let (tasks, _) = tasks();
+    let tasks = tasks();
     let server = Watched::start();
     let client = Ponos::open(&server.0.url()).await?;
     let pool = open(&client).await?;
-    let victim = Victim::start("many::runs_them_for_ever", &server.0.url());
+    let victim = Victim::start("soon::many::runs_them_for_ever", &server.0.url());
     until("it works", async || Ok::<_, Error>(!pool.workers().await?.is_empty())).await?;
     let numbers: Vec<String> = (0..tasks).map(|number| number.to_string()).collect();
     for step in numbers.chunks(STEP) {
@@ -132,7 +131,7 @@ async fn runs_a_few() -> Result<()> {
 
 /// How long a new process takes until it runs this task, and its memory in bytes when it has worked for a second.
 async fn start_worker(url: &str, first: &Task) -> Result<(Duration, usize)> {
-    let (began, victim) = (Instant::now(), Victim::start("many::runs_a_few", url));
+    let (began, victim) = (Instant::now(), Victim::start("soon::many::runs_a_few", url));
     first.started(Duration::from_secs(30)).await?;
     let took = began.elapsed();
     tokio::time::sleep(Duration::from_secs(1)).await;
@@ -141,8 +140,9 @@ async fn start_worker(url: &str, first: &Task) -> Result<(Duration, usize)> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_worker_starts_at_once_and_holds_nothing_of_what_waits_or_has_ended() -> Result<()> {
-    let _alone = ALONE.lock().await;
-    let ((tasks, is_alone), server, empty) = (tasks(), Watched::start(), RedisServer::start());
+    let tasks = tasks();
+    let server = Watched::start();
+    let empty = RedisServer::start();
     let only = open(&Ponos::open(&empty.url()).await?).await?.enqueue("count", "").await?;
     let (_, least) = start_worker(&empty.url(), &only).await?;
     let pool = open(&Ponos::open(&server.0.url()).await?).await?;
@@ -166,7 +166,7 @@ async fn a_new_worker_starts_at_once_and_holds_nothing_of_what_waits_or_has_ende
         "beside {tasks} tasks a new worker ran one after {took:.1?}, with {memory} bytes; {least} on an empty pool"
     );
     assert!(memory <= least + 20_000_000, "{memory} bytes, and {least} on an empty pool");
-    assert!(!is_alone || took < Duration::from_secs(1), "{took:?}");
+    real_time_bound(took, Duration::from_secs(1));
     use_pool(&pool, tasks / 50).await?;
     server.assert_no_slow_calls("in the full pool", while_filled);
     server.assert_no_slow_calls("in all", 0);

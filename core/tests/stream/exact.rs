@@ -97,7 +97,7 @@ async fn totals_are_exact_when_consumers_on_redis_are_killed() -> Result<()> {
     let url = server.url();
     killed_again_and_again(
         &url,
-        || Victim::start("exact::child_counts", &url),
+        || Victim::start("stream::exact::child_counts", &url),
         async |victim: Victim| victim.kill(),
     )
     .await

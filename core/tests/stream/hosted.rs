@@ -6,12 +6,13 @@
 )]
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ponos::border::Handlers;
 use ponos::stream::{CancelLevel, Message, ServeOptions, SinkOptions, Start};
 use ponos::{Delivery, Error, Ponos, Result, Stream};
 use ponos_test_support::{soon, until};
+use tokio::time::Instant;
 
 async fn filled(url: &str, count: usize) -> Result<(Ponos, Stream)> {
     let client = Ponos::open(url).await?;
@@ -97,7 +98,7 @@ async fn events_of_one_key_are_worked_on_one_after_the_other() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn failed_events_come_again_and_unfetched_ones_count_as_not_delivered() -> Result<()> {
     let (client, stream) = filled("memory://hosted-failed", 3).await?;
     let sink = from_first().backoff([Duration::from_millis(30)]);
@@ -125,7 +126,7 @@ async fn failed_events_come_again_and_unfetched_ones_count_as_not_delivered() ->
     Ok(())
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn closing_tells_handlers_to_stop_and_does_not_wait_for_ever() -> Result<()> {
     let (client, stream) = filled("memory://hosted-close", 3).await?;
     let handlers =
@@ -167,7 +168,7 @@ async fn closing_tells_handlers_to_stop_and_does_not_wait_for_ever() -> Result<(
     Ok(())
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn who_does_not_fetch_loses_no_event_and_is_told() -> Result<()> {
     let (client, stream) = filled("memory://hosted-blocked", 2).await?;
     let wait = Duration::from_millis(300);

@@ -8,13 +8,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use ponos::stream::{CancelLevel, Item, Message, ReaderOptions, ServeOptions, Serving, SinkOptions, Start};
 use ponos::{Delivery, Error, ErrorKind, Ponos, Result, StepBuilder, Stream};
 use ponos_test_support::{Proxy, RedisServer, Victim, soon, until};
 use tokio::sync::{Notify, Semaphore};
+use tokio::time::Instant;
 
 /// How often the handler of each event was called.
 #[derive(Clone, Default)]
@@ -257,7 +258,7 @@ async fn closing_at_any_moment_loses_no_answer() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_handler_that_hangs_is_cancelled_then_left_and_its_event_goes_to_others() -> Result<()> {
     let client = Ponos::open("memory://serve-hang").await?;
     let stream = client.stream("s").await?;
@@ -352,7 +353,7 @@ async fn a_handler_hears_that_its_event_is_another_consumers() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_event_stays_with_its_handler_for_longer_than_it_may_be_unanswered() -> Result<()> {
     let client = Ponos::open("memory://serve-long").await?;
     let stream = client.stream("s").await?;
@@ -473,7 +474,7 @@ async fn what_a_killed_process_worked_on_is_served_by_another() -> Result<()> {
     let client = Ponos::open(&server.url()).await?;
     let stream = client.stream("s").await?;
     fill(&stream, 64).await?;
-    let victim = Victim::start("serve::child_serves_and_never_finishes", &server.url());
+    let victim = Victim::start("stream::serve::child_serves_and_never_finishes", &server.url());
     until("it works on all", async || {
         let groups = stream.info().await?.map(|info| info.groups).unwrap_or_default();
         Ok::<_, Error>(groups.first().is_some_and(|group| group.pending == 64))
@@ -496,7 +497,7 @@ async fn events_behind_one_that_kills_its_consumer_are_not_given_up_with_it() ->
     let group = from_first().order(ponos::stream::Order::Total).max_deliver(1);
     stream.sink_with("g", group).await?.close().await?;
     fill(&stream, 6).await?;
-    let victim = Victim::start("serve::child_serves_and_never_finishes", &server.url());
+    let victim = Victim::start("stream::serve::child_serves_and_never_finishes", &server.url());
     let has_all = async || Ok::<_, Error>(stream.info().await?.unwrap().groups[0].pending == 6);
     until("it has fetched all", has_all).await?;
     victim.kill();

@@ -6,7 +6,7 @@ use ponos::pool::{Handlers, Job};
 use ponos::{ClientStatus, Error, ErrorKind, Event, Map, Ponos, Result, Status};
 use ponos_test_support::{Cluster, Log, Proxy, RedisServer, STEADY, free_address, soon, until};
 
-use crate::{eventually, refused, warnings};
+use super::{eventually, refused, warnings};
 
 /// A scope on each shard, in their order.
 const SCOPES: [&str; 3] = ["b", "c", "a"];

@@ -3,7 +3,7 @@
 use ponos::{ErrorKind, Persistence, Ponos, Result, StepBuilder};
 use ponos_test_support::{Cluster, RedisServer, STEADY};
 
-use crate::{eventually, pair, refused};
+use super::{eventually, pair, refused};
 
 /// All kinds of write in the scope `s` fail while its replica stands still, and each is applied once.
 async fn writes_wait_for(replica: &RedisServer, url: &str) -> Result<()> {
@@ -27,7 +27,7 @@ async fn writes_wait_for(replica: &RedisServer, url: &str) -> Result<()> {
 async fn a_write_fails_without_its_replica_also_when_it_is_repeated() -> Result<()> {
     let (log, (primary, replica)) = (ponos_test_support::Log::capture(), pair());
     writes_wait_for(&replica, &primary.url()).await?;
-    assert!(crate::warnings(&log, &["too few replicas"]) > 0);
+    assert!(super::warnings(&log, &["too few replicas"]) > 0);
     Ok(())
 }
 

@@ -6,7 +6,7 @@ use ponos::{
 };
 use ponos_test_support::{Log, Proxy, RedisServer, soon, until};
 
-use crate::{eventually, pair, warnings};
+use super::{eventually, pair, warnings};
 
 struct Service {
     old: RedisServer,

@@ -9,9 +9,9 @@ use futures_util::future::join_all;
 use ponos::pool::{Handlers, Job};
 use ponos::stream::{Item, Message, ReaderOptions, Start};
 use ponos::{Map, Ponos, Pool, Result, StepBuilder, Stream};
-use ponos_test_support::{Cluster, Log, RedisServer, STEADY, Sentinels, soon, until};
+use ponos_test_support::{Cluster, Log, RedisServer, STEADY, Sentinels, real_time_bound, soon, until};
 
-use crate::{eventually, warnings};
+use super::{eventually, warnings};
 
 /// The kinds of call, each with the words of the warning about its loss.
 const KINDS: [(&str, &str); 4] = [
@@ -217,7 +217,8 @@ async fn run<S: Send + 'static>(
     println!(
         "{url}: {made} calls, {acknowledged} acknowledged, {lost} lost; slowest {slowest:?}; ms to the first write: {delays:?}"
     );
-    assert!(slowest < Duration::from_secs(7), "a call has outlived its 5 s by far");
+    // A call has a deadline of 5 s.
+    real_time_bound(slowest, Duration::from_secs(7));
     Ok(())
 }
 
@@ -286,27 +287,27 @@ async fn in_a_cluster(confirm: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn failovers_of_sentinels_lose_no_confirmed_write() -> Result<()> {
+async fn failovers_of_sentinels_end_soon_and_lose_no_confirmed_write() -> Result<()> {
     behind_sentinels("replica").await
 }
 
 #[tokio::test]
-async fn what_failovers_of_sentinels_lose_is_reported() -> Result<()> {
+async fn failovers_of_sentinels_end_soon_and_report_their_losses() -> Result<()> {
     behind_sentinels("none").await
 }
 
 #[tokio::test]
-async fn failovers_in_a_cluster_lose_no_confirmed_write() -> Result<()> {
+async fn failovers_in_a_cluster_end_soon_and_lose_no_confirmed_write() -> Result<()> {
     in_a_cluster("replica").await
 }
 
 #[tokio::test]
-async fn what_failovers_in_a_cluster_lose_is_reported() -> Result<()> {
+async fn failovers_in_a_cluster_end_soon_and_report_their_losses() -> Result<()> {
     in_a_cluster("none").await
 }
 
 #[tokio::test]
-async fn slot_moves_lose_nothing() -> Result<()> {
+async fn slot_moves_end_soon_and_lose_nothing() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     let url = cluster.url();
     let move_slot = |cluster: &mut Cluster, _| {

@@ -6,7 +6,7 @@ use ponos::{ClientStatus, ErrorKind, OpenOptions, Ponos, Result, Status};
 use ponos_test_support::{Log, RedisServer, free_address, soon};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use crate::{eventually, pair, refused, warnings};
+use super::{eventually, pair, refused, warnings};
 
 #[tokio::test]
 async fn a_password_beside_the_url_arrives_unchanged() -> Result<()> {

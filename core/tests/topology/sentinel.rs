@@ -3,7 +3,7 @@
 use ponos::{ClientStatus, ErrorKind, OpenOptions, Ponos, Result};
 use ponos_test_support::{Authority, Log, RedisServer, STEADY, Sentinels, free_address, free_port, until};
 
-use crate::{eventually, refused, warnings};
+use super::{eventually, refused, warnings};
 
 fn monitoring(port: u16, more: &str) -> RedisServer {
     RedisServer::sentinel(&format!("sentinel monitor main 127.0.0.1 {port} 2\n{more}\n"))

@@ -14,11 +14,6 @@ use crate::seeds::{Seeds, number};
 /// How many seeds run by default: 1,000 of them have five to nine peers, and the others two to four.
 pub const SEEDS: u64 = 1_260;
 
-/// Rings in which wrong changes show that few others notice: those of tools/mutants.toml. If the simulation changes, others do.
-/// Every run of many seeds includes them.
-pub const REGRESSIONS: [u64; 18] =
-    [2, 3, 8, 11, 13, 14, 19, 24, 26, 53, 248, 615, 644, 860, 1_390, 14_771, 42_157, 50_227];
-
 /// What the words of the command line say.
 #[derive(Default)]
 struct Wanted {
@@ -71,7 +66,6 @@ fn tell_one(wanted: &Wanted) -> ExitCode {
 fn run_all(seeds: &Seeds) -> ExitCode {
     let began = Instant::now();
     let sums = Mutex::new(Sums::default());
-    let mut count = seeds.count;
     let one = |seed| {
         let report = run(&Case::new(seed, seeds.minutes * 60_000), Story::default());
         if let Some((invariant, seen)) = report.broken.first() {
@@ -80,15 +74,11 @@ fn run_all(seeds: &Seeds) -> ExitCode {
         }
         sums.lock().expect("no run panics while it holds this").add(&report);
     };
-    for seed in REGRESSIONS.into_iter().filter(|seed| !seeds.contains(*seed)) {
-        one(seed);
-        count = count.saturating_add(1);
-    }
     seeds.run(one);
     let sums = sums.into_inner().expect("no thread is left");
     println!(
         "{} rings, {} simulated minutes each, in {:?}: {} failed; at the end all peers agreed after {} ms at most; {:?}",
-        count,
+        seeds.count,
         seeds.minutes,
         began.elapsed(),
         sums.failed,

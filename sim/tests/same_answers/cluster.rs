@@ -4,7 +4,7 @@ use ponos::model::ring::placement::slot;
 use ponos_sim::redis::{ClusterView, HOST, Layout, Server, port};
 use ponos_test_support::Cluster;
 
-use crate::pair::{Connection, words};
+use super::pair::{Connection, words};
 
 /// The scope `b` is in the first shard, and `a` in the last.
 const CALLS: &[&str] = &[

@@ -2,7 +2,7 @@
 
 use ponos_test_support::Chance;
 
-use crate::pair::Words;
+use super::pair::Words;
 
 /// What is asked; some words stand for something, see [`fill`].
 const FORMS: &[&str] = &[

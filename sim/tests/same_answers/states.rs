@@ -1,6 +1,6 @@
 //! What scripts see of values and errors, rights, full memory and other states, at both servers.
 
-use crate::pair::{Pair, Words, words};
+use super::pair::{Pair, Words, words};
 
 /// Scripts whose answers or errors show a rule each.
 const SCRIPTS: &[&str] = &[

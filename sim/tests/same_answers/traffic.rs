@@ -12,8 +12,8 @@ use ponos_sim::redis::Asked;
 use ponos_sim::run::record;
 use ponos_test_support::Chance;
 
-use crate::pair::{Pair, Words, words};
-use crate::seed;
+use super::pair::{Pair, Words, words};
+use super::seed;
 
 const RUNS: u64 = 20;
 const LENGTH: u64 = 120_000;

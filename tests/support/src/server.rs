@@ -2,11 +2,12 @@
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
+
+use crate::ports::free_port;
 
 const PATIENCE: Duration = Duration::from_secs(20);
 
@@ -105,7 +106,7 @@ impl RedisServer {
         let start = Instant::now();
         while self.try_command(&["PING"]).is_none() {
             assert!(start.elapsed() < PATIENCE, "redis-server does not answer on port {port}");
-            std::thread::yield_now();
+            std::thread::sleep(Duration::from_millis(1));
         }
     }
 
@@ -180,29 +181,4 @@ impl Drop for RedisServer {
 /// The redis-server to start.
 fn program() -> String {
     std::env::var("PONOS_REDIS_SERVER").unwrap_or_else(|_| "redis-server".to_owned())
-}
-
-/// An address of this machine on which nothing listens: see [`free_port`].
-#[must_use]
-pub fn free_address() -> String {
-    format!("127.0.0.1:{}", free_port())
-}
-
-/// A port on which nothing listens. It is below those that a system gives to outgoing connections: one of these could take the port
-/// before the server does.
-///
-/// # Panics
-/// If there is none.
-#[must_use]
-pub fn free_port() -> u16 {
-    const FIRST: u32 = 10_000;
-    const COUNT: u32 = 22_000;
-    static TRIED: AtomicU32 = AtomicU32::new(0);
-    // Programs that run at the same time begin at different ports.
-    let begin = std::process::id().wrapping_mul(997);
-    (0..COUNT)
-        .map(|_| begin.wrapping_add(TRIED.fetch_add(1, Ordering::Relaxed)) % COUNT + FIRST)
-        .filter_map(|port| u16::try_from(port).ok())
-        .find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok())
-        .expect("a free port")
 }

@@ -83,3 +83,17 @@ pub fn spent() -> Duration {
     let hundredths = rest.split(' ').skip(11).take(2).map(|time| time.parse::<u64>().expect("a number"));
     Duration::from_millis(10 * hundredths.sum::<u64>())
 }
+
+/// The processor time that this thread has used. Unlike the wall clock, it does not count what else the machine does.
+///
+/// # Panics
+/// If the system has no such clock.
+#[must_use]
+#[allow(unsafe_code, reason = "the standard library has no clock of processor time")]
+pub fn thread_time() -> Duration {
+    let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
+    // SAFETY: the call writes only to `time`.
+    let status = unsafe { libc::clock_gettime(libc::CLOCK_THREAD_CPUTIME_ID, &raw mut time) };
+    assert_eq!(status, 0, "the clock can be read");
+    Duration::new(time.tv_sec as u64, time.tv_nsec as u32)
+}

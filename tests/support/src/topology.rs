@@ -3,7 +3,8 @@
 
 use std::time::{Duration, Instant};
 
-use crate::server::{RedisServer, free_port};
+use crate::ports::free_port;
+use crate::server::RedisServer;
 
 /// Replicas get their data at once, and keep none of it on disk.
 const REPLICATION: [&str; 6] =

@@ -29,10 +29,3 @@ pub async fn until<E>(what: &str, holds: impl AsyncFn() -> Result<bool, E>) -> R
 pub async fn soon<T>(what: &str, future: impl Future<Output = T>) -> T {
     tokio::time::timeout(PATIENCE, future).await.unwrap_or_else(|_| panic!("{what} does not happen"))
 }
-
-/// The time in which something must happen: `wanted` if `PONOS_QUIET` says that the build is optimised and the machine has nothing else to
-/// do, as in `make soak`; otherwise `loaded`.
-#[must_use]
-pub fn time_limit(wanted: Duration, loaded: Duration) -> Duration {
-    if std::env::var_os("PONOS_QUIET").is_some() { wanted } else { loaded }
-}

@@ -125,6 +125,12 @@ fn is_no_more_than(batch: &Batch, bytes: usize) -> bool {
     28 + batch.changes.len() * 23 + effects + content <= bytes && batch.changes.capacity() * 23 <= 4 * bytes
 }
 
+#[test]
+fn a_head_may_have_an_empty_list_of_extension_fields() {
+    let head = [&[0; 40][..], &[1, 255]].concat();
+    assert_eq!(decode_tip(&head.into()).unwrap().codec, "\u{1}");
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
 
@@ -153,7 +159,9 @@ proptest! {
             Err(_) => {}
         }
         if let Ok(tip) = decode_tip(&bytes) {
-            prop_assert_eq!(tip.codec.len() + 40, bytes.len());
+            // Extension fields may follow the name of the codec, after the byte 255.
+            let name = bytes[40..].split(|byte| *byte == 255).next();
+            prop_assert_eq!(Some(tip.codec.as_bytes()), name);
         }
         prop_assert_eq!(key(&bytes).is_ok(), std::str::from_utf8(&bytes).is_ok());
     }

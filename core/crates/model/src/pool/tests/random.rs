@@ -191,7 +191,7 @@ fn run(seed: u64) -> BTreeSet<u8> {
 
 #[test]
 fn random_commands_keep_the_store_consistent_and_all_tasks_end_without_a_trace() {
-    let seeds = std::env::var("PONOS_POOL_SEEDS").map_or(40, |seeds| seeds.parse().expect("a number"));
+    let seeds = std::env::var("PONOS_POOL_SEEDS").map_or(100, |seeds| seeds.parse().expect("a number"));
     let mut seen = BTreeSet::new();
     for seed in 0..seeds {
         seen.extend(

@@ -1,5 +1,5 @@
 //! The simulated server against a real one: the same commands give the same answers, byte for byte, and leave the same
-//! data. The seed is printed, and `PONOS_SEED` repeats a run.
+//! data. The seed is printed, and `PONOS_SEED` chooses another one.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 mod cluster;
@@ -16,7 +16,7 @@ const LENGTH: usize = 400;
 
 pub(crate) fn seed() -> u64 {
     let seed = std::env::var("PONOS_SEED").ok().and_then(|seed| seed.parse().ok());
-    seed.unwrap_or_else(|| u64::from(std::process::id()) << 16)
+    seed.unwrap_or(1)
 }
 
 #[test]

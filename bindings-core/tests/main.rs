@@ -1,0 +1,4 @@
+//! Integration tests of the runtime under the bindings.
+
+mod fork;
+mod shutdown;

@@ -1,0 +1,12 @@
+//! Tests in simulated time. `tools/sim.sh test` builds them so that a seed repeats its run.
+
+mod day;
+mod failover;
+mod idle;
+mod ring;
+mod ring_promises;
+mod same_answers;
+mod seeds;
+mod streams;
+mod timing;
+mod why;

@@ -1,0 +1,26 @@
+//! Process isolation, for tests that change or measure the state of their whole process.
+
+use std::process::Command;
+
+/// Set for a test that has been started in a process of its own.
+const ISOLATED: &str = "PONOS_TEST_ISOLATED";
+
+/// Runs the calling test in a child process if it may share this one with other tests, as under `cargo test`.
+/// Returns `true` if it has done so, and the caller then returns. Under nextest each test has its own process already.
+///
+/// # Panics
+/// If the test fails in the child process.
+#[must_use]
+pub fn ran_in_own_process() -> bool {
+    if std::env::var_os("NEXTEST").is_some() || std::env::var_os(ISOLATED).is_some() {
+        return false;
+    }
+    let thread = std::thread::current();
+    let test = thread.name().expect("a test's thread has the name of the test");
+    let program = std::env::current_exe().expect("a test knows its program");
+    let child = Command::new(program).args(["--exact", test]).env(ISOLATED, "1").output();
+    let output = child.expect("a test can be run again");
+    let report = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success() && report.contains(" 1 passed"), "{report}");
+    true
+}
