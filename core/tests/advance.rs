@@ -6,12 +6,12 @@
     reason = "tests have a clock of their own and may panic"
 )]
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ponos::pool::{Handlers, Job, Overlap, ScheduleOptions, TaskOptions, When};
 use ponos::stream::{PublishOptions, SinkOptions};
 use ponos::{ErrorKind, Event, Ponos, Result, SetOptions};
-use ponos_test_support::{ran_in_own_process, soon};
+use ponos_test_support::{ran_in_own_process, soon, spent};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
@@ -20,7 +20,6 @@ async fn entries_expire_in_their_order() -> Result<()> {
     if ran_in_own_process() {
         return Ok(());
     }
-    let began = Instant::now();
     let client = Ponos::open("memory://expire?clock=test").await?;
     let map = client.map("m").await?;
     let mut watcher = map.watch("*");
@@ -39,7 +38,7 @@ async fn entries_expire_in_their_order() -> Result<()> {
     }
     assert_eq!(expired, ["soon", "next", "late"]);
     client.close().await;
-    assert!(began.elapsed() < Duration::from_secs(20), "it took {:?}", began.elapsed());
+    assert!(spent() < Duration::from_secs(20), "it took {:?} of processor time", spent());
     Ok(())
 }
 

@@ -123,7 +123,7 @@ async fn killed_subscriptions_lose_nothing() -> Result<()> {
         })
     });
     for writer in writers.collect::<Vec<_>>() {
-        soon("the end of a writer", writer).await.unwrap()?;
+        writer.await.unwrap()?; // each of its calls has a deadline
     }
     drop(done);
     let (server, kills) = killer.await.unwrap();

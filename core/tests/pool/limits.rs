@@ -37,13 +37,15 @@ impl Drop for Running {
     }
 }
 
-/// Handlers of which every eighth takes 20 ms, and the others nothing.
+/// Handlers of which every eighth takes 20 ms, and the others nothing. The first ones wait until three run at once.
 fn counted(count: &Arc<Count>) -> Handlers {
     let count = count.clone();
     Handlers::new().on("work", move |job: Job| {
         let count = count.clone();
         async move {
             let _running = Running::new(&count);
+            let three_have_run = async || Ok::<_, Infallible>(count.most.load(Ordering::SeqCst) >= 3);
+            until("three run at once", three_have_run).await?;
             if job.payload()[0].is_multiple_of(8) {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }

@@ -92,10 +92,10 @@ async fn a_peer() {
     std::future::pending::<()>().await;
 }
 
-/// Adds one again and again: how often that was done, and how often it is unknown.
+/// Adds one until `end`, and on a slow machine 30 times: how often that was done, and how often it is unknown.
 async fn count(store: Store, end: Instant) -> (i64, i64) {
     let (mut done, mut unknown) = (0, 0);
-    while Instant::now() < end {
+    while Instant::now() < end || done + unknown < 30 {
         match store.incr("total", 1).await {
             Ok(_) => done += 1,
             Err(error) if error.maybe_applied() => unknown += 1,

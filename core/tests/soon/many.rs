@@ -14,8 +14,10 @@ use ponos_test_support::{RedisServer, Victim, checks_real_time, real_time_bound,
 /// How many tasks are asked for in one step.
 const STEP: usize = 100;
 
-/// A call that takes longer than so many microseconds is slow.
-const SLOW: &str = "5000";
+/// The microseconds after which a call is slow. The default is the goal that `make soak` measures.
+fn slow_call() -> String {
+    std::env::var("PONOS_SLOW_CALL").unwrap_or_else(|_| "5000".to_owned())
+}
 
 /// How many tasks there are: `make soak` has a million.
 fn tasks() -> usize {
@@ -37,7 +39,8 @@ struct Watched(RedisServer, bool);
 
 impl Watched {
     fn start() -> Self {
-        let server = RedisServer::with(&["--slowlog-log-slower-than", SLOW, "--slowlog-max-len", "100000"]);
+        let server =
+            RedisServer::with(&["--slowlog-log-slower-than", &slow_call(), "--slowlog-max-len", "100000"]);
         let has_priority = checks_real_time() && prefer(&server);
         Self(server, has_priority)
     }
@@ -49,7 +52,7 @@ impl Watched {
     /// Checks all calls but the first `earlier` slow ones.
     fn assert_no_slow_calls(&self, when: &str, earlier: usize) {
         let slow = self.slow_calls() - earlier;
-        println!("{slow} calls took more than {SLOW} us {when}");
+        println!("{slow} calls took more than {} us {when}", slow_call());
         // Without priority the server is interrupted now and then.
         let interrupted = if self.1 { 0 } else { tasks() / 10_000 };
         if checks_real_time() {

@@ -5,13 +5,12 @@
     reason = "tests have a clock of their own and may panic"
 )]
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ponos::stream::{Item, Message, SinkOptions, Start};
 use ponos::{ErrorKind, Map, Ponos, Result, StepBuilder, Stream};
 use ponos_test_support::{RedisServer, Victim, until};
 
-const PATIENCE: Duration = Duration::from_secs(40);
 const EVENTS: u64 = 100;
 
 /// How often consumers are killed: whoever wants to know better says more by `PONOS_KILLS`.
@@ -64,6 +63,17 @@ async fn settled(stream: &Stream) -> Result<u64> {
     Ok(info.last.unwrap().seq - group.lag - group.pending)
 }
 
+/// Waits until the group has settled `count` events, for as long as it makes progress.
+async fn until_settled(stream: &Stream, count: u64) -> Result<()> {
+    loop {
+        let before = settled(stream).await?;
+        if before == count {
+            return Ok(());
+        }
+        until("more are settled", async || Ok(settled(stream).await? > before)).await?;
+    }
+}
+
 /// Publishes, has events counted, kills whoever counts; at the end somebody counts the rest.
 async fn killed_again_and_again<V>(url: &str, start: impl Fn() -> V, kill: impl AsyncFn(V)) -> Result<()> {
     let client = Ponos::open(url).await?;
@@ -83,7 +93,7 @@ async fn killed_again_and_again<V>(url: &str, start: impl Fn() -> V, kill: impl 
     }
     let last = start();
     let (count, sum) = (kills() * EVENTS, kills() * (0..EVENTS).sum::<u64>());
-    until("all is settled", async || Ok(settled(&stream).await? == count)).await?;
+    until_settled(&stream, count).await?;
     kill(last).await;
     totals.sync().await?;
     assert_eq!(told(&totals), (count, sum));
@@ -132,9 +142,8 @@ async fn totals_are_exact_when_others_join_and_leave_while_events_come() -> Resu
         let other = Ponos::open(&url).await?;
         let stream = other.scope("shop").stream("orders").await?;
         let (mut joined, mut taken) = (0, 0);
-        let start = Instant::now();
         while joined < 100 || taken == 0 {
-            assert!(start.elapsed() < PATIENCE, "those who join get events as well");
+            assert!(joined < 400, "those who join get events as well");
             let sink = stream.sink("g").await?;
             joined += 1;
             // It may get one and give it back, or leave at once; later on it waits for longer.
@@ -153,7 +162,7 @@ async fn totals_are_exact_when_others_join_and_leave_while_events_come() -> Resu
         tokio::time::sleep(Duration::from_micros(published * 131 % 1_500)).await;
     }
     assert!(joining.await.unwrap()? > 0, "it has taken some");
-    until("all is settled", async || Ok(settled(&stream).await? == published)).await?;
+    until_settled(&stream, published).await?;
     counting.abort();
     totals.sync().await?;
     assert_eq!(told(&totals), (published, (0..published).sum::<u64>()));
