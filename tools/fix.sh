@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Mends what tools/verify.sh finds, as far as tools can.
+# Mends what `make verify` finds, as far as tools can.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -9,7 +9,7 @@ cargo fmt --all
 
 if [ -x .venv/bin/ruff ]; then
     sources=(tools)
-    for folder in bindings-python examples/python tests/parity tests/drivers tests/formats tests/rings tests/sidecar; do
+    for folder in bindings-python examples/python tests/parity tests/drivers tests/formats tests/rings tests/sidecar tests/tiers; do
         if [ -d "$folder" ]; then sources+=("$folder"); fi
     done
     .venv/bin/ruff check --no-cache --fix "${sources[@]}"

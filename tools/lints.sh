@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# The checks that run nothing of the product, for check.sh and verify.sh. To be sourced after stages.sh.
+# The checks that run nothing of the product, for tools/stages.toml. To be sourced at the root.
 # They change nothing outside target/. A tool that is missing fails its stage: `make setup` installs all of them.
 
 export RUFF_NO_CACHE=true
 export MYPY_CACHE_DIR=$PWD/target/mypy
 export PYTHONDONTWRITEBYTECODE=1
 
-python_sources=(tools bindings-python examples/python tests/parity tests/drivers tests/formats tests/monitoring tests/rings tests/sidecar)
+python_sources=(tools bindings-python examples/python tests/parity tests/drivers tests/formats tests/monitoring tests/rings tests/sidecar tests/tiers)
 # These scripts are older than the check of shell scripts.
 unchecked_scripts='^tools/(bench|compare|demo|fix|generate|install|languages|runtimes|setup|sim|sizes)\.sh$'
 
@@ -51,18 +51,19 @@ licences() {
     fi
 }
 
-# What takes seconds once the tree has been built.
-quick_lints() {
-    stage "rust: format" cargo fmt --all --check
-    stage "rust: clippy" cargo clippy --workspace --all-targets -- -D warnings
-    stage "generated files" tools/generate.sh --check
-    stage "python: lint" .venv/bin/ruff check "${python_sources[@]}"
-    stage "python: format" .venv/bin/ruff format --check "${python_sources[@]}"
-    stage "node: lint and format" node_tool biome check . ../tests/parity ../tests/drivers ../tests/monitoring ../examples/node ../benches/queues \
+python_lint() {
+    .venv/bin/ruff check "${python_sources[@]}"
+    .venv/bin/ruff format --check "${python_sources[@]}"
+}
+
+node_lint() {
+    node_tool biome check . ../tests/parity ../tests/drivers ../tests/monitoring ../examples/node ../benches/queues \
         ../cli/web ../tests/browser ../tests/sidecar
-    stage "go: format" go_format
-    stage "shell: lint" shell_scripts
-    stage "rules of the tree" cargo test --quiet -p ponos-tidy
+}
+
+node_types() {
+    node_tool tsc --strict --noEmit
+    node_tool tsc --project ../cli/web
 }
 
 # The stubs are compared with the built module, so the wheel of this tree has to be installed.
@@ -70,17 +71,4 @@ python_types() {
     cd target/installed/python || return
     bin/python -m mypy.stubtest ponos
     bin/python -m mypy --strict -p ponos
-}
-
-other_lints() {
-    stage "rust: docs" env RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
-    stage "python: types" python_types
-    stage "python: types of tools" typed_tools
-    stage "node: types" node_tool tsc --strict --noEmit
-    stage "dashboard: types" node_tool tsc --project ../cli/web
-    stage "go: vet" go_vet
-    stage "kotlin: lint and format" tools/kotlin.sh lint
-    stage "released APIs" tools/api.sh
-    stage "mutants apply" python3 tools/mutants.py --check
-    stage "licences" licences
 }

@@ -1,17 +1,16 @@
 #!/usr/bin/env python3
 """Tries small wrong changes: each has to make the test fail that `tools/mutants.toml` names for it.
 
-usage: tools/mutants.py [TEXT]     only those whose name has TEXT in it
-       tools/mutants.py --check    only whether each change can still be made
+usage: tools/mutants.py [TEXT…]    only those whose name or test has one of the texts in it
+       tools/mutants.py --check    only whether each change can still be made, and `make test` has its test
 
 The tests pass on the tree as it is, or there is nothing to learn: that is seen to first. A file is put back as it was,
 whatever happens. Ends with 1 if a change was not noticed.
 """
 
+import json
 import os
 import pathlib
-import re
-import shlex
 import signal
 import subprocess
 import sys
@@ -20,10 +19,8 @@ import tomllib
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 LIMIT = 300  # seconds: a test that hangs has noticed
-RAN = re.compile(r"(\d+) passed; (\d+) failed")
-# Nobody steps through these builds, and there are many.
-# The simulation of pools has to notice a change within 200 seeds.
-ENVIRONMENT = {**os.environ, "CARGO_PROFILE_DEV_DEBUG": "0", "PONOS_POOL_SEEDS": "200"}
+TESTS_FAILED = 100  # an exit code of nextest
+ENVIRONMENT = {**os.environ, "PATH": f"{ROOT}/target/nextest/bin:{os.environ['PATH']}"}
 
 
 class NoAnswer(Exception):
@@ -48,19 +45,24 @@ def run(command: list[str], limit: float | None = None) -> tuple[int | None, str
             return None, ""
         finally:
             if process.poll() is None:
-                os.killpg(process.pid, signal.SIGKILL)
+                os.killpg(process.pid, signal.SIGTERM)  # nextest passes it on to its tests
 
 
-def passes(test: str) -> bool:
-    """Whether the test passes."""
-    arguments, _, names = test.partition(" -- ")
-    command = ["cargo", "test", "--quiet", *shlex.split(arguments)]
+def passes(program: str, test: str) -> bool:
+    """Whether the tests of a program pass that have this text in their names."""
+    package, _, target = program.partition("::")
+    if package == "ponos-sim":
+        # Each change needs a build, and an optimised one takes longer than it saves.
+        command = ["env", "PONOS_SIM_PROFILE=dev", "tools/sim.sh", "test"]
+    else:
+        command = ["cargo", "nextest", "run", "--package", package]
+    command += ["--test", target] if target else ["--lib"]
     code, said = run([*command, "--no-run"])
     if code != 0:
         raise NoAnswer(f"it does not compile:\n{said}")
-    code, said = run([*command, "--", *shlex.split(names)], LIMIT)
-    if code == 0 and not sum(int(passed) for passed, _ in RAN.findall(said)):
-        raise NoAnswer(f"no test has the name: cargo test {test}")
+    code, said = run([*command, "--fail-fast", test], LIMIT)
+    if code not in (0, TESTS_FAILED, None):
+        raise NoAnswer(f"the test {test} of {program} did not run:\n{said}")
     return code == 0
 
 
@@ -69,7 +71,7 @@ def noticed(mutant: dict[str, str]) -> bool:
     text = path.read_text()
     try:
         path.write_text(text.replace(mutant["find"], mutant["put"]))
-        return not passes(mutant["test"])
+        return not passes(mutant["program"], mutant["test"])
     except NoAnswer as why:
         print(why)
         return False
@@ -85,22 +87,41 @@ def check_places(mutants: list[dict[str, str]]) -> None:
             raise NoAnswer(f"{mutant['file']} has {mutant['find']!r} {count} times, not once")
 
 
+def check_names(mutants: list[dict[str, str]]) -> None:
+    """Checks that each mutant names a test that `make test` runs."""
+    tests: dict[str, list[str]] = {}
+    for command in (["cargo", "nextest", "list"], ["tools/sim.sh", "list"]):
+        listing = subprocess.check_output([*command, "--message-format", "json"], cwd=ROOT, env=ENVIRONMENT)
+        for program, suite in json.loads(listing)["rust-suites"].items():
+            cases = suite["testcases"].items()
+            tests[program] = [name for name, case in cases if case["filter-match"]["status"] == "matches"]
+    for mutant in mutants:
+        if not any(mutant["test"] in name for name in tests.get(mutant["program"], [])):
+            raise NoAnswer(f"`make test` runs no test {mutant['test']} in {mutant['program']}")
+
+
 def check_tests(mutants: list[dict[str, str]]) -> None:
     """Sees to it that what is to notice the changes is content without them."""
-    for test in sorted({mutant["test"] for mutant in mutants}):
-        if not passes(test):
-            raise NoAnswer(f"it fails without any change: cargo test {test}")
+    for program, test in sorted({(mutant["program"], mutant["test"]) for mutant in mutants}):
+        if not passes(program, test):
+            raise NoAnswer(f"it fails without any change: {program} {test}")
 
 
 def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
-    wanted = sys.argv[1] if len(sys.argv) > 1 else ""
-    only_places = wanted == "--check"
+    wanted = sys.argv[1:] or [""]
+    only_places = wanted == ["--check"]
     mutants = tomllib.loads((ROOT / "tools/mutants.toml").read_text())["mutant"]
-    mutants = [mutant for mutant in mutants if only_places or wanted in mutant["name"]]
+    if not only_places:
+        mutants = [
+            each for each in mutants if any(text in each["name"] or text in each["test"] for text in wanted)
+        ]
+    if not mutants:
+        sys.exit(f"no mutant has {wanted} in its name or its test")
     try:
         check_places(mutants)
         if only_places:
+            check_names(mutants)
             return
         check_tests(mutants)
     except NoAnswer as why:

@@ -1,9 +1,8 @@
 # shellcheck shell=bash
-# Runs the stages of a longer check one after the other, each with its time, and counts them. To be sourced.
+# Runs the parts of one script, such as installs.sh, one after the other, and counts them. To be sourced.
+# The stages of the test tiers are in stages.toml.
 #
 #   stage "name" command args…   runs it; a failure is counted, told by $stage_status, and does not end the run
-#   beside "name" program args…  starts it beside the stages that follow, in the time that they leave
-#   await                        waits for what was started so, and counts it
 #   skip "name" "why"            says that a stage cannot run, because one before it has failed
 #   tally                        the last command: prints the end of each failed stage, the times and the counts; it fails if a stage failed
 #
@@ -16,16 +15,13 @@ stages_skipped=0
 stage_status=0
 stage_times=()
 
-beside_names=()
-beside_pids=()
-beside_logs=$(mktemp -d)
-# A shell that is interrupted leaves what it has started in the background.
-trap 'kill "${beside_pids[@]}" 2>/dev/null || true; rm -rf "$beside_logs"' EXIT
+stage_logs=$(mktemp -d)
+trap 'rm -rf "$stage_logs"' EXIT
 
 is_wanted() { [[ $1 =~ ${ONLY:-.} ]]; }
 
 stage() {
-    local name=$1 from=$SECONDS log=$beside_logs/stage-${#stage_times[@]} copy
+    local name=$1 from=$SECONDS log=$stage_logs/stage-${#stage_times[@]} copy
     shift
     stage_status=0
     is_wanted "$name" || return 0
@@ -55,30 +51,6 @@ count() {
         failed_logs+=("$3")
         printf '=== %s: FAILED (status %d) after %d s\n' "$1" "$stage_status" "$2"
     fi
-}
-
-beside() {
-    local log=$beside_logs/${#beside_pids[@]}
-    is_wanted "$1" || return 0
-    beside_names+=("$1")
-    shift
-    date +%s >"$log.start"
-    nice -n 19 "$@" >"$log" 2>&1 &
-    beside_pids+=($!)
-}
-
-await() {
-    local each log
-    for each in "${!beside_pids[@]}"; do
-        log=$beside_logs/$each
-        printf '\n=== %s\n' "${beside_names[each]}"
-        stage_status=0
-        wait "${beside_pids[each]}" || stage_status=$?
-        cat "$log"
-        # It has written its last line when it ended.
-        count "${beside_names[each]}" $(($(date -r "$log" +%s) - $(cat "$log.start"))) "$log"
-    done
-    beside_pids=()
 }
 
 skip() {

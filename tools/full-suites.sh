@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# The stages that only `make test-full` has, for tools/stages.toml. To be sourced at the root, after suites.sh.
+
+export PONOS_RELEASED=$PWD/target/released
+export PONOS_SERVERS=$PWD/target/servers
+
+# released COMMIT: installs the wheel of an earlier release, built from the history of this repository.
+released() {
+    local home=$PONOS_RELEASED/$1 source=$PONOS_RELEASED/source
+    if "$home/bin/python" -c 'import ponos' 2>/dev/null; then return; fi
+    rm -rf "$source"
+    mkdir -p "$source"
+    git archive "$1" | tar --extract --touch --directory "$source"
+    python3 -m venv --clear "$home"
+    CARGO_TARGET_DIR=$PONOS_RELEASED/target .venv/bin/maturin build --profile dev --strip \
+        --manifest-path "$source/bindings-python/Cargo.toml" --interpreter "$home/bin/python" --out "$home/wheel"
+    "$home/bin/pip" install --quiet --no-index "$home"/wheel/*.whl
+}
+
+# on_server PACKAGE: the tests of the engine, on the newest build of a server that conda-forge has.
+on_server() {
+    local home=$PWD/target/servers/$1
+    if [ ! -x "$home/bin/$1" ]; then
+        command -v micromamba >/dev/null || { echo "micromamba is needed, to install $1 from conda-forge" >&2 && false; }
+        micromamba create --yes --quiet --prefix "$home" --channel conda-forge "$1"
+    fi
+    export PONOS_REDIS_SERVER=$home/bin/$1
+    "$PONOS_REDIS_SERVER" --version
+    cargo nextest run --filterset 'kind(test) and test(/^(engine::conformance|engine::scripts|formats|topology)::/)'
+    target/debug/scenarios rust
+    test_python tests/formats
+}
+
+# The rings that need more than etcd: Kubernetes and Consul from conda-forge, ZooKeeper from Maven Central.
+on_registries() {
+    if [ ! -x "$PONOS_SERVERS/conda/bin/consul" ]; then
+        micromamba create --yes --quiet --prefix "$PONOS_SERVERS/conda" --channel conda-forge \
+            kubernetes-server=1.34.3 kubernetes-client=1.34.3 consul=1.7.3
+    fi
+    if [ ! -d "$PONOS_SERVERS/zookeeper" ]; then
+        mvn --quiet --file tests/rings/zookeeper.pom.xml dependency:copy-dependencies \
+            -DoutputDirectory="$PONOS_SERVERS/zookeeper" -DmarkersDirectory="$PONOS_SERVERS/markers"
+    fi
+    test_python tests/rings/other_registries.py
+    test_python tests/sidecar/on_kubernetes.py
+}
+
+# New seeds, unless PONOS_SEED repeats a run. A case that fails here becomes a test with a fixed input.
+free_seeds() {
+    export PONOS_SEED=${PONOS_SEED:-$(date +%s)}
+    export PROPTEST_RNG_SEED=$PONOS_SEED
+    echo "PONOS_SEED=$PONOS_SEED"
+    cargo nextest run --filterset 'kind(lib) or test(/^(decoders|engine::scripts)::/)'
+    tools/sim.sh test same_answers::
+    PROPTEST_CASES=20000 cargo nextest run --profile long --lib sidecar::
+    PONOS_PIPELINES=3000 test_python tests/sidecar/test_against_redis.py
+}
+
+real_time() {
+    export PONOS_QUIET=1 PONOS_KILLS=10 PONOS_TASKS=100000
+    # A call whose cost grows with this backlog takes longer. The goal of 5 ms is missed: see docs/benchmarks.md.
+    export PONOS_SLOW_CALL=25000
+    cargo nextest run --profile real-time --cargo-profile dist --package ponos --test integration
+}

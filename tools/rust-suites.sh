@@ -1,0 +1,20 @@
+# shellcheck shell=bash
+# The stages of Rust's tests that take more than one command, for tools/stages.toml. To be sourced at the root.
+
+# The tests that have PONOS_PRIMITIVE as a word in their path. The ring also has two crates of its own.
+test_rust_primitive() {
+    local filter="test(/(^|[:_])${PONOS_PRIMITIVE}s?([:_]|$)/)"
+    if [ "$PONOS_PRIMITIVE" = ring ]; then
+        filter+=" or package(ponos-ring-model) or package(ponos-apps) or test(/^(wire|discovery)::/)"
+    fi
+    cargo nextest run --filterset "$filter"
+}
+
+# simulate_failovers ARGUMENT…: on each topology, with replicas that have every write and with replicas that do not.
+simulate_failovers() {
+    local topology
+    for topology in sentinel cluster; do
+        tools/sim.sh --topology "$topology" "$@"
+        tools/sim.sh --topology "$topology" --lossy "$@"
+    done
+}

@@ -1,0 +1,120 @@
+"""The scheduler: runs stages side by side, and measures their processor time."""
+
+import contextlib
+import os
+import re
+import signal
+import time
+from collections.abc import Generator
+from dataclasses import dataclass
+from pathlib import Path
+
+from table import Lane, Stage
+
+# A stage fails when it has used this many times its budget.
+TOLERANCE = 2
+# A stage hangs when it has run for this many seconds, and for five times its budget on top.
+PATIENCE = 900.0
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The end of a stage. One without a log was skipped."""
+
+    stage: Stage
+    failure: str | None
+    log: Path | None = None
+    processor: float = 0
+    wall: float = 0
+
+
+class Process:
+    """A running stage, in a process group of its own."""
+
+    def __init__(self, stage: Stage, lane: Lane, prelude: str, logs: Path) -> None:
+        self.stage = stage
+        self.log = logs / (re.sub(r"\W+", "-", stage.name) + ".log")
+        self.began = time.monotonic()
+        self.hangs = False
+        command = ["nice", "-n", str(lane.nice), "bash", "-euo", "pipefail", "-c", f"{prelude}\n{stage.run}"]
+        self.pid = os.posix_spawnp(
+            command[0],
+            command,
+            os.environ,
+            setpgroup=0,
+            # Python ignores SIGPIPE, and a shell's background job SIGINT. Children would inherit that.
+            setsigdef=[signal.SIGPIPE, signal.SIGINT],
+            file_actions=[
+                (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
+                (os.POSIX_SPAWN_OPEN, 1, str(self.log), os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644),
+                (os.POSIX_SPAWN_DUP2, 1, 2),
+            ],
+        )
+
+    def stop(self) -> None:
+        """Ends the stage, and the servers that it has left."""
+        with contextlib.suppress(ProcessLookupError):
+            # Not SIGKILL: nextest has to pass it on to its tests, which have process groups of their own.
+            os.killpg(self.pid, signal.SIGTERM)
+            os.killpg(self.pid, signal.SIGCONT)
+
+    def poll(self) -> Outcome | None:
+        """The outcome, if the stage has ended."""
+        wall = time.monotonic() - self.began
+        ended, status, usage = os.wait4(self.pid, os.WNOHANG)
+        if not ended:
+            if wall > PATIENCE + 5 * self.stage.budget:
+                self.hangs = True
+                self.stop()
+                os.kill(self.pid, signal.SIGKILL)
+            return None
+        self.stop()
+        processor = usage.ru_utime + usage.ru_stime
+        return Outcome(self.stage, self.failure(status, processor), self.log, processor, wall)
+
+    def failure(self, status: int, processor: float) -> str | None:
+        """Why the stage has failed, if it has."""
+        if self.hangs:
+            return "it hangs"
+        if status != 0:
+            return f"exit status {os.waitstatus_to_exitcode(status)}"
+        if processor >= TOLERANCE * self.stage.budget:
+            return f"it took {processor / self.stage.budget:.1f} times its budget in tools/stages.toml"
+        return None
+
+
+def has_room(stage: Stage, running: list[Process], lanes: dict[str, Lane], serial: bool) -> bool:
+    """Whether a stage may start beside those that run."""
+    busy = [process.stage.lane for process in running]
+    if serial:
+        return not busy
+    return busy.count(stage.lane) < lanes[stage.lane].width
+
+
+def run(
+    stages: list[Stage], lanes: dict[str, Lane], serial: bool, prelude: str, logs: Path
+) -> Generator[Outcome, None, None]:
+    """Starts each stage when those that it needs have passed and its lane has room. Earlier stages go first."""
+    waiting = list(stages)
+    running: list[Process] = []
+    passed: set[str] = set()
+    failed: set[str] = set()
+    try:
+        while waiting or running:
+            for stage in list(waiting):
+                if missing := failed.intersection(stage.needs):
+                    waiting.remove(stage)
+                    failed.add(stage.name)
+                    yield Outcome(stage, f"it needs {min(missing)!r}")
+                elif passed.issuperset(stage.needs) and has_room(stage, running, lanes, serial):
+                    waiting.remove(stage)
+                    running.append(Process(stage, lanes[stage.lane], prelude, logs))
+            time.sleep(0.05)
+            for process in list(running):
+                if outcome := process.poll():
+                    running.remove(process)
+                    (failed if outcome.failure else passed).add(outcome.stage.name)
+                    yield outcome
+    finally:
+        for process in running:
+            process.stop()
