@@ -10,7 +10,7 @@ use std::future::Future;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
-use ponos::{Ponos, Result};
+use ponos::{ErrorKind, Ponos, Result};
 use ponos_test_support::{Proxy, RedisServer, give_back, ran_in_own_process, until};
 
 /// Open file descriptors, and resident memory in KiB.
@@ -146,7 +146,14 @@ async fn attempts_to_connect_that_are_given_up_leave_nothing() -> Result<()> {
     }
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
-    let client = Ponos::open(&format!("{}?connect_timeout=50ms", proxy.url())).await?;
+    let url = format!("{}?connect_timeout=50ms", proxy.url());
+    // On a busy machine 50 ms are short, also for an attempt that succeeds otherwise.
+    let client = loop {
+        match Ponos::open(&url).await {
+            Err(error) if matches!(error.kind(), ErrorKind::Timeout | ErrorKind::Unavailable) => {}
+            opened => break opened?,
+        }
+    };
     let map = client.map("m").await?;
     let server = &server;
     let connections = move |enough: fn(usize) -> bool| {
@@ -162,7 +169,6 @@ async fn attempts_to_connect_that_are_given_up_leave_nothing() -> Result<()> {
     connections(|count| count > 8).await.expect("several attempts");
     proxy.thaw();
     connections(|count| count == 3).await.expect("two of the client are left, and the one that asks");
-    // On a busy machine 50 ms are short, also for an attempt that succeeds otherwise.
     until("a write", async || Ok::<_, ponos::Error>(map.set("k", "v").await.is_ok())).await?;
     client.close().await;
     Ok(())
