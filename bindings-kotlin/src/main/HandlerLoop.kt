@@ -3,6 +3,7 @@ package ponos
 import kotlinx.coroutines.CompletableJob
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.ExperimentalCoroutinesApi
 import kotlinx.coroutines.Job
 import kotlinx.coroutines.SupervisorJob
 import kotlinx.coroutines.cancel
@@ -28,7 +29,8 @@ import kotlin.time.Duration.Companion.seconds
 private const val MAX_FAILURE = 16_384
 
 /** The core limits how many handlers run. Each may block a thread, so the 64 of `Dispatchers.IO` are too few. */
-private val handlerThreads: CoroutineContext = Dispatchers.IO.limitedParallelism(100_000, "ponos")
+@OptIn(ExperimentalCoroutinesApi::class) // stable from coroutines 1.9 on
+private val handlerThreads: CoroutineContext = Dispatchers.IO.limitedParallelism(100_000)
 
 /** The time of a cancelled handler for its `finally` blocks. */
 private val cleanUpTime: Duration = 2.seconds
