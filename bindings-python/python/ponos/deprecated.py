@@ -7,8 +7,9 @@ import warnings
 from collections.abc import Callable, Coroutine, Generator, Iterator
 from dataclasses import replace
 from functools import wraps
-from inspect import iscoroutinefunction
+from inspect import isawaitable, iscoroutinefunction
 from typing import TYPE_CHECKING, Any, TypeVar
+from zlib import crc32
 
 __all__ = ["Unpackable", "awaitable", "deprecated", "renamed", "still_awaited"]
 
@@ -78,9 +79,11 @@ class Unpackable:
 class _Answered(Coroutine[Any, Any, Any]):
     """The answer of a call that has waited for it, in the place of the coroutine that the call used to return."""
 
+    _answer: Any = None
+
     def __await__(self) -> Generator[Any, Any, Any]:
         yield from ()
-        return str(self) if isinstance(self, str) else None
+        return self._answer
 
     def send(self, value: Any) -> Any:
         return self.__await__().send(value)
@@ -92,16 +95,57 @@ class _Answered(Coroutine[Any, Any, Any]):
         pass
 
     def __bool__(self) -> bool:
-        return isinstance(self, str) and len(self) > 0
+        return bool(self._answer)
 
 
 class _AnsweredText(str, _Answered):
     """The same for an answer that is text."""
 
 
+_ANSWERED: dict[type, type] = {str: _AnsweredText}
+_ANSWERED |= {base: type(base.__name__, (base, _Answered), {}) for base in (bytes, dict, float, int, list)}
+# `bool` can have no subclass.
+_ANSWERED[bool] = type("flag", (int, _Answered), {"__repr__": lambda flag: repr(flag._answer)})
+
+
+def _answered(answer: Any) -> _Answered:
+    """A coroutine that gives the answer. If that is of a built-in type, it can also be used as the answer."""
+    subclass = _ANSWERED.get(type(answer))
+    answered: _Answered = subclass(answer) if subclass else _Answered()
+    answered._answer = answer
+    return answered
+
+
 def awaitable(answer: Any) -> Any:
-    """An answer that a `def` handler may still return to be awaited, or give to `asyncio.run`, if its type allows that."""
-    return _Answered() if answer is None else _AnsweredText(answer) if type(answer) is str else answer
+    """An answer that a `def` handler may still return to be awaited, or give to `asyncio.run`.
+
+    These are the types of all calls that such a handler had to await in 0.1.0, except `once`.
+    """
+    return _answered(answer) if answer is None or type(answer) in (str, bool) else answer
+
+
+def _once(job: Any, name: str, run: Callable[[], Any]) -> Any:
+    """`job.once` in a `def` handler: its result can be awaited if that of `run` can.
+
+    A retry does not call `run`, so this fact is stored with the task, before the result.
+    """
+    marker = f"ponos-awaited-{crc32(name.encode()):08x}"  # of one length, since names have a limit
+    if job.remembers(name):
+        return _answered(job.recall(name)) if job.remembers(marker) else job.recall(name)
+    result = run()
+    if not isawaitable(result):
+        job.remember(name, result)
+        return job.recall(name)
+    job._ask("job.remember", marker, b"")
+    if isinstance(result, _Answered):
+        job.remember(name, result._answer)
+        return _answered(job.recall(name))
+
+    async def finish() -> Any:
+        await job.remember(name, await result)
+        return job.recall(name)
+
+    return finish()
 
 
 def still_awaited(waits: Callable[..., Any], awaited: Callable[..., Any]) -> Callable[..., Any]:
@@ -114,7 +158,8 @@ def still_awaited(waits: Callable[..., Any], awaited: Callable[..., Any]) -> Cal
     def method(*args: Any, **named: Any) -> Any:
         if asyncio._get_running_loop() or any(map(iscoroutinefunction, [*args, *named.values()])):
             return awaited(*args, **named)
-        answer = waits(*args, **named)
-        return answer if waits.__name__ == "once" else awaitable(answer)  # that answer is the program's own
+        if waits.__name__ == "once":
+            return _once(*args, **named)
+        return awaitable(waits(*args, **named))
 
     return method
