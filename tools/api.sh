@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # Keeps the public API of every release: tools/api/main.py says how.
-#   tools/api.sh [python|node|go|rust]…     fails if something of a listing in tests/api is gone or narrower
-#   tools/api.sh --write RELEASE            lists the API of this tree as that of a release
+#   tools/api.sh [SURFACE…]         fails if something of a listing in tests/api is gone or narrower
+#   tools/api.sh --write RELEASE    lists the API of this tree as that of a release; tools/record.sh calls it
+# The surfaces python, node, go, rust and tracing need only the source. kotlin needs the installed jar; command, dashboard, sidecar,
+# urls and metrics need the installed wheel.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 if [ ! -x .venv/bin/python ]; then

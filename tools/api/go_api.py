@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from listing import ROOT, Broken, Language, output
+from listing import ROOT, Broken, Surface, output
 
 
-class Go(Language):
+class Go(Surface):
     def __init__(self, tree: Path) -> None:
         super().__init__(tree)
         self.program = self.scratch / "api"

@@ -1,15 +1,20 @@
-"""What the languages have in common: a listing, and how one that is a program is checked."""
+"""Listings of an API, and the ways to check one: by a compiler, by enumeration, or by probes."""
 
 from __future__ import annotations
 
 import os
 import re
 import subprocess
+import tomllib
 from abc import ABC, abstractmethod
 from collections.abc import Iterable
+from functools import cached_property
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+
+#: A name that no route and no parameter has.
+UNKNOWN = "zzz"
 
 #: The names that are gone or narrower, each with what the checker says.
 Broken = dict[str, str]
@@ -34,8 +39,18 @@ def output(*command: str | Path, cwd: Path = ROOT, **env: str) -> str:
     return done.stdout
 
 
-class Language(ABC):
-    """The public API that one language has in a tree."""
+def version() -> str:
+    """The version of this tree."""
+    manifest = tomllib.loads((ROOT / "Cargo.toml").read_text())
+    return str(manifest["workspace"]["package"]["version"])
+
+
+def lines_of(listing: str) -> list[str]:
+    return [line for line in listing.splitlines() if not line.startswith("//")]
+
+
+class Surface(ABC):
+    """One part of a tree's public API, such as that of a language."""
 
     def __init__(self, tree: Path) -> None:
         self.tree = tree
@@ -51,7 +66,54 @@ class Language(ABC):
         """What a listing has and the tree does not offer."""
 
 
-class Compiled(Language):
+class Enumerated(Surface):
+    """A surface whose names the product can list. Its listing has one name a line."""
+
+    @abstractmethod
+    def names(self) -> Iterable[str]:
+        """All that the product has."""
+
+    @cached_property
+    def current(self) -> set[str]:
+        return set(self.names())
+
+    def listing(self) -> str:
+        return "".join(f"{name}\n" for name in sorted(self.current))
+
+    def broken(self, listing: str) -> Broken:
+        return {
+            name: "the product does not list it" for name in lines_of(listing) if name not in self.current
+        }
+
+
+class Probed(Surface):
+    """A surface for which the product only tells whether it knows a name. The source suggests names; a check does not read it."""
+
+    @abstractmethod
+    def candidates(self) -> Iterable[str]:
+        """The names to try for a new listing."""
+
+    @abstractmethod
+    def offered(self, names: Iterable[str]) -> set[str]:
+        """Those that the product knows, and any others that its answers show."""
+
+    def literals(self, pattern: str) -> set[str]:
+        """The string literals of these source files that are one word."""
+        source = "".join(file.read_text() for file in self.tree.glob(pattern))
+        if not source:
+            raise ToolError(f"there is no {pattern}: teach tools/api where it has moved")
+        return set(re.findall(r'"/?([a-z][a-z0-9_-]*)"', source))
+
+    def listing(self) -> str:
+        return "".join(f"{name}\n" for name in sorted(self.offered(self.candidates())))
+
+    def broken(self, listing: str) -> Broken:
+        names = lines_of(listing)
+        offered = self.offered(names)
+        return {name: "the product does not know it" for name in names if name not in offered}
+
+
+class Compiled(Surface):
     """A language whose listing is a program, with lines of the form `name | code`."""
 
     #: The name of the program's file.
@@ -72,7 +134,7 @@ class Compiled(Language):
         return "".join(f"{name} | {code}".lstrip() + "\n" for name, code in uses)
 
     def broken(self, listing: str) -> Broken:
-        lines = [line.partition("| ") for line in listing.splitlines() if not line.startswith("//")]
+        lines = [line.partition("| ") for line in lines_of(listing)]
         uses = [(name.strip(), code) for name, _, code in lines]
         program, broken = self.scratch / self.file, Broken()
         # One error can hide others, so what fails is left out until the rest compiles.

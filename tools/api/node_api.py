@@ -112,6 +112,7 @@ class Package:
         self.files = {
             str(file.relative_to(folder)).removesuffix(".d.ts"): file.read_text()
             for file in folder.rglob("*.d.ts")
+            if file.name != "otel.d.ts"  # another entry point, whose private names collide
         }
         self.declared = {name: list(declarations(text)) for name, text in self.files.items()}
         self.exported = list(self.exports("index", values=True))
@@ -155,11 +156,19 @@ class Package:
             if each and each.kind != "class" and each.name not in self.needed:
                 self.needed[each.name] = ""
                 head = f"{each.kind} {each.name}{angled(each.generics)} "
-                self.needed[each.name] = head + self.written(each.rest)
+                self.needed[each.name] = head + self.written(self.without_internal_bases(each))
             return found[0]
 
         code = re.sub(r'\b(Options|HandlerOptions|records)\.|import\("[^"]*"\)\.', "", code)
         return re.sub(r'(?<![\w."])[A-Z]\w*', name, code)
+
+    def without_internal_bases(self, each: Declaration) -> str:
+        """An interface gets the members of those bases that a program cannot name."""
+        if each.kind != "interface":
+            return each.rest
+        members, bases = self.inherited(each)
+        heritage = f"extends {', '.join(bases)} " if bases else ""
+        return f"{heritage}{{ {'; '.join(members)} }}"
 
     def of(self, each: Declaration, value: bool) -> Iterator[Use]:
         name, own = each.name, each.name + angled(*each.parameters)
@@ -231,7 +240,7 @@ class Package:
             if value:
                 yield f"new {each.name}", call(each.bounds, "", f"new ponos.{each.name}", f"{rest}: {own}")
         elif rest[0] in "(<" and "get" not in marks:
-            yield label, call(each.bounds, f"o: {own}", path, rest)
+            yield label, call(each.bounds, f"o: {own}", path + "!" * bool(found[3]), rest)
         else:
             kind = rest.removeprefix("()").removeprefix(":").strip()
             if each.kind == "class" or "readonly" in marks:

@@ -15,7 +15,7 @@ from mypy.modulefinder import BuildSource
 from mypy.options import Options
 from mypy.typevars import fill_typevars
 
-MODULES = ("ponos", "ponos.sync")
+MODULES = ("ponos", "ponos.sync", "ponos.otel")
 
 #: Special methods that every object has, or that programs do not call themselves.
 UNCALLED = {
@@ -40,8 +40,7 @@ class Python(Compiled):
     def uses(self) -> Iterator[Use]:
         source, options = self.tree / "bindings-python/python", Options()
         options.mypy_path, options.incremental, options.implicit_reexport = [str(source)], False, False
-        files = {name: source / name.replace(".", "/") / "__init__.py" for name in MODULES}
-        sources = [BuildSource(str(file), name) for name, file in files.items() if file.exists()]
+        sources = [BuildSource(None, name) for name in MODULES]
         built = build.build(sources, options)
         yield from Package([built.files[each.module] for each in sources]).uses()
 
@@ -107,6 +106,11 @@ class Package:
         yield from found
 
     def members(self, label: str, info: nodes.TypeInfo) -> Iterator[Use]:
+        if info.typeddict_type:
+            for key, of in info.typeddict_type.items.items():
+                made = f"{self.public[info.fullname]}({key}=value)"
+                yield f"{label}.{key}", f"def _(value: {self.written(of)}) -> object: return {made}"
+            return
         own = fill_typevars(info)
         instance = own.partial_fallback if isinstance(own, types.TupleType) else own
         self.own = written = self.written(instance)
@@ -177,7 +181,7 @@ class Package:
             for item in kind.items:
                 yield from self.value(label, owner, path, item, bound)
         elif isinstance(kind, types.CallableType):
-            yield label, self.calls(owner, path, kind, bound)
+            yield label, self.calls(owner, path, kind.with_unpacked_kwargs(), bound)
         else:
             yield label, f"def _({owner}) -> {self.written(kind, result=True)}: return {path}"
             choices = kind.items if isinstance(kind, types.UnionType) else [kind]
@@ -235,6 +239,11 @@ class Package:
             return self.written(kind.fallback) if result else f"typing.Literal[{kind.value!r}]"
         if isinstance(kind, types.TypeVarType):
             return self.variable(kind)
+        # The parameters of a program's own function may be any.
+        if isinstance(kind, types.ParamSpecType) and kind.flavor != types.ParamSpecFlavor.BARE:
+            return "typing.Any"
+        if isinstance(kind, types.ParamSpecType | types.Parameters):
+            return "..."
         if isinstance(kind, types.TupleType):
             named = kind.partial_fallback.type.fullname != "builtins.tuple"
             return (
@@ -242,13 +251,19 @@ class Package:
                 if named
                 else f"tuple[{', '.join(map(self.written, kind.items))}]"
             )
+        if isinstance(kind, types.TypedDictType) and kind.fallback.type.fullname in self.public:
+            return self.public[kind.fallback.type.fullname]
         if isinstance(kind, types.TypedDictType):
             name = kind.fallback.type.name
             fields = ", ".join(f"{key!r}: {self.written(of)}" for key, of in kind.items.items())
             self.declared.setdefault(name, f"{name} = typing.TypedDict({name!r}, {{{fields}}})")
             return name
         if isinstance(kind, types.CallableType):
-            takes = "..." if kind.is_ellipsis_args else f"[{', '.join(map(self.written, kind.arg_types))}]"
+            takes = (
+                "..."
+                if kind.is_ellipsis_args or kind.param_spec()
+                else f"[{', '.join(map(self.written, kind.arg_types))}]"
+            )
             return f"typing.Callable[{takes}, {self.written(kind.ret_type)}]"
         if isinstance(kind, types.TypeType):
             return f"type[{self.written(kind.item)}]"
@@ -263,6 +278,8 @@ class Package:
 
     def instance(self, kind: types.Instance) -> str:
         """An internal class is written as the nearest class that a program can name."""
+        if kind.type.is_protocol and self.is_internal(kind):
+            return "typing.Any"
         info = next(base for base in kind.type.mro if base.fullname in self.public or not is_ours(base))
         arguments = [self.written(each) for each in map_instance_to_supertype(kind, info).args]
         if info.fullname == "builtins.tuple":
@@ -290,5 +307,10 @@ def is_ours(info: nodes.TypeInfo) -> bool:
 
 
 def type_of(node: nodes.SymbolNode | None) -> types.ProperType:
-    kind = node.func.type if isinstance(node, nodes.Decorator) else getattr(node, "type", None)
+    # A decorator such as `contextmanager` changes the type.
+    kind = (
+        (node.var.type or node.func.type)
+        if isinstance(node, nodes.Decorator)
+        else getattr(node, "type", None)
+    )
     return types.get_proper_type(kind) or types.AnyType(types.TypeOfAny.unannotated)

@@ -10,12 +10,15 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from listing import ROOT, Compiled, ToolError, Use, output, run
+from listing import Compiled, ToolError, Use, output, run, version
 
 Json = dict[str, Any]
 
-#: With these the crate has all that programs use. `testkit` and `simulation` are for its own tests.
-FEATURES = ("json", "redis", "ring", "srv")
+#: The crates that programs depend on, and those whose items they re-export.
+PUBLIC = ("ponos", "ponos_apps", "ponos_cli")
+MODELS = ("ponos_model", "ponos_ring_model")
+#: Features for the tests of the crates, which add no API.
+TEST_FEATURES = ("simulation", "testkit")
 #: Modules that are no API, also in a release that has not hidden them.
 INTERNAL = ("ponos::engine", "ponos::model")
 #: Crates whose traits and types the API names.
@@ -28,27 +31,27 @@ class Rust(Compiled):
     file = "listing.rs"
     error = r"(?m)^listing\.rs:(\d+):\d+: error(?:\[\w+\])?: (.*)$"
 
-    def cargo(self, command: str, *more: str, **env: str) -> str:
-        target = ["--target-dir", str(ROOT / "target")] if self.tree != ROOT else []
-        return output("cargo", command, "--locked", *target, *more, cwd=self.tree, **env)
-
     @cached_property
-    def packages(self) -> dict[str, Json]:
-        said = output("cargo", "metadata", "--no-deps", "--format-version=1", cwd=self.tree)
-        return {package["name"]: package for package in json.loads(said)["packages"]}
+    def artifacts(self) -> dict[str, Json]:
+        """What cargo says about the workspace's libraries and all that they depend on, by package id.
 
-    @cached_property
-    def selection(self) -> list[str]:
-        features = [name for name in FEATURES if name in self.packages["ponos"]["features"]]
-        return ["--package", "ponos", "--lib", "--features", ",".join(features)]
+        These are the artifacts of the lint `cargo clippy --workspace --all-targets -- -D warnings`, so nothing is compiled twice.
+        Asking for examples makes cargo count the features of dev-dependencies, as the lint does.
+        """
+        flags = ["--locked", "--workspace", "--lib", "--examples", "--message-format=json-render-diagnostics"]
+        said = output("cargo", "clippy", *flags, "--", "-D", "warnings", cwd=self.tree)
+        built = [each for each in map(json.loads, said.splitlines()) if each["reason"] == "compiler-artifact"]
+        # Macros and build scripts have their own builds of some crates, with an rlib.
+        checked = [each for each in built if not any(file.endswith(".rlib") for file in each["filenames"])]
+        return {
+            each["package_id"]: each
+            for each in checked
+            if each["target"]["kind"][0] not in ("example", "custom-build")
+        }
 
     @cached_property
     def libraries(self) -> dict[str, Path]:
-        """The metadata of the crate and of all that it depends on."""
-        said = self.cargo("check", *self.selection, "--message-format=json-render-diagnostics")
-        built = [each for each in map(json.loads, said.splitlines()) if each["reason"] == "compiler-artifact"]
-        files = {(each["target"]["name"], file) for each in built for file in each["filenames"]}
-        return {name: Path(file) for name, file in sorted(files) if file.endswith(".rmeta")}
+        return {each["target"]["name"]: Path(each["filenames"][0]) for each in self.artifacts.values()}
 
     def compile(self, program: Path) -> subprocess.CompletedProcess[str]:
         flags = [
@@ -58,7 +61,7 @@ class Rust(Compiled):
             "--cap-lints=allow",
             "--error-format=short",
         ]
-        flags += [f"--extern={name}={self.libraries[name]}" for name in ("ponos", *FOREIGN)]
+        flags += [f"--extern={name}={self.libraries[name]}" for name in (*PUBLIC, *FOREIGN)]
         return run(
             "rustc",
             *flags,
@@ -68,18 +71,34 @@ class Rust(Compiled):
         )
 
     def uses(self) -> Iterator[Use]:
-        own = [name for name in self.packages if name.replace("-", "_") in self.libraries]
-        packages = [f"--package={name}" for name in own]
+        host = output("rustc", "--print=host-tuple").strip()
+        said = output("cargo", "metadata", "--format-version=1", f"--filter-platform={host}", cwd=self.tree)
+        dependencies = {node["id"]: node["deps"] for node in json.loads(said)["resolve"]["nodes"]}
+        crates = {
+            artifact["target"]["name"]: self.described(artifact, dependencies[package])
+            for package, artifact in self.artifacts.items()
+            if artifact["target"]["name"] in (*PUBLIC, *MODELS)
+        }
+        yield from Api(crates).uses()
+
+    def described(self, artifact: Json, dependencies: list[Json]) -> Json:
+        """Runs rustdoc on a crate. `cargo doc` would check all dependencies again, with other features."""
+        target = artifact["target"]
         # A hidden module may define what a public one re-exports.
-        flags = "-Zunstable-options --output-format=json --document-hidden-items"
-        # Only rustdoc may see this variable: build scripts watch it, and cargo would build all dependencies again.
-        rustdoc = self.scratch / "rustdoc"
-        rustdoc.write_text('#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec rustdoc "$@"\n')
-        rustdoc.chmod(0o755)
-        self.cargo("doc", "--no-deps", *self.selection, *packages, RUSTDOC=str(rustdoc), RUSTDOCFLAGS=flags)
-        folder = self.libraries["ponos"].parents[2] / "doc"
-        names = [name.replace("-", "_") for name in own]
-        yield from Api({name: json.loads((folder / f"{name}.json").read_text()) for name in names}).uses()
+        flags = ["-Zunstable-options", "--output-format=json", "--document-hidden-items", "--cap-lints=allow"]
+        flags += [
+            f"--crate-name={target['name']}",
+            f"--edition={target['edition']}",
+            f"--out-dir={self.scratch}",
+        ]
+        flags += [f'--cfg=feature="{name}"' for name in artifact["features"] if name not in TEST_FEATURES]
+        flags.append(f"-Ldependency={self.libraries['ponos'].parent}")
+        for each in dependencies:
+            is_normal = any(use["kind"] is None for use in each["dep_kinds"])
+            if is_normal and each["pkg"] in self.artifacts:
+                flags.append(f"--extern={each['name']}={self.artifacts[each['pkg']]['filenames'][0]}")
+        output("rustdoc", *flags, target["src_path"], RUSTC_BOOTSTRAP="1", CARGO_PKG_VERSION=version())
+        return dict(json.loads((self.scratch / f"{target['name']}.json").read_text()))
 
 
 class UnnamedError(Exception):
@@ -100,7 +119,7 @@ def angled(parts: list[str]) -> str:
 
 
 class Api:
-    """The items that `ponos::…` paths lead to."""
+    """The items that the paths of the public crates lead to."""
 
     def __init__(self, crates: dict[str, Json]) -> None:
         self.crates = crates
@@ -110,9 +129,8 @@ class Api:
             for number, summary in crate["paths"].items()
             if summary["crate_id"] == 0
         }
-        found = sorted(
-            self.walk("ponos", crates["ponos"]["root"], "ponos"), key=lambda it: (it[0].count("::"), it[0])
-        )
+        reached = (item for name in PUBLIC for item in self.walk(name, crates[name]["root"], name))
+        found = sorted(reached, key=lambda it: (it[0].count("::"), it[0]))
         self.items = found
         self.paths = {place: path for path, place in reversed(found)}
 

@@ -1,0 +1,62 @@
+"""Metrics: the name, type and labels of each family that the installed wheel exposes under a small workload."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import installed
+from listing import Enumerated, ToolError
+
+YEAR = 365 * 86_400
+
+
+class Metrics(Enumerated):
+    def names(self) -> Iterator[str]:
+        with installed.module("ponos.sync").open("memory://?clock=test") as client:
+            text = exposition(client)
+        with installed.sidecar() as addresses:
+            text += installed.request(addresses["probes"], "GET", "/metrics").body
+        for name, kind in re.findall(r"(?m)^# TYPE (\w+) (\w+)$", text):
+            yield f"{name} {kind}"
+        for name, labels in re.findall(r"(?m)^(\w+)\{(.*)\}", text):
+            yield from (f"{name}{{{label}}}" for label in re.findall(r'(\w+)="', labels))
+
+    def listing(self) -> str:
+        """A family without samples is not exposed, and would be left out silently."""
+        listing = super().listing()
+        declared = re.findall(
+            r"(?m)^ +[A-Z_]+: \w+ (\w+);$", (self.tree / "core/src/metrics/names.rs").read_text()
+        )
+        if missing := [name for name in declared if f"ponos_{name} " not in listing]:
+            raise ToolError(
+                f"no sample of {', '.join(missing)}: extend the workload of tools/api/metrics_api.py"
+            )
+        return listing
+
+
+def exposition(client: Any) -> str:
+    """Uses every kind of object, and returns the metrics while they are open."""
+    prices = client.map("prices")
+    prices.set("key", b"")
+    orders = client.stream("orders")
+    pool = client.pool("jobs")
+    pool.pause(kind="paused")
+    pool.pause(tenant="paused")
+    pool.enqueue("unhandled", b"", tenant="tenant")
+    pool.schedule("yearly", "handled", b"", every=YEAR, catch_up="once")
+    client.advance(YEAR)
+    with pool.work({"handled": lambda _: None}), orders.serve("group", lambda _: None) as serving:
+        orders.publish("topic", b"")
+        until(lambda: serving.counts().done and pool.tasks("done", 1))
+        return str(client.metrics(server=True, tenants=True))
+
+
+def until(holds: Callable[[], object]) -> None:
+    deadline = time.monotonic() + installed.PATIENCE
+    while not holds():
+        if time.monotonic() > deadline:
+            raise ToolError("the workload of tools/api/metrics_api.py hangs")
+        time.sleep(0.01)
