@@ -1,6 +1,6 @@
 # Thin on purpose: each target is a script of tools/, or one cargo command. `make help` lists them.
 .DEFAULT_GOAL := help
-.PHONY: help setup demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate fix bench soak mutants package release
+.PHONY: help setup demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate fix bench soak mutants package record release
 
 # LANG is also the locale's name in every environment: it means a language only on make's own command line,
 # and then it is kept from the programs, whose locale it is not.
@@ -87,6 +87,10 @@ package: ## build the packages, and install them under target/; or only build th
 	@tools/setup.sh packaging
 	@tools/package.sh all '$(PLATFORM)'
 	@$(if $(PLATFORM),,tools/install.sh all)
+
+record: ## put this version on record for later releases: API listings, stored data and an export
+	@tools/setup.sh
+	@tools/record.sh
 
 release: ## build the packages with all optimisations, the sdist, the crates and the tagged repository ponos-go
 	@tools/setup.sh packaging

@@ -1,15 +1,9 @@
-"""Saved data of a Redis server, as text. As a program, it saves what a release writes:
-
-    python3 tests/formats/fixture.py PYTHON FILE
-
-PYTHON is an interpreter that has the release installed. It runs `write.py`.
-"""
+"""Saved data of a Redis server, as text."""
 
 import json
 import os
 import socket
 import subprocess
-import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -17,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 HERE = Path(__file__).parent
+RELEASES = HERE / "releases"
 
 # Each key with its type and the elements that restore it. A character stands for one byte.
 Keys = dict[str, tuple[str, list[list[str]]]]
@@ -94,26 +89,32 @@ def connect(port: int, deadline: float) -> Server:
             time.sleep(0.01)
 
 
+def fill(server: Server, python: str) -> None:
+    """Runs `write.py`: as text, so that the stored tracebacks name no folder."""
+    subprocess.run([python, "-c", (HERE / "write.py").read_text(), server.url], check=True, timeout=120)
+
+
 def written_by(python: str) -> Keys:
     """What `write.py` leaves on a server."""
     with running() as server:
-        subprocess.run([python, HERE / "write.py", server.url], check=True, timeout=120)
+        fill(server, python)
         return server.dump()
 
 
-def load(version: int) -> Keys:
-    """The saved data of a format."""
-    saved = json.loads((HERE / f"format-{version}.json").read_text())
+def releases() -> list[str]:
+    """The releases that `make record` has saved."""
+    found = sorted(file.stem for file in RELEASES.glob("*.json"))
+    assert found, f"{RELEASES} has no saved data"
+    return found
+
+
+def load(version: int | str) -> Keys:
+    """The saved data of a format, such as 2, or of a release, such as "0.2.0"."""
+    file = HERE / f"format-{version}.json" if isinstance(version, int) else RELEASES / f"{version}.json"
+    saved = json.loads(file.read_text())
     return {key: (kind, elements) for key, (kind, elements) in saved.items()}
 
 
 def save(keys: Keys, path: Path) -> None:
     lines = (f"{json.dumps(key)}: {json.dumps(value)}" for key, value in keys.items())
-    # The stored errors of tasks have tracebacks, which name this folder.
-    path.write_text(("{\n" + ",\n".join(lines) + "\n}\n").replace(f"{HERE}/", ""))
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 3:
-        sys.exit(__doc__)
-    save(written_by(sys.argv[1]), Path(sys.argv[2]))
+    path.write_text("{\n" + ",\n".join(lines) + "\n}\n")

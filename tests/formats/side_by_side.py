@@ -8,7 +8,10 @@ import sys
 
 import fixture
 import ponos
+import ponos.sync
 import pytest
+
+V0_2_0 = "65827566"
 
 
 def python_of(commit):
@@ -21,9 +24,10 @@ def server():
         yield running
 
 
-def test_2aa90445_shares_maps_and_streams(server):
+@pytest.mark.parametrize("commit", ["2aa90445", V0_2_0])
+def test_an_earlier_release_shares_maps_and_streams(server, commit):
     commands = [
-        [python_of("2aa90445"), fixture.HERE / "peer.py", server.url, "old"],
+        [python_of(commit), fixture.HERE / "peer.py", server.url, "old"],
         [sys.executable, fixture.HERE / "peer.py", server.url, "new"],
     ]
     peers = [subprocess.Popen(command, stdout=subprocess.PIPE) for command in commands]
@@ -37,6 +41,43 @@ def test_2aa90445_shares_maps_and_streams(server):
     assert [sorted(new["shared"][part]) for part in ("list", "names", "read")] == [everything] * 3
     assert new["shared"]["writes"] == 400
     assert old["consumed"] > 0 and new["consumed"] > 0
+
+
+def test_0_2_0_shares_a_pool(server: fixture.Server) -> None:
+    """Tasks of one key alternate between the releases, and each waits for the result of the one before."""
+    program = """if True:
+        import sys, ponos.sync
+        pool = ponos.sync.open(sys.argv[1]).pool("p", codec=ponos.json)
+
+        def count(job):
+            return sum(job.results()) + 1
+
+        def double(job):
+            return pool.enqueue("new double", job.payload).result()
+
+        def resident(job):
+            for message in job:
+                job.answer(message)
+
+        pool.work({"old": count, "old double": double, "resident": resident}).ended()
+    """
+    handlers = {"new": lambda job: sum(job.results()) + 1, "new double": lambda job: job.payload * 2}
+    with (
+        subprocess.Popen([python_of(V0_2_0), "-c", program, server.url]) as old,
+        ponos.sync.open(server.url) as client,
+    ):
+        try:
+            pool = client.pool("p", codec=ponos.json)
+            with pool.work(handlers):
+                last = pool.enqueue("new", None, key="line")
+                for kind in ["old", "new"] * 50:
+                    last = pool.enqueue(kind, None, key="line", after=[last.id])
+                assert last.result(timeout=120) == 101
+                assert pool.enqueue("old double", 21).result(timeout=60) == 42
+                pool.dispatch("resident", "ann", None)
+                assert pool.ask("ann", "pen", within=60) == "pen"
+        finally:
+            old.kill()
 
 
 def test_what_2aa90445_enqueues_while_its_pool_is_migrated_is_run_or_refused(server):

@@ -1,4 +1,4 @@
-"""This release writes maps and streams in the bytes of format 2, so the clients of 2aa90445 can go on beside it.
+"""This release writes maps and streams in the bytes of format 2, so the clients of 0.1.0 and 0.2.0 can go on beside it.
 
 If a test here fails, the stored format has changed: see docs/internals/formats.md.
 """
@@ -76,7 +76,10 @@ def group_element(_part, name, value):
 
 
 def layout(keys, kind):
-    """The keys of one kind with their types and their contents, without what differs between runs."""
+    """The keys of one kind with their types and their contents, without what differs between runs.
+
+    The saved data of format 2 has no stream `controls`.
+    """
     element = {
         "m": map_element,
         "s": stream_element,
@@ -86,7 +89,7 @@ def layout(keys, kind):
     return {
         key: (type_, sorted(repr(element(key.rsplit(":")[-1], *each)) for each in elements))
         for key, (type_, elements) in keys.items()
-        if key.split(":")[2] == kind and "{notes}" not in key
+        if key.split(":")[2] == kind and "{notes}" not in key and ":controls:" not in key
     }
 
 
@@ -101,16 +104,20 @@ def pool_layout(keys):
     }
 
 
-@pytest.fixture(scope="module")
-def written():
+def without_history(keys: fixture.Keys) -> fixture.Keys:
     """Without the optional fields by which a lost history is noticed: earlier releases skip them."""
     return {
         key: (
             type_,
             [each for each in elements if type_ != "hash" or each[0] not in ("\xff\0\0\0\0run", "#")],
         )
-        for key, (type_, elements) in fixture.written_by(sys.executable).items()
+        for key, (type_, elements) in keys.items()
     }
+
+
+@pytest.fixture(scope="module")
+def written():
+    return without_history(fixture.written_by(sys.executable))
 
 
 @pytest.mark.parametrize("kind", ["m", "s", "g", "p"], ids=["maps", "streams", "groups", "consumers"])
@@ -121,6 +128,4 @@ def test_the_bytes_are_those_of_format_2(written, kind):
 
 
 def test_a_pool_has_the_keys_of_format_3(written):
-    # The saved pool has no tallies.
-    tallies = {("ponos:{shop}:w:jobs:i", "zset", "T"), ("ponos:{shop}:w:jobs:m", "hash", "T")}
-    assert pool_layout(written) == pool_layout(fixture.load(3)) | tallies
+    assert pool_layout(written) == pool_layout(without_history(fixture.load("0.2.0")))

@@ -7,21 +7,34 @@ import time
 
 import fixture
 import ponos
+import ponos.sync
 import pytest
 
 
-def on_saved_data(*versions):
-    """Runs a story with a client of a server that has the saved data of each of these formats."""
+def restore(server: fixture.Server, version: int | str, is_export: bool) -> None:
+    keys = fixture.load(version)
+    if not is_export:
+        server.restore(keys)
+        return
+    server.restore({key: value for key, value in keys.items() if "{shop}" not in key})
+    with ponos.sync.open(server.url) as client:
+        client.import_scope("shop", fixture.RELEASES / f"{version}.ponos")
+
+
+def on_saved_data(*formats):
+    """Runs a story on the saved data of each of these formats, and on the data and the export of each release on record."""
+    sources = [(version, "data") for version in formats]
+    sources += itertools.product(fixture.releases(), ("data", "export"))
 
     def decorate(story):
-        @pytest.mark.parametrize("version", versions)
-        def test(version):
+        @pytest.mark.parametrize(("version", "source"), sources)
+        def test(version, source):
             async def main(url):
                 async with ponos.open(url) as client:
                     await asyncio.wait_for(story(client), 60)
 
             with fixture.running() as server:
-                server.restore(fixture.load(version))
+                restore(server, version, is_export=source == "export")
                 asyncio.run(main(server.url))
 
         return test
@@ -137,8 +150,33 @@ async def test_the_work_of_a_pool(client):
         assert [await pool.ask(key, None, within=30.0) for key in ("ann", "bob")] == [["pen"], ["wake up"]]
 
 
+@on_saved_data()
+async def test_an_edited_and_paused_group(client: ponos.Client) -> None:
+    stream = await client.scope("shop").stream("controls", codec=ponos.json)
+    group = await stream.group("edited")
+    assert (group.paused, group.max_deliver, group.backoff) == (True, 3, [7.0])
+    await stream.resume("edited")
+    async with stream.sink("edited") as sink:
+        assert (await anext(sink)).value == "waits"
+
+
+@on_saved_data()
+async def test_pauses_tenants_and_dependencies(client: ponos.Client) -> None:
+    pool = await client.scope("shop").pool("controls", codec=ponos.json)
+    assert (await pool.info()).paused
+    assert (7, 1000, 500) in [(limit.running, limit.rate, limit.burst) for limit in await pool.limits()]
+    assert [(each.name, each.tenant) for each in await pool.schedules()] == [("rare", "here")]
+    handlers = {"echo": lambda job: job.payload, "join": lambda job: [*job.results(), *job.headers]}
+    async with pool.work(handlers):
+        await pool.resume()
+        assert await pool.task("t:here.twin").result() == "here"
+        assert (await pool.task("t:away.twin").why()).cause == "paused"
+        await pool.resume(tenant="away")
+        assert await pool.task("t.join").result() == ["here", "away", "trace"]
+
+
 @on_saved_data(2)
-async def test_an_id_that_was_used_before_the_migration_still_means_its_task(client):
+async def test_an_id_that_was_used_before_the_upgrade_still_means_its_task(client):
     pool, tasks = await saved_pool(client)
     assert (await pool.enqueue("double", 0, task_id="done")).id == tasks["done"].id
 

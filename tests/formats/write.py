@@ -106,11 +106,29 @@ async def write_pool(client: Any, notes: Any) -> object:
     return worker
 
 
+async def write_controls(client: Any) -> None:
+    """What 0.2.0 has added: pauses, edits, headers, names of a tenant, and dependencies across keys."""
+    stream = await client.scope("shop").stream("controls", codec=ponos.json)
+    await (await stream.sink("edited")).close()
+    await stream.edit_group("edited", max_deliver=3, backoff=[7.0])
+    await stream.pause("edited")
+    await stream.publish("t", "waits")
+    pool = await client.scope("shop").pool("controls", codec=ponos.json)
+    await pool.limit_kind("echo", running=7, rate=1000, burst=500)
+    await pool.pause(tenant="away")
+    twins = [await pool.enqueue("echo", name, task_id="twin", tenant=name) for name in ("here", "away")]
+    await pool.enqueue("join", 0, task_id="join", after=[each.id for each in twins], headers={"trace": "abc"})
+    await pool.schedule("rare", "echo", 1, every=CENTURY / 2, tenant="here")
+    await pool.pause()
+
+
 async def main(url: str) -> None:
     logging.disable(logging.ERROR)  # a handler fails on purpose
     client = await ponos.open(url)
     notes = await client.map("notes", codec=ponos.json)
     await write_maps(client)
+    if hasattr(client, "export_scope"):
+        await write_controls(client)
     held = [await write_pool(client, notes)] if hasattr(client, "pool") else []
     held.append(await write_streams(client, notes))
     await notes.set("written", time.time())

@@ -4,11 +4,15 @@ import asyncio
 import os
 
 import ponos
+import pytest
 from deployment import Deployment, Pod
 from servers import certificate
 
 
-def test_a_ring_of_2aa90445_is_upgraded_and_its_secret_and_certificates_are_rotated(tmp_path):
+@pytest.mark.parametrize("commit", ["2aa90445", "65827566"], ids=["0.1.0", "0.2.0"])
+def test_a_ring_of_an_earlier_release_is_upgraded_and_its_secret_and_certificates_are_rotated(
+    tmp_path, commit
+):
     old_ca, cert, key = certificate(tmp_path, "peer", "old")
     new_ca, trusted = certificate(tmp_path, "next", "new")[0], tmp_path / "trusted.pem"
     trusted.write_text(old_ca.read_text())
@@ -23,7 +27,7 @@ def test_a_ring_of_2aa90445_is_upgraded_and_its_secret_and_certificates_are_rota
 
     async def main():
         async with Deployment() as pods:
-            python = f"{os.environ['PONOS_RELEASED']}/2aa90445/bin/python"
+            python = f"{os.environ['PONOS_RELEASED']}/{commit}/bin/python"
             [first] = await pods.start(1, f"{tls}&secret=old", python, ["load"])
             await pods.start(2, f"{tls}&secret=old&peers={first.address}", python, ["load"])
             await pods.ready()
