@@ -121,7 +121,8 @@ go_from_source() {
     prints_what_the_readme_says
 }
 
-stage "release" tools/release.sh
+# Without the optimisations of a release, Go's library is too large to be published.
+stage "release" env PONOS_TRIAL=1 tools/release.sh
 if [ "$stage_status" -eq 0 ]; then
     stage "copy of the tree" snapshot
     for language in "${languages[@]}"; do

@@ -4,6 +4,7 @@
 # PONOS_GO_REPOSITORY names a clone of ponos-go to add the release to; without it a new repository is made.
 # PONOS_PLATFORMS names other platforms, such as "linux-arm64 macos-arm64", whose packages are in target/packages/PLATFORM already:
 # their libraries are added to the packages that serve all platforms. With PONOS_BUILT, those of this machine are there too.
+# It fails if a file is too large to be published, unless PONOS_TRIAL says that the packages are only for a test.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source tools/packaging/platform.sh
@@ -11,8 +12,6 @@ source tools/packaging/platform.sh
 export PONOS_PROFILE=${PONOS_PROFILE:-fat}
 packages=$PWD/target/packages
 staging=$PWD/target/staging
-# A module of its own in the same repository, with a tag of its own.
-otel=$PWD/bindings-go/otelponos
 version=$(cargo pkgid --package ponos | sed 's/.*[#@]//')
 module=goproxy/github.com/ponos-dev/ponos-go/@v/v$version.zip
 
@@ -58,7 +57,7 @@ add_platform() {
 # `go get` compiles no Rust, so the module has a repository of its own that contains the library. It gets the files of the module's
 # zip: Go then computes the same checksum from both.
 go_repository() {
-    local repository=${PONOS_GO_REPOSITORY:-$packages/ponos-go} unpacked=$staging/ponos-go author=()
+    local repository=${PONOS_GO_REPOSITORY:-$packages/ponos-go} unpacked=$staging/ponos-go author=() tags=("v$version") zip name tag
     rm -rf "$unpacked"
     if [ -z "${PONOS_GO_REPOSITORY:-}" ]; then
         rm -rf "$repository"
@@ -71,11 +70,16 @@ go_repository() {
     fi
     git rm -r --quiet --ignore-unmatch .
     cp -R "$unpacked"/github.com/*/"ponos-go@v$version"/. .
-    cp -R "$otel" .
+    # A nested module has a zip and a tag of its own.
+    for zip in "$packages"/goproxy/github.com/*/ponos-go/*/@v/*.zip; do
+        name=$(basename "${zip%/@v/*}")
+        python3 -m zipfile --extract "$zip" "$unpacked"
+        cp -R "$unpacked"/github.com/*/"ponos-go/$name@v$version" "$name"
+        tags+=("$name/v$version")
+    done
     git add --all --force
     git "${author[@]}" commit --quiet --allow-empty --message "Release $version"
-    git "${author[@]}" tag --annotate --message "Release $version" "v$version"
-    git "${author[@]}" tag --annotate --message "Release $version" "otelponos/v$version"
+    for tag in "${tags[@]}"; do git "${author[@]}" tag --annotate --message "Release $version" "$tag"; done
     echo "release: $repository has the tag v$version"
 }
 
@@ -101,5 +105,7 @@ done
 for target in ${PONOS_PLATFORMS:-}; do add_platform "$target"; done
 sdist
 crates
+# Before the commit and its tags, which could never be pushed.
+[ -n "${PONOS_TRIAL:-}" ] || python3 tools/packaging/limits.py "$packages"
 (go_repository)
 echo "release: $version is in target/packages"

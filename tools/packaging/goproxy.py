@@ -1,8 +1,8 @@
-"""Lays a Go module out as a proxy of plain files, as `GOPROXY=file://…` reads it.
+"""Lays a Go module and its nested modules out as a proxy of plain files, as `GOPROXY=file://…` reads it.
 
     goproxy.py linux_amd64 bindings-go target/packages/goproxy [FILE…]
 
-The version is the workspace's. The Rust side of the module, nested modules and build output are left out;
+The version is the workspace's. The Rust side of the module and build output are left out;
 so are the libraries of other platforms, which may be of an older build. Further files are added at its top.
 Beside each static library the zip gets a Go constant with the library's checksum: Go's build cache looks
 at Go files only, and would go on linking the last build's library.
@@ -80,9 +80,7 @@ def write_zip(target: Path, root: Path, platform: str, prefix: str, added: list[
             add(root / path.name, path.read_bytes())
 
 
-def main() -> None:
-    platform = sys.argv[1]
-    root, proxy, *added = map(Path, sys.argv[2:])
+def write_module(root: Path, proxy: Path, platform: str, added: list[Path]) -> None:
     version = "v" + tomllib.loads(Path("Cargo.toml").read_text())["workspace"]["package"]["version"]
     go_mod = (root / "go.mod").read_text()
     name = module_name(go_mod)
@@ -95,6 +93,15 @@ def main() -> None:
     (folder / f"{version}.mod").write_text(go_mod)
     write_zip(folder / f"{version}.zip", root, platform, f"{name}@{version}", added)
     print(f"{name} {version}: {(folder / f'{version}.zip').stat().st_size >> 10} KiB")
+
+
+def main() -> None:
+    platform = sys.argv[1]
+    root, proxy, *added = map(Path, sys.argv[2:])
+    write_module(root, proxy, platform, added)
+    for nested in sorted(root.glob("*/go.mod")):
+        # From git, Go gives a nested module the licence of its repository. Both ways have to give one checksum.
+        write_module(nested.parent, proxy, platform, [root / "LICENSE"])
 
 
 if __name__ == "__main__":
