@@ -1,0 +1,47 @@
+"""The tree has one version, each release is on record, and the docs name releases by number."""
+
+import re
+
+import pytest
+from listing import ROOT, version
+
+NUMBER = r"(\d+\.\d+\.\d+)"
+GO_MODULE = rf"ponos-go\S* v{NUMBER}"
+PLACES = {
+    "package.json": rf'"version": "{NUMBER}"',
+    "bindings-node/package.json": rf'"version": "{NUMBER}"',
+    "bindings-kotlin/pom.xml": rf"ponos</artifactId>\s*<version>{NUMBER}",
+    "bindings-kotlin/README.md": rf"(?::ponos:|<version>){NUMBER}",
+    "bindings-go/otelponos/go.mod": GO_MODULE,
+    "tests/drivers/go/go.mod": GO_MODULE,
+    "tests/monitoring/go/go.mod": GO_MODULE,
+    "README.md": rf"ponos-{NUMBER}",
+    "CHANGELOG.md": rf"\A# [^#]*## {NUMBER}",
+}
+
+
+@pytest.mark.parametrize("file", PLACES)
+def test_a_file_has_the_version_of_the_workspace(file: str) -> None:
+    assert set(re.findall(PLACES[file], (ROOT / file).read_text())) == {version()}
+
+
+def test_each_release_is_on_record() -> None:
+    # The record of 0.1.0 is filed under its commits and formats.
+    released = set(re.findall(rf"(?m)^## {NUMBER}$", (ROOT / "CHANGELOG.md").read_text())) - {"0.1.0"}
+    assert released
+    for release in released:
+        for file in (
+            f"api/{release}/rust.txt",
+            f"formats/releases/{release}.json",
+            f"formats/releases/{release}.ponos",
+        ):
+            assert (ROOT / "tests" / file).exists(), "run make record"
+
+
+def test_the_docs_name_the_commit_of_a_release_once() -> None:
+    commits = re.findall(r"\| `([0-9a-f]{7,})` \|", (ROOT / "docs/upgrading.md").read_text())
+    pages = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
+    assert commits
+    for commit in commits:
+        places = [page.name for page in pages for _ in re.findall(commit, page.read_text())]
+        assert places == ["upgrading.md"], commit
