@@ -9,7 +9,7 @@ cargo fmt --all
 
 if [ -x .venv/bin/ruff ]; then
     sources=(tools)
-    for folder in bindings-python examples/python tests/parity tests/drivers tests/formats tests/rings tests/sidecar tests/tiers; do
+    for folder in bindings-python examples/python tests/parity tests/drivers tests/formats tests/rings tests/sidecar tests/release tests/tiers; do
         if [ -d "$folder" ]; then sources+=("$folder"); fi
     done
     .venv/bin/ruff check --no-cache --fix "${sources[@]}"

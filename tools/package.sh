@@ -42,9 +42,9 @@ libraries() (
     if [ -n "$cross" ]; then
         cross_toolchain
     elif [ "$profile" = dev ]; then
-        # The features of `cargo test --workspace`, whose core and dependencies are then used as they are. There are no
+        # The features of `cargo test`, whose core and dependencies are then used as they are. There are no
         # examples to build: asking for them is what makes cargo count the features of dev-dependencies.
-        crates=(--workspace --exclude ponos-benches --exclude ponos-tidy --examples)
+        crates=(--examples)
     fi
     # A Mac has Apple's linker, which can link for older versions by itself.
     if [ -n "$cross" ] || [ "$platform" != macos-arm64 ]; then

@@ -18,7 +18,7 @@ export PATH=$PWD/target/nextest/bin:$PATH
 profile=${PONOS_SIM_PROFILE:-sim}
 
 case ${1:-} in
-test) exec cargo nextest run --cargo-profile "$profile" --package ponos-sim --test-threads num-cpus "${@:2}" ;;
+test) exec cargo nextest run --cargo-profile "$profile" --package ponos-sim "${@:2}" ;;
 list) exec cargo nextest list --cargo-profile "$profile" --package ponos-sim "${@:2}" ;;
 *) exec cargo run --profile "$profile" --package ponos-sim -- "$@" ;;
 esac
