@@ -14,6 +14,7 @@ use ponos::{Error, Result};
 
 use crate::blocking::locked;
 use crate::log;
+use crate::loop_thread;
 use crate::packed;
 use crate::pause::{self, Late};
 use crate::plain::{Object, Plain};
@@ -43,6 +44,7 @@ impl<W> Calls<W> {
     pub fn begin(&self, on: &Object, op: &str, args: Vec<Plain>) -> (u64, Submitted) {
         let call = self.last.fetch_add(1, Ordering::Relaxed) + 1;
         let queue = self.queue.clone();
+        loop_thread::mark();
         match locked(|| attempt(on, op, args, move |result| queue.done(call, result))) {
             (Submitted::Ready(result), true) if pause::begins() => {
                 if self.late.lock().add((call, result)) {

@@ -7,6 +7,7 @@
 //!
 //! - Ground: [`runtime`]: the one runtime of a process, lazily made, safe after `fork`, shut down in order. [`blocking`]: how a thread
 //!   waits that holds a lock of its language. `panics`: panics as errors. [`language`]: how errors name options and times.
+//!   `loop_thread`: how long work leaves the thread of an event loop.
 //! - Values: [`plain`]: what crosses the border. [`source`], [`items`], [`log`]: watchers and readers that many may ask, what readers
 //!   and sinks give, and log records on their way to the host's logger. [`layout`]: the numbers of the packed form; what reads it in
 //!   Go and Node follows from them.
@@ -39,6 +40,7 @@ pub mod items;
 pub mod language;
 pub mod layout;
 pub mod log;
+mod loop_thread;
 mod names;
 mod operation;
 mod ops;

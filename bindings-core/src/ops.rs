@@ -4,6 +4,7 @@ use ponos::{Error, Result};
 
 use crate::args::Args;
 use crate::generated::find;
+use crate::loop_thread;
 use crate::operation::Begun;
 use crate::plain::{Object, Plain};
 
@@ -17,11 +18,22 @@ pub(crate) fn is_local(op: &str) -> bool {
     find(op).is_some_and(|operation| operation.local)
 }
 
+/// Whether an operation goes through stored data that its arguments do not bound. On the memory engine that is one long poll.
+fn is_bulk(op: &str) -> bool {
+    matches!(op, "client.check" | "client.map" | "client.metrics" | "client.objects" | "pool.backlog")
+}
+
 /// Begins an operation on an object.
 pub(crate) fn begin(on: &Object, op: &str, args: Vec<Plain>) -> Result<Begun> {
     let operation = find(op).ok_or_else(|| Error::internal(format!("there is no operation {op:?}")))?;
     let mut args = Args::new(args);
     let begun = (operation.begin)(on, &mut args)?;
     args.end()?;
-    Ok(begun)
+    Ok(match begun {
+        Begun::Waits(work) if is_bulk(op) => Begun::Waits(Box::pin(async move {
+            loop_thread::leave().await;
+            work.await
+        })),
+        begun => begun,
+    })
 }

@@ -13,6 +13,8 @@ use ponos::{Event, EventId, Reader, Result, Watcher};
 use ponos_apps::{Received, Subscription};
 use tokio::sync::{Notify, OnceCell};
 
+use crate::loop_thread;
+
 /// What gives things one after the other, to one caller.
 pub trait Source: Send {
     /// What it gives.
@@ -149,6 +151,8 @@ impl SharedWatcher {
 #[derive(Debug)]
 pub struct Reading {
     reader: Reader,
+    /// With a filter, one wait may pass over the whole stream.
+    has_filter: bool,
     trail: Arc<Mutex<Vec<EventId>>>,
 }
 
@@ -156,6 +160,9 @@ impl Source for Reading {
     type Item = Item;
 
     async fn ready(&mut self, _: usize) -> Result<bool> {
+        if self.has_filter {
+            loop_thread::leave().await;
+        }
         self.reader.ready().await
     }
 
@@ -181,9 +188,9 @@ pub struct SharedReader {
 impl SharedReader {
     /// Takes a reader of the stream of this name over.
     #[must_use]
-    pub fn read(reader: Reader, stream: &str) -> Arc<Self> {
+    pub fn read(reader: Reader, stream: &str, has_filter: bool) -> Arc<Self> {
         let trail = Arc::new(Mutex::new(vec![reader.position()]));
-        let shared = Shared::new(Reading { reader, trail: trail.clone() }, stream);
+        let shared = Shared::new(Reading { reader, has_filter, trail: trail.clone() }, stream);
         Arc::new(Self { shared, trail })
     }
 
@@ -216,6 +223,8 @@ impl Source for Merging {
     type Item = Merged;
 
     async fn ready(&mut self, _: usize) -> Result<bool> {
+        // One wait reads and sorts thousands of events.
+        loop_thread::leave().await;
         self.0.ready().await
     }
 

@@ -6,6 +6,7 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Awaitable, Callable
 
 import ponos
 import pytest
@@ -85,8 +86,7 @@ async def read(m, s):
 
 
 async def merge(m, s):
-    """One call sorts the whole backlog, and no turn can come within a call: so this backlog is short."""
-    await again(lambda: ponos.merge([s, s], from_={"last": 500}, max_wait=0), 1_000)
+    await again(lambda: ponos.merge([s, s], from_="first", max_wait=0))
 
 
 async def watch(m, s):
@@ -141,7 +141,62 @@ def test_all_else_has_its_turn(run, request, engine, story):
             await asyncio.wait([task, listener])
             assert task.cancelled()
 
-    run(play())
+    run(play(), within=300)
+
+
+async def long_stream(client: ponos.Client, events: int) -> ponos.Stream[bytes]:
+    stream = await client.stream("s")
+    for _ in range(events // 1_000):
+        await stream.publish_batch([ponos.Message("t", b"x")] * 1_000)
+    await stream.publish("last", b"x")
+    return stream
+
+
+async def first_of_a_merge(client: ponos.Client) -> Awaitable[object]:
+    stream = await long_stream(client, EVENTS)
+    return anext(await ponos.merge([stream, stream], from_="first", max_wait=0))
+
+
+async def first_of_a_rare_topic(client: ponos.Client) -> Awaitable[object]:
+    stream = await long_stream(client, 10 * EVENTS)
+    return anext(await stream.reader(from_="first", topics=["last"]))
+
+
+async def opening_of_a_map(client: ponos.Client) -> Awaitable[object]:
+    m = await client.map("m")
+    for batch in range(2 * EVENTS // 100):
+        txn = m.txn()
+        for key in range(100):
+            txn.set(f"{batch}-{key}", b"v")
+        await txn.commit()
+    await m.close()
+    return client.map("m")
+
+
+async def backlog_of_a_pool(client: ponos.Client) -> Awaitable[object]:
+    pool = await client.pool("p")
+    for _ in range(EVENTS // 1_000):
+        await pool.enqueue_many("k", [b""] * 1_000)
+    return pool.backlog()
+
+
+@pytest.mark.parametrize(
+    "prepare", [first_of_a_merge, first_of_a_rare_topic, opening_of_a_map, backlog_of_a_pool]
+)
+def test_a_bulk_call_works_on_another_thread(
+    url: str, prepare: Callable[[ponos.Client], Awaitable[Awaitable[object]]]
+) -> None:
+    async def story() -> None:
+        async with ponos.open(url) as client:
+            call = await prepare(client)
+            gc.collect()
+            process_began = time.process_time()
+            loop_began = time.thread_time()
+            await call
+            on_loop = time.thread_time() - loop_began
+            assert on_loop < (time.process_time() - process_began) / 4
+
+    asyncio.run(asyncio.wait_for(story(), 300))
 
 
 def test_a_timeout_ends_a_loop_of_ready_calls(run, url):

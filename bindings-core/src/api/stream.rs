@@ -186,8 +186,10 @@ impl Stream {
     /// event, and the stream was deleted since then. *Cost*: one round trip to open, one for each 500 past
     /// events, none for new ones.
     pub async fn reader(self, options: ReaderOptions) -> Result<Reader> {
-        let reader = self.0.reader_with(options.core()).await?;
-        Ok(Reader(SharedReader::read(reader, self.0.name())))
+        let options = options.core();
+        let has_filter = !options.topics.is_empty();
+        let reader = self.0.reader_with(options).await?;
+        Ok(Reader(SharedReader::read(reader, self.0.name(), has_filter)))
     }
 
     /// Reads several streams as one, ordered by time. The streams may belong to several clients, and each has
