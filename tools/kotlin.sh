@@ -5,6 +5,7 @@
 #   tools/kotlin.sh package LIBRARY FILES OUT writes the jars into OUT: the Kotlin for the unstripped LIBRARY, and the folder FILES
 #   tools/kotlin.sh install                   installs the jar of target/packages with Maven
 #   tools/kotlin.sh compile NAME FOLDER       compiles a program against it; `java @target/installed/kotlin/NAME/options CLASS` runs it
+#   tools/kotlin.sh tests                     compiles the tests, the scenario driver and the docs' programs, under the name `tests`
 #   tools/kotlin.sh lint [--format]           runs ktlint on the hand-written files
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -15,24 +16,34 @@ version=$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)
 # These JVMs end before their optimising compiler pays off.
 short_lived=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
 
+# lock NAME: held until this shell or subshell ends. Stages of the tests run side by side; macOS has no flock, and only packages.
+lock() {
+    command -v flock >/dev/null || return 0
+    mkdir -p "$build"
+    exec 9>"$build/$1.lock"
+    flock 9
+}
+
 # With a repository of its own, so that a build for the tests never replaces a jar that the user has installed.
-maven() {
+maven() (
+    lock maven
     MAVEN_OPTS="${short_lived[*]} ${MAVEN_OPTS:-}" mvn --batch-mode --quiet -Dmaven.repo.local="$PWD/target/maven" \
         -Dkotlin.compiler.daemon=false "$@"
-}
+)
 
 # fingerprint PATH…: changes when a file there does.
 fingerprint() { find "$@" -type f -exec cksum {} + | sort | cksum; }
 
-generator() {
+generator() (
     local wanted
+    lock generator
     wanted=$(sed -n '/^name = "uniffi"$/{n;s/version = "\(.*\)"/\1/p;}' Cargo.lock)
     if [ "$(target/uniffi/bin/uniffi-bindgen --version 2>/dev/null)" != "uniffi-bindgen $wanted" ]; then
         echo "kotlin: building uniffi-bindgen $wanted into target/uniffi"
         PATH=$PATH:$PWD/target/uniffi/bin CARGO_PROFILE_DEV_DEBUG=0 cargo install --quiet --locked --debug --force \
             --root target/uniffi --target-dir target/uniffi/build "uniffi@$wanted" --features cli --bin uniffi-bindgen
     fi
-}
+)
 
 package() {
     local jar=ponos-$version.jar sources
@@ -71,6 +82,32 @@ compile() {
     echo "$sources" >"$output/sources"
 }
 
+# extract_programs FOLDER: writes each Kotlin block of the docs into a package named after its page and line, where `readme` runs it.
+extract_programs() {
+    awk -v folder="$1" '
+        FILENAME == "docs/frameworks.md" { next }
+        /^ *```$/ { file = "" }
+        file { print >file }
+        /^ *```kotlin$/ {
+            name = FILENAME "_" FNR
+            gsub(/[^A-Za-z0-9]/, "_", name)
+            file = folder "/" name ".kt"
+            printf "@file:JvmName(\"Main\") package %s; ", name >file
+        }' [[:alpha:]]*.md [[:alpha:]]*/*.md
+}
+
+# In one run, because the compiler's start costs more than any of the three.
+tests() {
+    local folder=$installed/test-sources
+    lock tests
+    rm -rf "$folder"
+    mkdir -p "$folder/docs"
+    cp -R bindings-kotlin/tests "$folder/tests"
+    cp -R tests/drivers/kotlin "$folder/driver"
+    extract_programs "$folder/docs"
+    compile tests "$folder"
+}
+
 lint() {
     local ktlint=1.8.0
     [ -f "$build/ktlint-cli-$ktlint-all.jar" ] || maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
@@ -80,6 +117,6 @@ lint() {
 }
 
 case ${1:-} in
-generator | package | install | compile | lint) "$@" ;;
+generator | package | install | compile | tests | lint) "$@" ;;
 *) sed -n 's/^#   /usage: /p' tools/kotlin.sh >&2 && exit 2 ;;
 esac

@@ -112,7 +112,11 @@ impl Stage {
         if step.operation == "kill" {
             return self.drivers.remove(&step.by).ok_or("there is no driver")?.kill().await;
         }
-        let args = fill(&step.args, saved)?;
+        let mut args = fill(&step.args, saved)?;
+        // A scenario with a server of its own stops it, and waits for timeouts.
+        if self.server.is_none() && step.error.is_none() {
+            extend_timeout(&mut args);
+        }
         let fallback = self.drivers.keys().next().cloned().unwrap_or_default();
         let actor = if self.drivers.contains_key(&step.by) { &step.by } else { &fallback };
         let driver = self.drivers.get_mut(actor).ok_or("there is no driver")?;
@@ -132,6 +136,15 @@ impl Stage {
             (Ok(answer), Some(kind)) => Err(format!("expected the error {kind}, got {answer}")),
             (Err(error), None) => Err(format!("unexpected error: {error}")),
         }
+    }
+}
+
+/// Gives a URL without a timeout one that only a hang exceeds.
+fn extend_timeout(args: &mut Value) {
+    if let Some(Value::String(url)) = args.get_mut("url")
+        && !url.contains("timeout=")
+    {
+        *url = join_url(url, "?timeout=50s");
     }
 }
 

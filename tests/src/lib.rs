@@ -14,3 +14,9 @@ pub mod play;
 pub mod report;
 pub mod scenario;
 pub mod soak;
+
+/// Whether this run is part of `make test-full`.
+#[must_use]
+pub fn is_full() -> bool {
+    std::env::var("PONOS_FULL").is_ok_and(|value| value == "1")
+}

@@ -56,13 +56,19 @@ impl Play {
 }
 
 /// Runs them all, and adds what came of them to the report.
-pub async fn run(plays: impl IntoIterator<Item = Play>, report: &mut Report) {
+pub async fn run(mut plays: Vec<Play>, report: &mut Report) {
+    // Drivers are reused, and a clock that is ahead of the server's stays so.
+    plays.sort_by_key(|play| play.scenario.moves_clock());
     let room = Arc::new(Semaphore::new(AT_ONCE));
     let mut running = JoinSet::new();
     for play in plays {
-        let room = room.clone();
+        if play.scenario.real_time && !crate::is_full() {
+            report.skip(&play.what, "a bound in real time, for PONOS_FULL=1");
+            continue;
+        }
+        let permit = room.clone().acquire_owned().await;
         running.spawn(async move {
-            let _place = room.acquire_owned().await;
+            let _permit = permit;
             (play.what.clone(), play.run().await)
         });
     }

@@ -27,11 +27,20 @@ pub struct Scenario {
     /// The arguments of a redis-server of its own, for a story about the server; without it all share one.
     #[serde(default)]
     pub server: Option<Vec<String>>,
+    /// Whether a slow machine can fail it. Then it runs only with `PONOS_FULL=1`.
+    #[serde(default)]
+    pub real_time: bool,
     /// What happens, in order.
     pub steps: Vec<Step>,
 }
 
 impl Scenario {
+    /// Whether it sets the clock of its driver's process forward.
+    #[must_use]
+    pub fn moves_clock(&self) -> bool {
+        self.steps.iter().any(|step| step.operation == "client.advance" && step.error.is_none())
+    }
+
     /// Whether it makes sense on an engine.
     #[must_use]
     pub fn is_for(&self, engine: &str) -> bool {
@@ -99,7 +108,7 @@ fn first_actor() -> String {
     "a".to_owned()
 }
 
-/// Reads every file of a folder, by name.
+/// Reads every file of a folder, by name; with `PONOS_PRIMITIVE`, those whose names begin with it.
 ///
 /// # Panics
 /// If a file cannot be read or is not of this form: then there is nothing to test.
@@ -114,5 +123,6 @@ pub fn read(folder: &Path) -> Vec<File> {
             std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
         serde_json::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
     };
-    paths.iter().map(parse).collect()
+    let primitive = std::env::var("PONOS_PRIMITIVE").unwrap_or_default();
+    paths.iter().map(parse).filter(|file: &File| file.name.starts_with(&primitive)).collect()
 }

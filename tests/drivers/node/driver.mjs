@@ -76,11 +76,11 @@ const forms = {
 
 /** The next item, which requests name by its number; none at the end. */
 async function next(of, { as, within_ms: within }) {
-  const item = waiting.get(as) ?? of.next();
-  waiting.set(as, item);
+  const item = waiting.get(of) ?? of.next();
+  waiting.set(of, item);
   const got = await Promise.race([item, setTimeout(within, "late", { ref: false })]);
   if (got === "late") throw Object.assign(new Error("nothing came in time"), { kind: "timeout" });
-  waiting.delete(as);
+  waiting.delete(of);
   if (got.done) return [];
   if (got.value.kind === "event") objects.set(`${as}/${got.value.seq}`, got.value);
   return [got.value];

@@ -113,7 +113,7 @@ fn names(language: Language, root: &Path, table: &Table) -> Result<BTreeSet<Stri
         }
         // Its classes are generated whole, so only the names of the table can be wrong.
         Language::Kotlin => {
-            let options = compile_kotlin(root, "driver", Path::new("tests/drivers/kotlin"))?;
+            let options = compile_kotlin(root)?;
             let names = said(Command::new("java").args([&options, "driver.AnswersKt"])).map(lines)?;
             Ok(&names & &table.names.values().filter_map(|row| row.get("kotlin").cloned()).collect())
         }

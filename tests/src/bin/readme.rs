@@ -29,7 +29,7 @@ fn main() -> ExitCode {
     let root = std::env::var("PONOS_ROOT").unwrap_or_else(|_| ".".to_owned());
     std::env::set_current_dir(root).expect("PONOS_ROOT is a folder");
     let installed = fs::canonicalize("target/installed").expect("`make package` has run");
-    for language in ["python", "node", "go", "kotlin"] {
+    for language in ["python", "node", "go"] {
         let folder = installed.join(language).join("snippets");
         drop(fs::remove_dir_all(&folder));
         fs::create_dir(folder).expect("the package of each language is installed");
@@ -50,10 +50,7 @@ fn main() -> ExitCode {
     };
     report.add("types of TypeScript", compile_typescript(&installed, &with("mts")));
     if !with("kt").is_empty() {
-        report.add(
-            "types of Kotlin",
-            compile_kotlin(Path::new("."), "docs", &installed.join("kotlin/snippets")).map(drop),
-        );
+        report.add("types of Kotlin", compile_kotlin(Path::new(".")).map(drop));
     }
     std::thread::scope(|scope| {
         let mypy = scope.spawn(|| check_python(&installed, &with("py")));
@@ -109,22 +106,17 @@ fn save(installed: &Path, block: &Block) -> PathBuf {
         "js" if !block.place.starts_with(LANGUAGES) => format!("node/snippets/{name}.mjs"),
         "js" | "ts" => format!("node/snippets/{name}.mts"),
         "go" => format!("go/snippets/{name}.go"),
-        "kotlin" => format!("kotlin/snippets/{name}.kt"),
+        // tools/kotlin.sh extracts these, each into a package of this name.
+        "kotlin" => return format!("{name}.kt").into(),
         _ => return PathBuf::new(),
     });
-    // All programs of Kotlin are compiled together, so each gets a package.
-    let head = if block.language == "kotlin" {
-        format!("@file:JvmName(\"Main\") package {name}; ")
-    } else {
-        String::new()
-    };
-    fs::write(&file, head + &block.text).expect("the folder can be written to");
+    fs::write(&file, &block.text).expect("the folder can be written to");
     file
 }
 
 fn run(installed: &Path, block: &Block, file: &Path) -> Result<(), String> {
     let mut command = Command::new("timeout");
-    command.arg("120");
+    command.arg("300");
     match block.language.as_str() {
         "python" => command.arg(installed.join("python/bin/python")).arg(file),
         "js" | "ts" => command.arg("node").arg(file.with_extension("mjs")),
@@ -133,7 +125,7 @@ fn run(installed: &Path, block: &Block, file: &Path) -> Result<(), String> {
             command.args(["go", "run"]).arg(file)
         }
         "kotlin" => {
-            let options = format!("@{}", installed.join("kotlin/docs/options").display());
+            let options = format!("@{}", installed.join("kotlin/tests/options").display());
             command.args(["java", &options]).arg(file.with_extension("Main").file_name().unwrap_or_default())
         }
         "rust" => {

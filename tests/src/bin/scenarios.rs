@@ -1,7 +1,7 @@
-//! Runs every scenario of tests/spec in each language on each engine: `scenarios [language…] [file…]`.
+//! Runs every scenario of tests/spec in each language: `scenarios [language…] [file…]`.
 //!
-//! On Sentinel and on Cluster the languages take turns, unless `PONOS_ALL_TOPOLOGIES` is set: a binding sees no topology. Without it,
-//! Kotlin runs only on memory; `cross` has it on Redis.
+//! Rust plays on every engine. A binding sees no engine, so the other languages play each scenario once, on Redis if it makes
+//! sense there. With `PONOS_FULL=1` all play on every engine.
 
 use std::process::ExitCode;
 
@@ -10,8 +10,6 @@ use ponos_tests::driver::{Language, Program};
 use ponos_tests::play::{self, Place, Play};
 use ponos_tests::report::Report;
 use ponos_tests::scenario::{self, File, Scenario};
-
-const TAKE_TURNS: [Language; 4] = [Language::Rust, Language::Python, Language::Node, Language::Go];
 
 #[tokio::main]
 async fn main() -> ExitCode {
@@ -41,15 +39,15 @@ async fn main() -> ExitCode {
     report.end()
 }
 
-/// Each scenario on each engine that it makes sense on.
+/// Each scenario on the engines of this language.
 fn plays(
     files: &[File],
     program: &Program,
     server: &RedisServer,
     topologies: &[(&str, String)],
 ) -> Vec<Play> {
-    let (mut plays, takes_all) = (Vec::new(), std::env::var_os("PONOS_ALL_TOPOLOGIES").is_some());
-    let mut turn = 0;
+    let on_all_engines = program.language == Language::Rust || ponos_tests::is_full();
+    let mut plays = Vec::new();
     for file in files {
         for (number, scenario) in file.scenarios.iter().enumerate() {
             let name = format!("{}-{}-{number}", program.language.name(), file.name);
@@ -59,22 +57,21 @@ fn plays(
                 actors: actors.into_iter().map(|actor| (actor, program.clone())).collect(),
                 place,
             };
-            if scenario.is_for("memory") {
+            if scenario.is_for("memory") && (on_all_engines || !scenario.is_for("redis")) {
                 // Processes do not share memory: there all actors are one driver.
                 plays.push(on("memory", vec!["a".to_owned()], Place::Memory(name.clone())));
             }
-            if !takes_all && !TAKE_TURNS.contains(&program.language) {
-                continue;
-            }
             if scenario.is_for("redis") {
-                plays.push(on("redis", actors(scenario), Place::Redis(server.url(), name.clone())));
+                // What can be played in one process needs no second interpreter: `cross` has the languages apart.
+                let shares_driver = !on_all_engines && scenario.is_for("memory");
+                let actors = if shares_driver { vec!["a".to_owned()] } else { actors(scenario) };
+                plays.push(on("redis", actors, Place::Redis(server.url(), name.clone())));
             }
-            if scenario.is_for("redis") && scenario.server.is_none() && !file.name.starts_with("ring") {
-                turn += 1;
-                for (shift, (topology, url)) in topologies.iter().enumerate() {
-                    if takes_all || TAKE_TURNS[(turn + shift) % TAKE_TURNS.len()] == program.language {
-                        plays.push(on(topology, actors(scenario), Place::Redis(url.clone(), name.clone())));
-                    }
+            let fits_topologies =
+                scenario.is_for("redis") && scenario.server.is_none() && !file.name.starts_with("ring");
+            if on_all_engines && fits_topologies {
+                for (topology, url) in topologies {
+                    plays.push(on(topology, actors(scenario), Place::Redis(url.clone(), name.clone())));
                 }
             }
         }

@@ -25,6 +25,9 @@ use session::{Outcome, PATIENCE, Session};
 pub use forms::{from_hex, hex};
 pub use program::{Program, compile_kotlin};
 
+/// If closing a scenario's connections takes longer, a new process is cheaper. No verdict depends on it.
+const WORTH_WAITING: Duration = Duration::from_millis(500);
+
 /// The languages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Language {
@@ -98,6 +101,8 @@ pub struct Driver {
     session: Arc<Session>,
     /// Requests of streams that wait while other steps are done.
     asked: HashMap<String, JoinHandle<Result<Outcome, String>>>,
+    /// The operation that closes each client and ring of this scenario, and its name.
+    connections: Vec<(&'static str, String)>,
     /// Where it waits for the next scenario, if it is used again.
     idle: Weak<Mutex<Vec<Self>>>,
 }
@@ -117,10 +122,17 @@ impl Driver {
             return Err("a driver without pipes".to_owned());
         };
         let session = Session::new(Forms::new(language, program.operations.clone()), requests, answers);
-        Ok(Self { language, child, session, asked: HashMap::new(), idle: Arc::downgrade(&program.idle) })
+        Ok(Self {
+            language,
+            child,
+            session,
+            asked: HashMap::new(),
+            connections: Vec::new(),
+            idle: Arc::downgrade(&program.idle),
+        })
     }
 
-    /// Waits until a JVM has started, or has closed the objects of its last scenario. Other drivers are new, and start quickly.
+    /// Waits until a JVM has started, or has closed the objects of its last scenario.
     ///
     /// # Errors
     /// If the driver dies or is silent.
@@ -159,6 +171,13 @@ impl Driver {
             }
             _ => self.session.ask(operation, on, args, name).await,
         };
+        if matches!(done, Ok(Ok(_))) && !name.is_empty() {
+            match operation {
+                "open" => self.connections.push(("client.close", name.to_owned())),
+                "join_ring" | "connect_ring" => self.connections.push(("ring.close", name.to_owned())),
+                _ => {}
+            }
+        }
         done.map_err(|what| format!("the {} driver {what}", self.language.name()))
     }
 
@@ -202,13 +221,38 @@ impl Driver {
         self.child.kill().await.map_err(|error| format!("the {} driver: {error}", self.language.name()))
     }
 
-    /// Lets it end by itself, as a program does at the end of its input. A JVM is kept for the next scenario instead.
+    /// Closes what the scenario has opened, if the driver is to be reused. Returns whether it can play another.
+    async fn clean_up(&mut self) -> Result<bool, String> {
+        let connections = std::mem::take(&mut self.connections);
+        match self.language {
+            Language::Kotlin => self.reset().await.map(|()| true),
+            Language::Python | Language::Node if !crate::is_full() && self.asked.is_empty() => {
+                let closed = tokio::time::timeout(WORTH_WAITING, self.close(&connections)).await;
+                closed.unwrap_or(Ok(false))
+            }
+            _ => Ok(false),
+        }
+    }
+
+    async fn close(&self, connections: &[(&str, String)]) -> Result<bool, String> {
+        for (operation, name) in connections {
+            if self.session.ask(operation, name, &Value::Null, "").await?.is_err() {
+                return Ok(false);
+            }
+        }
+        self.session.forget().await;
+        Ok(true)
+    }
+
+    /// Lets it end by itself, as a program does at the end of its input. One that starts slowly is kept for the next scenario
+    /// instead; with `PONOS_FULL=1` only a JVM is.
     ///
     /// # Errors
     /// If it hangs or fails.
     pub async fn finish(mut self) -> Result<(), String> {
-        if let (Language::Kotlin, Some(idle)) = (self.language, self.idle.upgrade()) {
-            self.reset().await?;
+        if let Some(idle) = self.idle.upgrade()
+            && self.clean_up().await?
+        {
             idle.lock().push(self);
             return Ok(());
         }

@@ -30,24 +30,24 @@ impl Program {
     /// What is missing, or that it does not build.
     pub fn prepare(language: Language, root: &Path) -> Result<Self, String> {
         let installed = root.join("target/installed");
+        let here = std::env::current_exe().map_err(|error| error.to_string())?;
+        // `scenarios` and `cross` may run side by side, so each has its own copies.
+        let own = format!("driver-of-{}", here.file_name().unwrap_or_default().display());
         let command = match language {
-            Language::Rust => {
-                let here = std::env::current_exe().map_err(|error| error.to_string())?;
-                vec![existing(here.with_file_name("driver"))?]
-            }
+            Language::Rust => vec![existing(here.with_file_name("driver"))?],
             Language::Python => {
                 let interpreter = existing(installed.join("python/bin/python"))?;
                 vec![interpreter, existing(root.join("tests/drivers/python/driver.py"))?]
             }
             Language::Node => {
                 // An import is looked for upwards from the file that has it: the driver runs where the package is.
-                let folder = existing(installed.join("node"))?.join("driver");
+                let folder = existing(installed.join("node"))?.join(own);
                 copy(&existing(root.join("tests/drivers/node"))?, &folder, "mjs")?;
                 vec!["node".into(), folder.join("driver.mjs")]
             }
-            Language::Go => vec![go(root, &existing(installed.join("go"))?)?],
+            Language::Go => vec![go(root, &existing(installed.join("go"))?, &own)?],
             Language::Kotlin => {
-                let options = compile_kotlin(root, "driver", Path::new("tests/drivers/kotlin"))?;
+                let options = compile_kotlin(root)?;
                 vec!["java".into(), options.into(), "driver.DriverKt".into()]
             }
         };
@@ -103,13 +103,13 @@ fn copy(source: &Path, folder: &Path, extension: &str) -> Result<(), String> {
 }
 
 /// Builds the driver of Go.
-fn go(root: &Path, installed: &Path) -> Result<PathBuf, String> {
-    copy(&existing(root.join("tests/drivers/go"))?, &installed.join("driver"), "go")?;
-    let program = installed.join("driver-program");
+fn go(root: &Path, installed: &Path, folder: &str) -> Result<PathBuf, String> {
+    copy(&existing(root.join("tests/drivers/go"))?, &installed.join(folder), "go")?;
+    let program = installed.join(folder).join("driver");
     let built = std::process::Command::new("go")
         .args(["build", "-o"])
         .arg(&program)
-        .arg("./driver")
+        .arg(format!("./{folder}"))
         .current_dir(installed)
         .env("GOENV", installed.join("goenv"))
         .env_remove("GOPROXY")
@@ -120,18 +120,15 @@ fn go(root: &Path, installed: &Path) -> Result<PathBuf, String> {
     if built.success() { Ok(program) } else { Err("the go driver does not build".to_owned()) }
 }
 
-/// Compiles a folder of Kotlin against the installed jar, and returns the argument by which `java` finds it.
+/// Compiles Kotlin's tests, driver and docs' programs unless that is done, and returns the argument by which `java` finds them.
 ///
 /// # Errors
-/// If the jar is not installed, or the folder does not compile.
-pub fn compile_kotlin(root: &Path, name: &str, sources: &Path) -> Result<String, String> {
-    let options = existing(root.join("target/installed/kotlin"))?.join(name).join("options");
-    let status = std::process::Command::new(root.join("tools/kotlin.sh"))
-        .args(["compile", name])
-        .arg(sources)
-        .status();
+/// If the jar is not installed, or they do not compile.
+pub fn compile_kotlin(root: &Path) -> Result<String, String> {
+    let options = existing(root.join("target/installed/kotlin"))?.join("tests/options");
+    let status = std::process::Command::new(root.join("tools/kotlin.sh")).arg("tests").status();
     match status.map_err(|error| format!("tools/kotlin.sh: {error}"))?.success() {
         true => Ok(format!("@{}", options.display())),
-        false => Err(format!("{} does not compile", sources.display())),
+        false => Err("the programs in Kotlin do not compile".to_owned()),
     }
 }

@@ -25,7 +25,10 @@ use super::forms::Forms;
 use super::handlers::Handlers;
 
 /// How long an answer may take.
-pub(super) const PATIENCE: Duration = Duration::from_secs(60);
+pub(super) const PATIENCE: Duration = Duration::from_secs(300);
+
+/// How long items may take: less than the default `ack_wait`, so that a redelivery cannot hide a lost event.
+const ITEMS_WITHIN_MS: u64 = 20_000;
 
 /// What a step has led to: its answer, or its error.
 pub(crate) type Outcome = Result<Value, Value>;
@@ -80,11 +83,16 @@ impl Session {
     /// Lets the driver close all that it has opened, and forgets it.
     pub(super) async fn reset(&self) -> Result<(), String> {
         self.request(json!({"do": "reset"})).await?.map_err(|error| error.to_string())?;
+        self.forget().await;
+        Ok(())
+    }
+
+    /// Forgets the objects and handlers of a scenario.
+    pub(super) async fn forget(&self) {
         let mut handling = std::mem::take(&mut *self.handling.lock());
         handling.shutdown().await;
         self.handlers.clear();
         self.forms.clear();
-        Ok(())
     }
 
     /// Ends the input of the driver, and so the driver.
@@ -125,7 +133,8 @@ impl Session {
     pub(super) async fn gather(&self, operation: &str, on: &str, args: &Value) -> Result<Outcome, String> {
         let (codec, mut events) = (self.forms.codec(on, args), Vec::new());
         let count = args["count"].as_u64().unwrap_or(1) as usize;
-        let end = Instant::now() + Duration::from_millis(args["within_ms"].as_u64().unwrap_or(10_000));
+        let end =
+            Instant::now() + Duration::from_millis(args["within_ms"].as_u64().unwrap_or(ITEMS_WITHIN_MS));
         while events.len() < count {
             let left = end.saturating_duration_since(Instant::now()).as_millis().max(1) as u64;
             let most = (count - events.len()).into();
