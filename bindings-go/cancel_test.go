@@ -54,9 +54,17 @@ func TestAWriteThatWasSentMayBeApplied(t *testing.T) {
 	m := ok(client.Map(t.Context(), "m"))
 	ok(m.Set(t.Context(), "k", []byte("before")))
 	check(t, server.process.Signal(syscall.SIGSTOP))
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	_, err := m.Set(ctx, "k", []byte("after"))
+	var ctx context.Context
+	var err error
+	// On a busy machine the deadline can pass before the call begins.
+	for _, limit := range []time.Duration{50 * time.Millisecond, 500 * time.Millisecond, 2 * time.Second} {
+		ctx = background(t, limit)
+		_, err = m.Set(ctx, "k", []byte("after"))
+		var failure *Error
+		if !errors.As(err, &failure) || failure.MaybeApplied {
+			break
+		}
+	}
 	fails(t, err, ErrTimeout, true)
 	equal(t, errors.Is(err, context.DeadlineExceeded), true)
 	_, err = m.Sync(ctx)
@@ -69,7 +77,7 @@ func TestManyCallsInFlightEndTogether(t *testing.T) {
 	m := opened(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	var group sync.WaitGroup
-	for range 20_000 {
+	for range scaled(20_000) {
 		group.Add(1)
 		go func() {
 			defer group.Done()
@@ -78,7 +86,7 @@ func TestManyCallsInFlightEndTogether(t *testing.T) {
 			}
 		}()
 	}
-	becomes(t, "all wait", func() bool { return inFlight() == 20_000 })
+	becomes(t, "all wait", func() bool { return inFlight() == scaled(20_000) })
 	cancel()
 	group.Wait()
 	equal(t, inFlight(), 0)
@@ -90,14 +98,14 @@ func inFlight() int {
 	return idle.all - len(idle.calls)
 }
 
-func TestAHundredThousandCanceledCallsLeaveNothing(t *testing.T) {
+func TestCanceledCallsLeaveNothing(t *testing.T) {
 	m := opened(t)
 	// The first answer makes the core's thread known to Go, which counts it as a goroutine from then on.
 	_, err := m.WaitFor(background(t, time.Millisecond), 5)
 	fails(t, err, ErrTimeout, false)
 	base, goroutines := live(), runtime.NumGoroutine()
 	var group sync.WaitGroup
-	for range 100 {
+	for range scaled(100) {
 		group.Add(1)
 		go func() {
 			defer group.Done()

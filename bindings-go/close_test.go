@@ -87,11 +87,11 @@ func TestClosingWhileOthersWork(t *testing.T) {
 	}
 }
 
-func TestTenThousandClientsLeaveNothing(t *testing.T) {
+func TestClientsLeaveNothing(t *testing.T) {
 	ok(open(t).Map(t.Context(), "m"))
 	descriptors := func() int { return len(ok(os.ReadDir("/proc/self/fd"))) }
 	base, goroutines, files := live(), runtime.NumGoroutine(), descriptors()
-	for i := range 10_000 {
+	for i := range scaled(10_000) {
 		client := ok(Open(t.Context(), fmt.Sprintf("memory://many-%d", i)))
 		m := ok(client.Map(t.Context(), "m"))
 		ok(m.Set(t.Context(), "k", nil))
@@ -128,7 +128,7 @@ func TestAForgottenClientLeavesItsConnections(t *testing.T) {
 func TestAnExitWithCallsInFlightIsNoCrash(t *testing.T) {
 	if os.Getenv("PONOS_TEST_EXIT") == "" {
 		executable := ok(os.Executable())
-		for range 50 {
+		for range scaled(50) {
 			process := ok(os.StartProcess(executable, []string{executable, "-test.run=^TestAnExitWithCallsInFlightIsNoCrash$"},
 				&os.ProcAttr{Env: append(os.Environ(), "PONOS_TEST_EXIT=1"), Files: []*os.File{nil, nil, os.Stderr}}))
 			equal(t, ok(process.Wait()).ExitCode(), 7)

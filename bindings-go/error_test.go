@@ -69,11 +69,11 @@ func TestAMapThatClientMapDidNotMakeIsAnError(t *testing.T) {
 
 func TestAPackageWithAnotherLibrarySaysSo(t *testing.T) {
 	if os.Getenv("PONOS_TEST_OTHER") != "" {
+		schema = "another"
 		Version()
 		return
 	}
-	flags := "-X github.com/ponos-dev/ponos-go.schema=another"
-	again := exec.Command("go", "test", "-count=1", "-run", t.Name()+"$", "-ldflags", flags, ".")
+	again := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 	again.Env = append(os.Environ(), "PONOS_TEST_OTHER=1")
 	said, err := again.CombinedOutput()
 	if err == nil || !strings.Contains(string(said), "the library is another than the package's") {

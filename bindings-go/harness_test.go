@@ -16,10 +16,10 @@ import (
 
 var names atomic.Int64
 
-// open opens a client on a memory engine of its own.
+// open opens a client on a memory engine of its own. Its timeout ends no call, however slow the machine is.
 func open(t testing.TB) *Client {
 	t.Helper()
-	client, err := Open(t.Context(), fmt.Sprintf("memory://test-%d", names.Add(1)))
+	client, err := Open(t.Context(), fmt.Sprintf("memory://test-%d?timeout=10m", names.Add(1)))
 	check(t, err)
 	t.Cleanup(func() { client.Close() })
 	return client
@@ -31,6 +31,14 @@ func opened(t testing.TB) *Map {
 	m, err := open(t).Map(t.Context(), "m")
 	check(t, err)
 	return m
+}
+
+// scaled is the whole number with PONOS_FULL=1, and a fifth of it otherwise.
+func scaled(full int) int {
+	if os.Getenv("PONOS_FULL") == "1" {
+		return full
+	}
+	return full / 5
 }
 
 func check(t testing.TB, err error) {
@@ -83,7 +91,7 @@ func becomes(t testing.TB, what string, true func() bool) {
 			t.Fatalf("never: %s", what)
 		}
 		runtime.GC()
-		runtime.Gosched()
+		time.Sleep(time.Millisecond)
 	}
 }
 
@@ -101,6 +109,11 @@ func redis(t *testing.T) server {
 	}
 	listener := ok(net.Listen("tcp", "127.0.0.1:0"))
 	_, port, _ := net.SplitHostPort(listener.Addr().String())
+	// While a connection has the port, the system gives it to nobody else. The server can still listen there.
+	dialed := ok(net.Dial("tcp", listener.Addr().String()))
+	defer dialed.Close()
+	accepted := ok(listener.Accept())
+	defer accepted.Close()
 	listener.Close()
 	command := exec.Command(program, "--bind", "127.0.0.1", "--port", port, "--save", "", "--appendonly", "no")
 	command.Dir = t.TempDir()
@@ -130,7 +143,7 @@ func orDefault(text, otherwise string) string {
 func everywhere(t *testing.T, do func(t *testing.T, client *Client)) {
 	t.Run("memory", func(t *testing.T) { do(t, open(t)) })
 	t.Run("redis", func(t *testing.T) {
-		client := ok(Open(t.Context(), redis(t).url))
+		client := ok(Open(t.Context(), redis(t).url+"?timeout=60s&connect_timeout=60s"))
 		t.Cleanup(func() { client.Close() })
 		do(t, client)
 	})

@@ -29,7 +29,7 @@ func used(t testing.TB) usage {
 
 // staysFlat does it a fifth as often to warm up, then so many times, and compares. Go starts a thread whenever others
 // are in calls of C, and keeps it: of those there may be some more, but not one a call.
-func staysFlat(t *testing.T, times int, work func(i int)) {
+func staysFlat(t *testing.T, times, allowed int, work func(i int)) {
 	t.Helper()
 	repeat := func(times int) {
 		for i := range times {
@@ -43,7 +43,7 @@ func staysFlat(t *testing.T, times int, work func(i int)) {
 	before := used(t)
 	repeat(times)
 	becomes(t, "every file is closed", func() bool { return used(t).files <= before.files })
-	becomes(t, "memory is as before", func() bool { return raced || used(t).memory < before.memory+slack })
+	becomes(t, "memory is as before", func() bool { return raced || used(t).memory < before.memory+allowed })
 	if now := used(t); now.threads > before.threads+16 {
 		t.Fatalf("%d threads after %d", now.threads, before.threads)
 	}
@@ -58,18 +58,19 @@ func openAndClose(t *testing.T, url string) {
 	check(t, client.Close())
 }
 
-func TestTenThousandClientsLeaveNoMemory(t *testing.T) {
-	staysFlat(t, 10_000, func(i int) { openAndClose(t, fmt.Sprintf("memory://leaks-%d", i)) })
+func TestClientsLeaveNoMemory(t *testing.T) {
+	// Both are scaled, so the bytes that a client may leave stay the same.
+	staysFlat(t, scaled(10_000), scaled(slack), func(i int) { openAndClose(t, fmt.Sprintf("memory://leaks-%d", i)) })
 }
 
-func TestFiveHundredClientsOfAServerLeaveNothing(t *testing.T) {
+func TestClientsOfAServerLeaveNoMemory(t *testing.T) {
 	server := redis(t)
-	staysFlat(t, 500, func(int) { openAndClose(t, server.url) })
+	staysFlat(t, scaled(500), scaled(slack), func(int) { openAndClose(t, server.url) })
 }
 
 func TestAHundredThousandCanceledCallsLeaveNoMemory(t *testing.T) {
 	m := opened(t)
-	staysFlat(t, 100, func(int) {
+	staysFlat(t, 100, slack, func(int) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var group sync.WaitGroup
 		for range 1_000 {
@@ -91,14 +92,15 @@ func TestAHundredThousandCanceledCallsLeaveNoMemory(t *testing.T) {
 func TestACallCrossesIntoTheCoreOnce(t *testing.T) {
 	const calls = 1_000
 	m := opened(t)
-	before := runtime.NumCgoCall()
-	for i := range calls {
-		ok(m.Set(context.Background(), "k", []byte{byte(i)}, TTL(time.Minute)))
-	}
-	// Others may call meanwhile: what ends a client of a test before, say.
-	if crossed := runtime.NumCgoCall() - before; crossed < calls || crossed > calls+calls/10 {
-		t.Fatalf("%d calls of C for %d writes", crossed, calls)
-	}
+	// The cleanups of earlier tests call too, so it counts again until they are over.
+	becomes(t, "there is one call of C for each write", func() bool {
+		before := runtime.NumCgoCall()
+		for i := range calls {
+			ok(m.Set(context.Background(), "k", []byte{byte(i)}, TTL(time.Minute)))
+		}
+		crossed := runtime.NumCgoCall() - before
+		return calls <= crossed && crossed <= calls+calls/10
+	})
 }
 
 func TestTheArgumentsOfCallsAreNotKept(t *testing.T) {

@@ -52,8 +52,8 @@ func TestAMergedReaderGoesOnWhereTheLoopWasLeft(t *testing.T) { everywhere(t, le
 func leaveMergedLoops(t *testing.T, client *Client) {
 	ctx := background(t, time.Minute)
 	streams := []*Stream[int]{ok(StreamOf(ctx, client, "a", JSON[int]())), ok(StreamOf(ctx, client, "b", JSON[int]()))}
-	inTurn(t, streams, 8)
-	r := ok(Merge(ctx, streams, FromFirst(), MaxWait(200*time.Millisecond)))
+	inTurn(t, streams, 9) // the last one only ends the wait of the one before it
+	r := ok(Merge(ctx, streams, FromFirst(), MaxWait(time.Hour)))
 	equal(t, shown(take(t, r.Events(ctx), 2)), "0:0 1:1 ")
 	func() {
 		defer func() { equal(t, recover(), any("out of the loop")) }()

@@ -66,15 +66,17 @@ func TestAHandlerThatNeverStopsDoesNotKeepItsTask(t *testing.T) {
 func TestAHandlerHearsThatItsTimeIsOver(t *testing.T) {
 	ctx := background(t, time.Minute)
 	pool := ok(open(t).Pool(ctx, "p", Slots(1)))
-	cause := make(chan error, 1)
+	cause := make(chan error, 100)
 	worker := ok(pool.Work(ctx, only(func(own context.Context, _ *Job[[]byte]) ([]byte, error) {
 		<-own.Done()
 		cause <- context.Cause(own)
 		return nil, own.Err()
 	})))
 	defer worker.Close()
-	_, err := ok(pool.Enqueue(ctx, "a", []byte("x"), Retries(0), TimeLimit(time.Second))).Result(ctx)
-	fails(t, err, ErrConflict, false)
+	for len(cause) == 0 { // on a busy machine the limit can pass before the handler begins
+		_, err := ok(pool.Enqueue(ctx, "a", []byte("x"), Retries(0), TimeLimit(time.Second))).Result(ctx)
+		fails(t, err, ErrConflict, false)
+	}
 	if why := <-cause; !errors.Is(why, ErrTimeout) {
 		t.Errorf("the cause is %v", why)
 	}
@@ -178,7 +180,7 @@ func TestATaskThatIsNoResidentHasOneErrorForMessages(t *testing.T) {
 func TestTheTimeLimitIsTheDeadlineOfAHandler(t *testing.T) {
 	ctx := background(t, time.Minute)
 	pool := ok(open(t).Pool(ctx, "p"))
-	said := make(chan string, 1)
+	said := make(chan string, 100)
 	worker := ok(pool.Work(ctx, only(func(own context.Context, job *Job[[]byte]) ([]byte, error) {
 		deadline, limited := own.Deadline()
 		<-own.Done()
@@ -186,10 +188,12 @@ func TestTheTimeLimitIsTheDeadlineOfAHandler(t *testing.T) {
 		return nil, own.Err()
 	}), Defaults("a", TimeLimit(200*time.Millisecond), Retries(0))))
 	defer worker.Close()
-	_, err := ok(pool.Enqueue(ctx, "a", nil, TaskHeader("trace", "7"))).Result(ctx)
-	fails(t, err, ErrConflict, false)
+	for len(said) == 0 { // on a busy machine the limit can pass before the handler begins
+		_, err := ok(pool.Enqueue(ctx, "a", nil, TaskHeader("trace", "7"))).Result(ctx)
+		fails(t, err, ErrConflict, false)
+	}
 	equal(t, <-said, "true true context deadline exceeded true true")
-	_, err = pool.Work(ctx, only(nil), Defaults("a", Priority(1)))
+	_, err := pool.Work(ctx, only(nil), Defaults("a", Priority(1)))
 	fails(t, err, ErrInvalid, false)
 }
 

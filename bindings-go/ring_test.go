@@ -10,7 +10,7 @@ import (
 
 func TestAStoreYieldsAllItsEntries(t *testing.T) {
 	ctx := background(t, time.Minute)
-	ring := ok(JoinRing(ctx, "ring://127.0.0.1:0"))
+	ring := ok(JoinRing(ctx, "ring://127.0.0.1:0?timeout=60s"))
 	store := ok(StoreOf(ctx, ring, "numbers", JSON[int]()))
 	for first := range 3 {
 		keys, numbers := make([]string, 700), make([]int, 700)
@@ -47,7 +47,7 @@ func TestAStoreYieldsAllItsEntries(t *testing.T) {
 
 func TestTheResultsOfACommandAreReconciledByAFunction(t *testing.T) {
 	ctx := background(t, time.Minute)
-	ring := ok(JoinRing(ctx, "ring://127.0.0.1:0"))
+	ring := ok(JoinRing(ctx, "ring://127.0.0.1:0?timeout=60s"))
 	defer ring.Close()
 	store := ok(StoreOf(ctx, ring, "numbers", JSON[int]()))
 	double := func(_ context.Context, job *Job[int]) (int, error) { return 2 * ok(job.Payload()), nil }

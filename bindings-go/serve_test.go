@@ -37,6 +37,7 @@ func TestNoMoreHandlersRunThanAllowed(t *testing.T) {
 	s, ctx := streamed(t), background(t, time.Minute)
 	publish(t, s, 1, 60)
 	var running, most atomic.Int64
+	released := make(chan struct{})
 	handler := func(ctx context.Context, event Delivery[[]byte]) error {
 		now := running.Add(1)
 		for {
@@ -45,16 +46,20 @@ func TestNoMoreHandlersRunThanAllowed(t *testing.T) {
 				break
 			}
 		}
+		<-released
 		time.Sleep(time.Millisecond)
 		running.Add(-1)
 		return nil
 	}
 	serving := ok(s.Serve(ctx, "g", handler, FromFirst(), Concurrency(3)))
-	becomes(t, "half are done", func() bool { return serving.Counts().Done >= 30 })
+	becomes(t, "three run", func() bool { return most.Load() >= 3 })
+	time.Sleep(50 * time.Millisecond) // a fourth would begin now
 	equal(t, most.Load(), 3)
 	check(t, serving.SetConcurrency(7))
+	becomes(t, "seven run", func() bool { return most.Load() >= 7 })
+	close(released)
 	becomes(t, "all are done", func() bool { return serving.Counts().Done == 60 })
-	equal(t, most.Load() > 3 && most.Load() <= 7, true)
+	equal(t, most.Load(), 7)
 	check(t, serving.Close())
 	check(t, serving.Close())
 	check(t, serving.Wait())
@@ -103,28 +108,34 @@ func TestAHandlerWhoseGoroutineEndsHasFailed(t *testing.T) {
 
 type keyed struct{}
 
-func TestAContextThatIsDoneClosesTheGroupInOrder(t *testing.T) {
+func TestAContextThatIsDoneLetsHandlersFinish(t *testing.T) {
 	s := streamed(t)
-	publish(t, s, 1, 2)
+	publish(t, s, 1, 1)
 	ctx, stop := context.WithCancel(context.WithValue(t.Context(), keyed{}, "value"))
-	var finished atomic.Bool
-	handler := func(ctx context.Context, event Delivery[[]byte]) error {
+	handler := func(ctx context.Context, _ Delivery[[]byte]) error {
 		equal(t, ctx.Value(keyed{}), any("value"))
-		if event.seq() == 1 {
-			stop()
-			time.Sleep(20 * time.Millisecond)
-			equal(t, ctx.Err(), nil)
-			finished.Store(true)
-			return nil
-		}
+		stop()
+		time.Sleep(20 * time.Millisecond) // a cancellation would arrive now
+		return ctx.Err()
+	}
+	serving := ok(s.Serve(ctx, "g", handler, FromFirst(), Grace(time.Minute)))
+	check(t, serving.Wait())
+	equal(t, fmt.Sprint(serving.Counts()), "{0 1 0 0 0}")
+}
+
+func TestAContextThatIsDoneCancelsHandlersAfterTheGrace(t *testing.T) {
+	s := streamed(t)
+	publish(t, s, 1, 1)
+	ctx, stop := context.WithCancel(t.Context())
+	handler := func(ctx context.Context, _ Delivery[[]byte]) error {
+		stop()
 		<-ctx.Done()
 		fails(t, context.Cause(ctx), ErrClosed, false)
 		return ctx.Err()
 	}
 	serving := ok(s.Serve(ctx, "g", handler, FromFirst(), Grace(200*time.Millisecond)))
 	check(t, serving.Wait())
-	equal(t, finished.Load(), true)
-	equal(t, fmt.Sprint(serving.Counts()), "{0 1 1 0 0}")
+	equal(t, fmt.Sprint(serving.Counts()), "{0 0 1 0 0}")
 }
 
 func TestAHandlerHearsThatItsEventIsAnothers(t *testing.T) {
@@ -137,7 +148,7 @@ func TestAHandlerHearsThatItsEventIsAnothers(t *testing.T) {
 		why <- context.Cause(ctx)
 		return nil
 	}
-	serving := ok(s.Serve(ctx, "g", handler, FromFirst(), AckWait(300*time.Millisecond)))
+	serving := ok(s.Serve(ctx, "g", handler, FromFirst(), AckWait(5*time.Second)))
 	fails(t, <-why, ErrFenced, false)
 	check(t, serving.Close())
 }

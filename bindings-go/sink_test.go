@@ -192,11 +192,11 @@ func streamAndClose(t *testing.T, url string) {
 	check(t, client.Close())
 }
 
-func TestTwoThousandStreamsLeaveNothing(t *testing.T) {
-	staysFlat(t, 2_000, func(i int) { streamAndClose(t, fmt.Sprintf("memory://streams-%d", i)) })
+func TestStreamsLeaveNoMemory(t *testing.T) {
+	staysFlat(t, scaled(2_000), scaled(slack), func(i int) { streamAndClose(t, fmt.Sprintf("memory://streams-%d", i)) })
 }
 
-func TestTwoHundredStreamsOfAServerLeaveNothing(t *testing.T) {
+func TestStreamsOfAServerLeaveNoMemory(t *testing.T) {
 	server := redis(t)
-	staysFlat(t, 200, func(int) { streamAndClose(t, server.url) })
+	staysFlat(t, scaled(200), scaled(slack), func(int) { streamAndClose(t, server.url) })
 }

@@ -29,9 +29,9 @@ func waits(t *testing.T) {
 		}
 	}
 	check(t, <-later)
+	begin := time.Now()
 	short, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	begin := time.Now()
 	_, err := m.WaitFor(short, 1<<40)
 	if !errors.Is(err, context.DeadlineExceeded) || time.Since(begin) < 50*time.Millisecond {
 		t.Fatalf("%v after %v", err, time.Since(begin))

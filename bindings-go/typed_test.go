@@ -126,8 +126,10 @@ func TestAnUnchangedValueIsDecodedOnce(t *testing.T) {
 	ok(m.Set(ctx, "k", 4))
 	equal(t, get("k"), 4)
 	equal(t, decoded, 2)
-	ok(m.Set(ctx, "short", 2, TTL(20*time.Millisecond)))
-	equal(t, get("short"), 2)
+	becomes(t, "a value is read before it expires", func() bool {
+		ok(m.Set(ctx, "short", 2, TTL(20*time.Millisecond)))
+		return get("short") == 2
+	})
 	becomes(t, "a value with a time to live is not kept beyond it", func() bool {
 		_, there, _ := m.Get("short")
 		return !there

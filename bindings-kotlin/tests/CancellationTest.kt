@@ -2,6 +2,7 @@ package tests
 
 import kotlinx.coroutines.*
 import kotlinx.coroutines.flow.*
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import ponos.*
 import kotlin.test.*
@@ -9,6 +10,7 @@ import kotlin.time.Duration.Companion.milliseconds
 
 class CancellationTest {
     @Test
+    @Tag("stream")
     fun `a dropped future ends its call in the core`() = story("memory://dropped") { client ->
         val stream = client.stream("s", Codec.text)
         val reader = ponos.ffi.open(ponos.ffi.OpenArguments("memory://dropped"))
@@ -23,6 +25,7 @@ class CancellationTest {
     }
 
     @Test
+    @Tag("stream")
     fun `collectors that are cancelled again and again lose no event`() = story { client ->
         val stream = client.stream("s", Codec.text)
         val reader = stream.reader(topics = listOf("a"))
@@ -42,6 +45,7 @@ class CancellationTest {
     }
 
     @Test
+    @Tag("stream")
     fun `a flow that ends early leaves the rest to the next`() = story { client ->
         val stream = client.stream("s", Codec.text)
         val ids = stream.publishBatch((1..6).map { Message("t", "$it") }).map { it.id }
@@ -56,6 +60,7 @@ class CancellationTest {
     }
 
     @Test
+    @Tag("map")
     fun `a loop of calls that are ready at once lets other coroutines run`() = story { client ->
         val map = client.map("m", Codec.text)
         val other = launch { repeat(3) { yield() } }
@@ -64,6 +69,7 @@ class CancellationTest {
     }
 
     @Test
+    @Tag("pool")
     fun `a cancelled coroutine writes nothing, but closes what it uses`() = story { client ->
         val pool = client.pool("p", Codec.text)
         launch {
@@ -76,6 +82,7 @@ class CancellationTest {
     }
 
     @Test
+    @Tag("map")
     fun `a coroutine without a dispatcher may block after a call`() = Redis().use { redis ->
         story(redis.url) { client ->
             val map = client.map("m", Codec.text)

@@ -4,6 +4,7 @@ import kotlinx.coroutines.*
 import kotlinx.coroutines.flow.*
 import kotlinx.serialization.Serializable
 import kotlinx.serialization.json.JsonElement
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import ponos.*
 import java.util.concurrent.ConcurrentLinkedQueue
@@ -18,6 +19,7 @@ import kotlin.time.Duration.Companion.seconds
 @Serializable
 data class Mail(val to: String, val copies: Int = 1)
 
+@Tag("pool")
 class HandlersTest {
     @Test
     fun `kinds have types of their own`() = story { client ->
@@ -84,7 +86,11 @@ class HandlersTest {
                 }
             }
         }.use {
-            pool.enqueue("k", "x", timeLimit = 1.seconds)
+            // On a busy machine the limit can pass before the handler begins.
+            while (!stopped.isCompleted) {
+                val task = pool.enqueue("k", "x", timeLimit = 1.seconds, retries = 0)
+                assertFailsWith<PonosException.Conflict> { task.result() }
+            }
             assertEquals(CancelLevel.DEADLINE to "mails", stopped.await())
         }
     }

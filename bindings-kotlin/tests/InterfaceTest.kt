@@ -1,6 +1,7 @@
 package tests
 
 import kotlinx.coroutines.*
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import ponos.*
 import java.lang.ref.WeakReference
@@ -17,6 +18,7 @@ class InterfaceTest {
     private fun KClass<*>.publicMembers() = members.filter { it.visibility == KVisibility.PUBLIC }
 
     @Test
+    @Tag("map")
     fun `a call does not use its object up, and threads share it`() = story { client ->
         val map = client.map("m", Codec.text)
         withContext(Dispatchers.IO) { repeat(50) { launch { repeat(10) { map.incr("n") } } } }
@@ -24,6 +26,7 @@ class InterfaceTest {
     }
 
     @Test
+    @Tag("map")
     fun `numbers have 64 bits and a sign, and bytes cross unchanged`() = story { client ->
         val map = client.map("m", Codec.bytes)
         assertEquals(Long.MAX_VALUE, map.incr("up", Long.MAX_VALUE).value)
@@ -64,6 +67,7 @@ class InterfaceTest {
     }
 
     @Test
+    @Tag("map")
     fun `close and destroy are the operations, and the handle outlives them`() = story { client ->
         val map = client.map("m", Codec.text)
         map.set("k", "v")
@@ -75,6 +79,7 @@ class InterfaceTest {
     }
 
     @Test
+    @Tag("map")
     fun `the destroy of uniffi only frees the handle`() = story("memory://freed") { client ->
         client.map("m", Codec.text).set("k", "v")
         val handle = ponos.ffi.open(ponos.ffi.OpenArguments("memory://freed"))
@@ -91,6 +96,7 @@ class InterfaceTest {
     }
 
     @Test
+    @Tag("map")
     fun `an error has the class of its kind, and speaks Kotlin`() = story { client ->
         val map = client.map("m", Codec.text)
         assertFalse(assertFailsWith<PonosException.Conflict> { map.set("k", "v", ifRevision = 7) }.maybeApplied)
@@ -100,8 +106,10 @@ class InterfaceTest {
     }
 
     @Test
+    @Tag("map")
     fun `a write without an answer may have been applied`() = Redis().use { redis ->
         story("${redis.url}?timeout=2s") { client ->
+            until { runCatching { client.map("m", Codec.text) }.isSuccess } // the timeout is for the write
             val map = client.map("m", Codec.text)
             redis.pause()
             assertTrue(assertFailsWith<PonosException.Timeout> { map.set("k", "v") }.maybeApplied)
@@ -109,6 +117,7 @@ class InterfaceTest {
     }
 
     @Test
+    @Tag("ring")
     fun `the garbage collector does not end a peer`() = story {
         val address = Ponos.joinRing("ring://127.0.0.1:0/kept").address
         repeat(3) {

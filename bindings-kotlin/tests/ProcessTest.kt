@@ -1,5 +1,6 @@
 package tests
 
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import ponos.*
 import kotlin.test.*
@@ -19,6 +20,7 @@ class ProcessTest {
     }
 
     @Test
+    @Tag("pool")
     fun `a service finishes its task after SIGTERM`() = Redis().use { redis ->
         story(redis.url) { client ->
             val task = client.pool("p", Codec.text).enqueue("slow", "x")

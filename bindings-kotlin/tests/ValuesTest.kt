@@ -3,6 +3,7 @@ package tests
 import kotlinx.coroutines.flow.*
 import kotlinx.serialization.json.Json
 import kotlinx.serialization.json.JsonElement
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import ponos.*
 import kotlin.test.*
@@ -16,6 +17,7 @@ class ValuesTest {
     }
 
     @Test
+    @Tag("stream")
     fun `a payload that the codec cannot read is an error of that event alone`() = story { client ->
         val stream = client.stream("s", Codec.json<Mail>())
         stream.withCodec(Codec.json<JsonElement>()).publish("t", Json.parseToJsonElement("[7]"))
@@ -28,6 +30,7 @@ class ValuesTest {
     }
 
     @Test
+    @Tag("map")
     fun `a list is read by its items`() = story { client ->
         val map = client.map("m", Codec.text)
         map.listAppend("l", listOf("a", "b"))
@@ -36,6 +39,7 @@ class ValuesTest {
     }
 
     @Test
+    @Tag("stream")
     fun `an event is printed without its payload and the values of its headers`() = story { client ->
         val stream = client.stream("s", Codec.text)
         stream.publish("t", "secret", headers = mapOf("token" to "secret"))
@@ -46,6 +50,7 @@ class ValuesTest {
     }
 
     @Test
+    @Tag("stream")
     fun `merged streams keep their codecs`() = story { client ->
         val texts = client.stream("a", Codec.text).apply { publish("t", "7") }
         val numbers = client.stream("b", Codec.json<Int>()).apply { publish("t", 7) }
@@ -54,8 +59,9 @@ class ValuesTest {
     }
 
     @Test
+    @Tag("ring")
     fun `all entries of a store and all statuses of a client are flows`() = story { client ->
-        Ponos.joinRing("ring://127.0.0.1:0").use { ring ->
+        Ponos.joinRing("ring://127.0.0.1:0?timeout=60s").use { ring ->
             val store = ring.store("s", Codec.text)
             val keys = List(30) { "key $it" }
             store.setMany(keys, keys)

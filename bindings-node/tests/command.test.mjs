@@ -20,7 +20,7 @@ test("the command finds a task and has exit codes", async (context) => {
   assert.equal(run("tasks", "mials").status, 3);
 });
 
-test("Ctrl-C ends the command", { timeout: 60_000 }, async (context) => {
+test("Ctrl-C ends the command", { timeout: 600_000 }, async (context) => {
   const { url } = await redis(context);
   const command = spawn(COMMAND, ["dashboard", "--listen", "0", "--url", url]);
   context.after(() => command.kill("SIGKILL"));

@@ -59,8 +59,8 @@ test("an error is an Error, with a name, a code and the caller's stack, and prin
 });
 
 test("a cause is told once, without a stack that means nothing", async () => {
-  const error = await failed(open("redis://127.0.0.1:1?connect_timeout=1s"));
-  assert.ok(["PONOS_UNAVAILABLE", "PONOS_INVALID"].includes(error.code), "refused, or built without redis");
+  const error = await failed(open("redis://127.0.0.1:1?connect_timeout=60s"));
+  assert.equal(error.code, "PONOS_UNAVAILABLE");
   if (error.cause) assert.equal(error.cause.stack, `Error: ${error.cause.message}`);
 });
 

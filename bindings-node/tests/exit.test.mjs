@@ -20,7 +20,7 @@ async function run(script, { signal, after } = {}) {
     await once(child.stdout, "data");
     setTimeout(() => child.kill(signal), after ?? 50);
   }
-  const limit = setTimeout(() => child.kill("SIGKILL"), 20_000);
+  const limit = setTimeout(() => child.kill("SIGKILL"), 120_000);
   const [code, killedBy] = await once(child, "exit");
   clearTimeout(limit);
   const [out, err] = await Promise.all(printed);
@@ -28,7 +28,7 @@ async function run(script, { signal, after } = {}) {
 }
 
 const OPEN = `
-  const client = await open("memory://exit?timeout=60s");
+  const client = await open("memory://exit?timeout=10m");
   const map = await client.map("m", { codec: json() });
 `;
 
@@ -55,15 +55,16 @@ test("a call that waits keeps the process alive until it is answered", async () 
   assert.deepEqual(ended, { code: 0, killedBy: null, out: "1n late", err: "" });
 });
 
-test("process.exit with thousands of calls in flight is clean, 25 times", { timeout: 120_000 }, async () => {
-  const script = `${OPEN}
+test("process.exit with thousands of calls in flight is clean", { timeout: 1120_000 }, async () => {
+  const script = (delayMs) => `${OPEN}
     const watcher = map.watch();
     (async () => { for await (const event of watcher) event.key; })();
     for (let index = 0; index < 2_000; index++) map.waitFor(1_000_000).catch(() => {});
     for (let index = 0; index < 200; index++) map.set("key" + index, index);
-    setTimeout(() => process.exit(3), Math.random() * 10);`;
-  for (let round = 0; round < 25; round++) {
-    assert.deepEqual(await run(script), { code: 3, killedBy: null, out: "", err: "" });
+    setTimeout(() => process.exit(3), ${delayMs});`;
+  const rounds = process.env.PONOS_FULL === "1" ? 25 : 10;
+  for (let round = 0; round < rounds; round++) {
+    assert.deepEqual(await run(script(round % 10)), { code: 3, killedBy: null, out: "", err: "" });
   }
 });
 
@@ -98,7 +99,7 @@ test("ctrl-c ends a process that waits for events", async () => {
   assert.equal(ended.killedBy, "SIGINT");
 });
 
-test("a process whose workers alone have the package survives their end", { timeout: 60_000 }, async () => {
+test("a process whose workers alone have the package survives their end", { timeout: 600_000 }, async () => {
   const child = spawn(
     process.execPath,
     [
@@ -109,7 +110,7 @@ test("a process whose workers alone have the package survives their end", { time
        const script = \`
          import { parentPort } from "node:worker_threads";
          import("${import.meta.resolve("@ponos/ponos")}").then(async ({ open, json }) => {
-           const client = await open("memory://alone?timeout=60s");
+           const client = await open("memory://alone?timeout=10m");
            const map = await client.map("m", { codec: json() });
            for (let index = 0; index < 50; index++) map.waitFor(1_000_000).catch(() => {});
            await map.set("k", 1);

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { format, inspect } from "node:util";
 import { bytes, joinRing, json, open, text } from "@ponos/ponos";
 
-const LIMIT = { timeout: 60_000 };
+const LIMIT = { timeout: 600_000 };
 
 function raise(thrown) {
   throw thrown;
@@ -85,7 +85,7 @@ test("a result that cannot be encoded gives the task up without a retry", LIMIT,
 });
 
 test("the caller of a command hears that its result cannot be encoded", LIMIT, async (context) => {
-  const ring = await joinRing("ring://127.0.0.1:0");
+  const ring = await joinRing("ring://127.0.0.1:0?timeout=60s");
   context.after(() => ring.close());
   const store = await ring.store("s", { codec: text });
   await store.register({ odd: () => 7 }, { onError: () => {} });

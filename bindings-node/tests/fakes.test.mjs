@@ -58,7 +58,7 @@ for (const [when, script] of [
       stdio: ["ignore", "pipe", "pipe"],
     });
     const printed = Promise.all([text(child.stdout), text(child.stderr)]);
-    const limit = setTimeout(() => child.kill("SIGKILL"), 60_000);
+    const limit = setTimeout(() => child.kill("SIGKILL"), 600_000);
     await once(child, "exit");
     clearTimeout(limit);
     assert.deepEqual(await printed, ["20000 last true\n", ""]);

@@ -7,11 +7,14 @@ import { setTimeout as pause } from "node:timers/promises";
 import { open } from "@ponos/ponos";
 import { redis } from "./server.mjs";
 
+/** Without PONOS_FULL=1, rounds and slack are both smaller by this: the bytes that a call may leave stay the same. */
+const DIVISOR = process.env.PONOS_FULL === "1" ? 1 : 5;
+
 /** By how much memory may grow in a round, in KiB; V8 takes and keeps some for itself. */
-const SLACK = 8 * 1024;
+const SLACK = (8 * 1024) / DIVISOR;
 
 /** In how many rounds the memory of V8 and of the allocator has to settle. A leak grows in each of them. */
-const ROUNDS = 6;
+const ROUNDS = 6 * DIVISOR;
 
 function usage() {
   const memory = Number(readFileSync("/proc/self/statm", "utf8").split(" ")[1]) * 4;
@@ -23,7 +26,8 @@ function usage() {
 }
 
 /** Does `work(times)` until a round of it leaves neither threads, files nor memory. */
-async function leavesNothing(times, work) {
+async function leavesNothing(fullRound, work) {
+  const times = fullRound / DIVISOR;
   await work(times / 5);
   const grown = [];
   while (grown.length < ROUNDS) {
@@ -38,7 +42,7 @@ async function leavesNothing(times, work) {
 
 /** Waits until no more threads and files are open than before: what was closed goes in its own time. */
 async function closedSince(before) {
-  const end = Date.now() + 30_000;
+  const end = Date.now() + 60_000;
   for (let now = usage(); now.threads > before.threads || now.files > before.files; now = usage()) {
     assert.ok(Date.now() < end, `${JSON.stringify(now)} after ${JSON.stringify(before)}`);
     await pause(10);
@@ -74,23 +78,23 @@ function many(url, times, once = openAndClose) {
   });
 }
 
-test("ten thousand clients in memory leave nothing", { timeout: 120_000 }, async () => {
+test("clients in memory leave nothing", { timeout: 600_000 }, async () => {
   await many("memory://leaks", 10_000);
 });
 
-test("five hundred clients of a server leave nothing", { timeout: 120_000 }, async (context) => {
+test("clients of a server leave nothing", { timeout: 600_000 }, async (context) => {
   await many((await redis(context)).url, 500);
 });
 
-test("thousands of streams with readers and sinks leave nothing", { timeout: 120_000 }, async () => {
+test("streams with readers and sinks leave nothing", { timeout: 600_000 }, async () => {
   await many("memory://leaks-streams", 3_000, streamAndClose);
 });
 
-test("hundreds of streams of a server leave nothing", { timeout: 120_000 }, async (context) => {
+test("streams of a server leave nothing", { timeout: 600_000 }, async (context) => {
   await many((await redis(context)).url, 300, streamAndClose);
 });
 
-test("sinks that are aborted while they wait leave nothing", { timeout: 120_000 }, async () => {
+test("sinks that are aborted while they wait leave nothing", { timeout: 600_000 }, async () => {
   const client = await open("memory://leaks-aborted");
   const stream = await client.stream("s");
   await leavesNothing(5_000, async (times) => {
@@ -107,7 +111,7 @@ test("sinks that are aborted while they wait leave nothing", { timeout: 120_000 
   await client.close();
 });
 
-test("a hundred thousand cancelled calls leave nothing", { timeout: 120_000 }, async () => {
+test("cancelled calls leave nothing", { timeout: 600_000 }, async () => {
   const client = await open("memory://leaks-cancelled?timeout=60s");
   const map = await client.map("m");
   const reason = new Error("enough");

@@ -5,7 +5,8 @@ import { test } from "node:test";
 import { open, setLogger } from "@ponos/ponos";
 
 // Records alone do not keep a process alive.
-setTimeout(() => {}, 500);
+const alive = setTimeout(() => {}, 120_000);
+test.after(() => clearTimeout(alive));
 
 test("log records come when asked for, and stop", async () => {
   const records = [];

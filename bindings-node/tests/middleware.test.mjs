@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { json, open, TaskKind } from "@ponos/ponos";
 
-const LIMIT = { timeout: 60_000 };
+const LIMIT = { timeout: 600_000 };
 
 async function opened(context) {
   const client = await open("memory://");

@@ -9,7 +9,7 @@ import { test } from "node:test";
 import { json, open, setLogger } from "@ponos/ponos";
 import { redis } from "./server.mjs";
 
-const LIMIT = { timeout: 60_000 };
+const LIMIT = { timeout: 600_000 };
 
 async function opened(context, url) {
   const client = await open(url);
@@ -47,13 +47,13 @@ test("a handler that never stops is aborted, and does not keep its task", LIMIT,
 test("a handler that blocks the event loop keeps its lease, and is reported", LIMIT, async (context) => {
   const client = await open((await redis(context)).url);
   context.after(() => client.close());
-  const pool = await client.pool("p", { codec: json(), slots: 1, leaseMs: 2_000 });
+  const pool = await client.pool("p", { codec: json(), slots: 1, leaseMs: 5_000 });
   const warned = new Promise((resolve) => {
     setLogger(({ message }) => message.includes("blocks its event loop") && resolve(), "warn");
   });
   const block = async (job) => {
     await job.progress("begun");
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_000);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 7_000);
   };
   await pool.work({ block });
   const task = await pool.enqueue("block", 0);

@@ -91,7 +91,7 @@ test("a handler whose time is over has its signal fired, and one that does not c
   await becomes(() => serving.counts().running === 2);
   const start = Date.now();
   await serving.close();
-  assert.ok(Date.now() - start < 10_000);
+  assert.ok(Date.now() - start < 10_000, "it has waited for the default grace");
   assert.equal(reasons.length, 2);
   assert.equal(reasons[0].kind, "closed");
   const { running, failed, abandoned } = serving.counts();
@@ -117,12 +117,12 @@ test("a signal closes it, and what is no handler is refused", async () => {
   );
 });
 
-test("threads are terminated while handlers run, 50 times", { timeout: 120_000 }, async () => {
+test("threads are terminated while handlers run, 50 times", { timeout: 600_000 }, async () => {
   const program = `
     const { open, json } = await import("${import.meta.resolve("@ponos/ponos")}");
-    const { parentPort } = await import("node:worker_threads");
+    const { parentPort, threadId } = await import("node:worker_threads");
     const client = await open("memory://terminated");
-    const stream = await client.stream("s" + Math.random(), { codec: json() });
+    const stream = await client.stream("s" + threadId, { codec: json() });
     await stream.serve("slow", () => new Promise(() => {}));
     await stream.serve("quick", async (event) => {
       await stream.publish("t", event.value);

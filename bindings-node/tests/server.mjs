@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
+import { setTimeout as pause } from "node:timers/promises";
 import { open } from "@ponos/ponos";
 
 /** A redis-server on a free port, ended with the test. It can be killed and started again. */
@@ -11,8 +12,11 @@ export async function redis(context) {
   const free = createServer().listen(0, "127.0.0.1");
   await once(free, "listening");
   const { port } = free.address();
+  // While a connection has the port, the system gives it to nobody else. The server can still listen there.
+  const reservation = connect(port, "127.0.0.1");
+  await once(free, "connection");
+  context.after(() => reservation.destroy());
   free.close();
-  await once(free, "close");
   const url = `redis://127.0.0.1:${port}`;
   const program = process.env.PONOS_REDIS_SERVER ?? "redis-server";
   const words = ["--bind", "127.0.0.1", "--port", `${port}`, "--save", "", "--loglevel", "warning"];
@@ -24,12 +28,13 @@ export async function redis(context) {
   };
   const start = async () => {
     server = spawn(program, words, { stdio: "ignore" });
-    for (const end = Date.now() + 30_000; ; ) {
+    for (const end = Date.now() + 60_000; ; ) {
       try {
-        return await (await open(url)).close();
+        return await (await open(`${url}?connect_timeout=60s`)).close();
       } catch (error) {
         assert.equal(error.code, "PONOS_UNAVAILABLE");
         assert.ok(Date.now() < end, "the server does not answer");
+        await pause(5);
       }
     }
   };

@@ -27,7 +27,7 @@ const pending = async (stream) => (await stream.info()).groups[0].pending;
 
 /** The next events of a group, as `[value, count]`, by a sink that has them at once and not when some time is over. */
 async function others(stream, wanted) {
-  const sink = await stream.sink("g", { signal: AbortSignal.timeout(10_000) });
+  const sink = await stream.sink("g", { signal: AbortSignal.timeout(20_000) });
   const events = [];
   while (events.length < wanted) {
     const { value } = await sink.next();
@@ -233,7 +233,7 @@ test("sinks are disposable: what is not answered goes to others", async () => {
 
 test("a sink that nobody has any more leaves its group", async () => {
   const { stream } = await filled(1);
-  for (const end = Date.now() + 10_000; (await stream.info()).groups[0].consumers > 0; await pause(5)) {
+  for (const end = Date.now() + 60_000; (await stream.info()).groups[0].consumers > 0; await pause(5)) {
     gc();
     assert.ok(Date.now() < end);
   }

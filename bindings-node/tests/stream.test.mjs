@@ -242,7 +242,7 @@ test("requests get their replies, as the codec has them", async () => {
   const sums = await fresh();
   const adders = await sums.sink("adders");
   const asked = Promise.all(
-    Array.from({ length: 20 }, (_, number) => sums.request("add", [number, 1], { timeoutMs: 10_000 })),
+    Array.from({ length: 20 }, (_, number) => sums.request("add", [number, 1], { timeoutMs: 60_000 })),
   );
   for (let count = 0; count < 20; count++) {
     const { value: event } = await adders.next();
@@ -256,7 +256,7 @@ test("requests get their replies, as the codec has them", async () => {
   await adders.close();
   const raw = await client.stream("asked");
   const reader = await raw.reader();
-  const reply = raw.request("t", new Uint8Array([1]), { timeoutMs: 10_000 });
+  const reply = raw.request("t", new Uint8Array([1]), { timeoutMs: 60_000 });
   await raw.reply((await reader.next()).value, new Uint8Array([0, 255]));
   assert.deepEqual(await reply, new Uint8Array([0, 255]));
 });
@@ -306,7 +306,7 @@ test("info says how the stream and its groups are", async () => {
   await sink.next();
   let info = await stream.info();
   const isGiven = ({ lag, pending }) => lag === 0 && pending > 0;
-  for (const end = Date.now() + 10_000; !isGiven(info.groups[0]) && Date.now() < end; ) {
+  for (const end = Date.now() + 60_000; !isGiven(info.groups[0]) && Date.now() < end; ) {
     await pause(5);
     info = await stream.info();
   }
@@ -315,7 +315,8 @@ test("info says how the stream and its groups are", async () => {
   assert.ok(bytes > 0);
   const [{ oldestPendingMs, pending, ...group }] = groups;
   assert.deepEqual(group, { name: "g", lag: 0, consumers: 1 });
-  assert.ok(pending >= 1 && oldestPendingMs >= 0);
+  assert.equal(pending, 2);
+  assert.equal(typeof oldestPendingMs, "number");
   await sink.close();
   assert.equal(await stream.deleteGroup("g"), true);
   assert.equal(await stream.remove(first), true);
@@ -358,7 +359,7 @@ test("what is opened with a signal that fires meanwhile fails with its reason, o
     }, reason);
   }
   const [group] = (await stream.info()).groups;
-  for (const end = Date.now() + 10_000; (await stream.info()).groups[0].consumers > 0; ) {
+  for (const end = Date.now() + 60_000; (await stream.info()).groups[0].consumers > 0; ) {
     assert.ok(Date.now() < end, `${inspect(group)}`);
     await pause(5);
   }

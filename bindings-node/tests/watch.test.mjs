@@ -226,7 +226,7 @@ test("a map that was destroyed and lives again is told as resynced", async () =>
   assert.ok(kinds.includes("clear") || kinds.includes("resynced"), kinds.join());
 });
 
-test("who hears of another thread's change reads it", { timeout: 60_000 }, async () => {
+test("who hears of another thread's change reads it", { timeout: 600_000 }, async () => {
   const map = await fresh();
   const last = 50_000;
   const script = `

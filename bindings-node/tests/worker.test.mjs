@@ -17,7 +17,7 @@ function worker(script, workerData) {
 
 /** Waits until it has exited by itself; a failure in it fails the test. */
 async function finished(thread) {
-  const [code] = await once(thread, "exit", { signal: AbortSignal.timeout(20_000) });
+  const [code] = await once(thread, "exit", { signal: AbortSignal.timeout(120_000) });
   return code;
 }
 
@@ -66,7 +66,7 @@ test("threads share what is in memory, each with its own copy of a map", async (
   await client.close();
 });
 
-test("40 workers are terminated in the middle of their calls", { timeout: 120_000 }, async () => {
+test("40 workers are terminated in the middle of their calls", { timeout: 600_000 }, async () => {
   const client = await open("memory://worker-terminate");
   const map = await client.map("m", { codec: json() });
   for (let round = 0; round < 10; round++) {
@@ -80,7 +80,7 @@ test("40 workers are terminated in the middle of their calls", { timeout: 120_00
   await client.close();
 });
 
-test("workers that exit in the middle of their calls end too", { timeout: 60_000 }, async () => {
+test("workers that exit in the middle of their calls end too", { timeout: 600_000 }, async () => {
   for (let round = 0; round < 5; round++) {
     const script = `${BUSY} setTimeout(() => process.exit(7), 5);`;
     const threads = Array.from({ length: 4 }, () => worker(script, { name: `worker-process-exit-${round}` }));
@@ -102,7 +102,7 @@ test("a client is of use after another thread has ended", async () => {
   await client.close();
 });
 
-test("what a sink holds in a thread that is terminated goes to others", { timeout: 60_000 }, async () => {
+test("what a sink holds in a thread that is terminated goes to others", { timeout: 600_000 }, async () => {
   const client = await open("memory://worker-sink");
   const orders = await client.stream("orders", { codec: json() });
   for (let round = 0; round < 10; round++) {
@@ -127,7 +127,7 @@ test("what a sink holds in a thread that is terminated goes to others", { timeou
   await client.close();
 });
 
-test("threads share the work of a group", { timeout: 60_000 }, async () => {
+test("threads share the work of a group", { timeout: 600_000 }, async () => {
   const client = await open("memory://worker-group");
   const orders = await client.stream("orders", { codec: json() });
   const script = `

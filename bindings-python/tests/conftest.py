@@ -29,24 +29,26 @@ def new_loop(request: pytest.FixtureRequest) -> Callable[[], asyncio.AbstractEve
 
 
 @pytest.fixture
-def run(new_loop: Callable[[], asyncio.AbstractEventLoop]) -> Callable[[Story], Any]:
-    def play(story: Story) -> Any:
+def run(new_loop: Callable[[], asyncio.AbstractEventLoop]) -> Callable[..., Any]:
+    def play(story: Story, within: float = 30) -> Any:
+        """The default is that of `ack_wait`, so that a redelivery cannot hide a lost event."""
         with asyncio.Runner(loop_factory=new_loop) as runner:
-            return runner.run(asyncio.wait_for(story, 30))
+            return runner.run(asyncio.wait_for(story, within))
 
     return play
 
 
 @pytest.fixture
 def url() -> str:
-    return f"memory://test-{next(_numbers)}"
+    """Its timeout is longer than the limit of a story, so it ends no call."""
+    return f"memory://test-{next(_numbers)}?timeout=10m"
 
 
 @pytest.fixture
 def python() -> Callable[..., subprocess.CompletedProcess[str]]:
     """Runs a program in an interpreter of its own."""
 
-    def program(text: str, *arguments: str, timeout: float = 30) -> subprocess.CompletedProcess[str]:
+    def program(text: str, *arguments: str, timeout: float = 120) -> subprocess.CompletedProcess[str]:
         command = [sys.executable, "-X", "faulthandler", "-c", text, *arguments]
         return subprocess.run(command, capture_output=True, text=True, timeout=timeout, check=False)
 
@@ -61,24 +63,40 @@ def running(port: int) -> Iterator[str]:
     command = [program, "--bind", "127.0.0.1", "--port", str(port), "--save", "", "--loglevel", "warning"]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
         try:
-            end = time.monotonic() + 30
+            end = time.monotonic() + 120
             while socket.socket().connect_ex(("127.0.0.1", port)) != 0:
                 assert time.monotonic() < end, "the server does not answer"
+                time.sleep(0.005)
             yield f"redis://127.0.0.1:{port}"
         finally:
             process.kill()
 
 
 @pytest.fixture
-def start_server() -> Callable[[], AbstractContextManager[str]]:
+def start_server() -> Iterator[Callable[[], AbstractContextManager[str]]]:
     """Starts a redis-server of the test's own, each time on the same port."""
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    return lambda: running(port)
+    # While this socket is bound, the system gives its port to nobody else. The server can still listen there.
+    with socket.socket() as reservation:
+        reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reservation.bind(("127.0.0.1", 0))
+        yield lambda: running(reservation.getsockname()[1])
 
 
 @pytest.fixture
 def server(start_server: Callable[[], AbstractContextManager[str]]) -> Iterator[str]:
     """The URL of a redis-server of the test's own."""
     with start_server() as url:
-        yield url
+        yield f"{url}?timeout=60s&connect_timeout=60s"
+
+
+@pytest.fixture
+def is_full() -> bool:
+    """Whether this run is part of `make test-full`."""
+    return os.environ.get("PONOS_FULL") == "1"
+
+
+@pytest.fixture
+def real_time(is_full: bool) -> None:
+    """For a test that a slow machine can fail."""
+    if not is_full:
+        pytest.skip("a bound in real time, for PONOS_FULL=1")

@@ -173,7 +173,7 @@ def test_defaults_of_a_kind_hold_unless_a_call_gives_others(run, app):
             async with ponos.open(app.url) as other:  # a program that knows nothing of the app
                 foreign = await (await other.pool(app.pool, codec=ponos.json)).enqueue("fails", [1])
                 tasks.append(pool.task(foreign.id))
-            await asyncio.gather(*(task.result(timeout=20) for task in tasks), return_exceptions=True)
+            await asyncio.gather(*(task.result(timeout=60) for task in tasks), return_exceptions=True)
             assert [(await task.info()).starts for task in tasks] == [3, 2, 2, 2]
 
     run(story())
@@ -345,7 +345,7 @@ def test_async_middleware_serves_only_what_is_awaited(run, app, add):
 
 
 def test_a_step_that_was_pickled_is_done_by_a_client_of_the_same_engine(url):
-    with ponos.sync.open(url) as one, ponos.sync.open(url) as two, ponos.sync.open(f"{url}-b") as other:
+    with ponos.sync.open(url) as one, ponos.sync.open(url) as two, ponos.sync.open("memory://") as other:
         stock, sales = one.scope("shop").map("stock", codec=ponos.json), one.scope("shop").stream("sales")
         step = ponos.sync.Step().map(stock.txn().incr("pens")).publish(sales, ponos.Message("sold", b"pen"))
         copy = pickle.loads(pickle.dumps(step))

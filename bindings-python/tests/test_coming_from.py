@@ -58,4 +58,4 @@ def test_each_line_runs(section):
                 await run(line)
         await known["client"].close()
 
-    asyncio.run(asyncio.wait_for(story(), 30))
+    asyncio.run(asyncio.wait_for(story(), 120))

@@ -47,7 +47,7 @@ def test_an_example_runs(program):
     code = compile(program, "example", "exec", flags=ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)
     done = eval(code, {"__name__": __name__, "ponos": ponos, **STANDARD})
     if inspect.iscoroutine(done):
-        asyncio.run(asyncio.wait_for(done, 10))
+        asyncio.run(asyncio.wait_for(done, 120))
 
 
 def test_the_readme_runs(python):

@@ -75,9 +75,9 @@ def test_a_typo_in_a_url_is_told(run, bad, says):
     run(story())
 
 
-def test_a_deadline_that_passes_is_a_timeout(run, url):
+def test_a_deadline_that_passes_is_a_timeout(run):
     async def story():
-        async with ponos.open(f"{url}?timeout=50ms") as client:
+        async with ponos.open("memory://?timeout=50ms") as client:
             m = await client.map("m")
             with pytest.raises(TimeoutError) as caught:
                 await m.wait_for(1 << 40)

@@ -11,7 +11,7 @@ ROOT = Path(__file__).parents[2]
 def test_airports_are_counted_exactly_though_workers_are_killed(server: str) -> None:
     program = ROOT / "examples/python/airports.py"
     ran = subprocess.run(
-        [sys.executable, program, "--url", server], capture_output=True, text=True, timeout=120, check=False
+        [sys.executable, program, "--url", server], capture_output=True, text=True, timeout=600, check=False
     )
     assert ran.returncode == 0, ran.stdout + ran.stderr
     assert "exact: 20 airports, 90 reports, 3 workers killed" in ran.stdout

@@ -3,7 +3,7 @@
 import signal
 import subprocess
 import sys
-import time
+from collections.abc import Callable
 
 import pytest
 
@@ -19,7 +19,7 @@ else:
     new_loop = asyncio.new_event_loop
 
 async def begin():
-    client = await ponos.open("memory://exit")
+    client = await ponos.open("memory://exit?timeout=10m")
     m = await client.map("m", codec=ponos.json)
     tasks = [asyncio.create_task(m.wait_for((1 << 40) + number)) for number in range(3000)]
     changes = m.watch()
@@ -77,7 +77,7 @@ elif how == "waits":
     async def wait():
         await begin()
         print("waiting", flush=True)
-        await asyncio.sleep(60)
+        await asyncio.sleep(600)
     run(wait())
 print("ended", flush=True)
 """
@@ -87,20 +87,37 @@ WAYS = ["returns", "exit", "keeps", "raises", "open", "closed", "daemons", "logs
 
 @pytest.mark.parametrize("loops", ["asyncio", "uvloop"])
 @pytest.mark.parametrize("how", WAYS)
-def test_fifty_ends_without_a_crash(python, how, loops):
-    for _ in range(4):
-        begin = time.monotonic()
+def test_a_process_ends_without_a_crash(python, how, loops, is_full):
+    for _ in range(4 if is_full else 1):
         done = python(BEGIN, how, loops)
         wanted = 1 if how == "raises" else 0
         assert done.returncode == wanted, f"{done.returncode}\n{done.stdout}\n{done.stderr[-3000:]}"
         assert "begun" in done.stdout
         assert "Fatal" not in done.stderr
         assert "panicked" not in done.stderr
-        assert time.monotonic() - begin < 10
 
 
 @pytest.mark.parametrize("loops", ["asyncio", "uvloop"])
-def test_ctrl_c_ends_soon(loops):
+@pytest.mark.parametrize("how", WAYS)
+@pytest.mark.usefixtures("real_time")
+def test_a_process_ends_soon(
+    python: Callable[..., subprocess.CompletedProcess[str]], how: str, loops: str
+) -> None:
+    assert "begun" in python(BEGIN, how, loops, timeout=10).stdout
+
+
+@pytest.mark.parametrize("loops", ["asyncio", "uvloop"])
+def test_ctrl_c_ends_a_process_that_waits(loops: str) -> None:
+    interrupt(loops, within=120)
+
+
+@pytest.mark.parametrize("loops", ["asyncio", "uvloop"])
+@pytest.mark.usefixtures("real_time")
+def test_ctrl_c_ends_soon(loops: str) -> None:
+    interrupt(loops, within=5)
+
+
+def interrupt(loops: str, within: float) -> None:
     process = subprocess.Popen(
         [sys.executable, "-c", BEGIN, "waits", loops],
         stdout=subprocess.PIPE,
@@ -110,10 +127,8 @@ def test_ctrl_c_ends_soon(loops):
         text=True,
     )
     assert [process.stdout.readline(), process.stdout.readline()] == ["begun\n", "waiting\n"]
-    begin = time.monotonic()
     process.send_signal(signal.SIGINT)
-    _, errors = process.communicate(timeout=30)
-    assert time.monotonic() - begin < 5
+    _, errors = process.communicate(timeout=within)
     assert process.returncode == -signal.SIGINT
     assert "KeyboardInterrupt" in errors
 

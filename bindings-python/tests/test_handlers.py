@@ -99,7 +99,7 @@ def test_whatever_is_raised_fails_only_its_event_or_command(url, handler):
                     await store.execute("set", "k", "")
                 assert await store.execute("a", "k", "") == ["fine"]
 
-    asyncio.run(asyncio.wait_for(story(), 30))
+    asyncio.run(asyncio.wait_for(story(), 120))
 
 
 def test_an_error_has_the_frames_of_the_program_and_its_cause(run, url):
@@ -225,7 +225,7 @@ def test_a_resident_loops_over_its_messages(run, url, handler):
     async def story():
         async with working(url, {"sum": handler}, grace=0.01) as (pool, _):
             await pool.dispatch("sum", "k", 0)
-            assert [await pool.ask("k", number, 10) for number in (1, 2, 3)] == [1, 3, 6]
+            assert [await pool.ask("k", number, 60) for number in (1, 2, 3)] == [1, 3, 6]
             await pool.stop("k")
 
     run(story())
@@ -243,13 +243,13 @@ def test_handlers_that_are_cancelled_before_their_first_step_are_reported(url):
                 await asyncio.sleep(0)
 
             main = asyncio.current_task()
-            worker = await pool.work({"a": ends_all}, grace=15)
+            worker = await pool.work({"a": ends_all}, grace=600)
             await worker.ended()  # sooner than the grace
             assert worker.running == 0
             assert len(await pool.tasks("dead", 20)) == 1, "those that have not begun have not failed"
 
     async def within_time():
-        async with asyncio.timeout(10):
+        async with asyncio.timeout(20):
             await story()
 
     asyncio.run(within_time())

@@ -3,12 +3,23 @@
 import asyncio
 import os
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 import ponos
+import pytest
+
+#: Without PONOS_FULL=1, counts and slack are both divided by this: the bytes that a call may leave stay the same.
+DIVISOR = 1 if os.environ.get("PONOS_FULL") == "1" else 5
 
 #: By how much memory may grow after the warm-up, in KiB: what is kept of each client would be far more.
-SLACK = 16 * 1024
+SLACK = 16 * 1024 // DIVISOR
+
+
+@pytest.fixture(autouse=True)
+def one_loop(new_loop: Callable[[], asyncio.AbstractEventLoop], is_full: bool) -> None:
+    if new_loop is not asyncio.new_event_loop and not is_full:
+        pytest.skip("the same code as on asyncio's loop, for PONOS_FULL=1")
 
 
 def usage() -> tuple[int, int, int]:
@@ -20,7 +31,7 @@ def usage() -> tuple[int, int, int]:
 
 async def flat_after(before: tuple[int, int, int]) -> None:
     """Waits until nothing more is used than before: what was closed goes in its own time."""
-    end = time.monotonic() + 30
+    end = time.monotonic() + 60
     while (now := usage())[0] > before[0] or now[1] > before[1]:
         assert time.monotonic() < end, f"{now} (threads, descriptors, KiB) after {before}"
         await asyncio.sleep(0.01)
@@ -46,17 +57,17 @@ async def many(url: str, times: int) -> None:
     await flat_after(before)
 
 
-def test_ten_thousand_clients_in_memory_leave_nothing(new_loop):
+def test_clients_in_memory_leave_nothing(new_loop):
     with asyncio.Runner(loop_factory=new_loop) as runner:
-        runner.run(many("memory://leaks", 10_000))
+        runner.run(many("memory://leaks", 10_000 // DIVISOR))
 
 
-def test_five_hundred_clients_of_a_server_leave_nothing(new_loop, server):
+def test_clients_of_a_server_leave_nothing(new_loop, server):
     with asyncio.Runner(loop_factory=new_loop) as runner:
-        runner.run(many(server, 500))
+        runner.run(many(server, 500 // DIVISOR))
 
 
-def test_a_hundred_thousand_cancelled_calls_leave_nothing(new_loop):
+def test_cancelled_calls_leave_nothing(new_loop):
     async def cancel(m: ponos.Map[bytes], times: int) -> None:
         for _ in range(times // 1_000):
             calls = [asyncio.create_task(m.wait_for(1 << 40)) for _ in range(1_000)]
@@ -69,9 +80,9 @@ def test_a_hundred_thousand_cancelled_calls_leave_nothing(new_loop):
     async def story() -> None:
         async with ponos.open("memory://cancelled?timeout=60s") as client:
             m = await client.map("m")
-            await cancel(m, 20_000)
+            await cancel(m, 20_000 // DIVISOR)
             before = usage()
-            await cancel(m, 100_000)
+            await cancel(m, 100_000 // DIVISOR)
             await flat_after(before)
             assert (await m.set("k", b"v")).revision == 1
 

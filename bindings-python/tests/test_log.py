@@ -7,7 +7,7 @@ import ponos
 import pytest
 
 
-def until(true, seconds=5.0):
+def until(true, seconds=60.0):
     limit = time.monotonic() + seconds
     while not true() and time.monotonic() < limit:
         time.sleep(0.005)

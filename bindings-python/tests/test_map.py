@@ -19,7 +19,7 @@ def test_opening_is_awaitable_and_a_context_manager(run, url):
             await prices.set("btc", b"2")
         assert prices["btc"] == b"1"
         assert prices.status == ponos.Status("closed")
-        assert isinstance(await asyncio.wait_for(ponos.open(url), 5), ponos.Client)
+        assert isinstance(await asyncio.wait_for(ponos.open(url), 20), ponos.Client)
 
     run(story())
 
@@ -139,7 +139,7 @@ def test_lists_and_sets_come_as_such(run, url):
 
 def test_any_key_and_large_values(run, url):
     async def story():
-        async with ponos.open(f"{url}?max_value=4194304") as client:
+        async with ponos.open(f"{url}&max_value=4194304") as client:
             m = await client.map("m")
             value = bytes(range(256)) * 8192
             for key in ["🦀", "a b", "ключ", "\0"]:
@@ -158,7 +158,7 @@ def test_any_key_and_large_values(run, url):
 
 def test_handles_say_what_they_are(run, url):
     async def story():
-        async with ponos.open(f"{url}?timeout=1s") as client:
+        async with ponos.open(url) as client:
             m = await client.map("m", codec=ponos.text)
             await m.set("k", "v")
             assert (m.name, m.codec, m.status) == ("m", "text", ponos.Status("live"))

@@ -86,7 +86,7 @@ def test_giving_up_loses_nothing(run, url):
                     task.cancel()
                     (done,) = await asyncio.gather(task, return_exceptions=True)
                     seen += [done] if isinstance(done, ponos.Merged) else []
-                async with asyncio.timeout(5):
+                async with asyncio.timeout(20):
                     seen += await take(merged, 200 - len(seen))
                 for of in range(2):
                     values = [each.item.value for each in seen if each.stream == of]

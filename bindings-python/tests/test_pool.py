@@ -168,11 +168,11 @@ def test_a_handler_that_never_stops_does_not_keep_its_task(run, url, in_thread):
 def test_a_handler_that_blocks_the_loop_and_the_gil_keeps_its_lease_and_is_reported(server, caplog):
     async def block(job):
         await job.progress("begun")
-        ctypes.PyDLL(None).sleep(3)  # unlike time.sleep, this holds the GIL
+        ctypes.PyDLL(None).sleep(7)  # unlike time.sleep, this holds the GIL
 
     async def story():
         async with ponos.open(server) as client:
-            pool = await client.pool("p", slots=1, lease=2.0)
+            pool = await client.pool("p", slots=1, lease=5.0)
             async with pool.work({"block": block}):
                 task = await pool.enqueue("block", b"")
                 await task.result()
@@ -184,7 +184,7 @@ def test_a_handler_that_blocks_the_loop_and_the_gil_keeps_its_lease_and_is_repor
     ponos.enable_logging("warn")
     try:
         with caplog.at_level(logging.WARNING, "ponos"):
-            asyncio.run(asyncio.wait_for(story(), 30))
+            asyncio.run(asyncio.wait_for(story(), 120))
     finally:
         ponos.disable_logging()
 
@@ -212,7 +212,7 @@ def test_sigterm_drains_as_the_guide_shows():
         try:
             assert process.stdout.readline() == "begun\n"
             process.send_signal(signal.SIGTERM)
-            assert (process.communicate(timeout=30)[0], process.returncode) == ("done\n", 0)
+            assert (process.communicate(timeout=60)[0], process.returncode) == ("done\n", 0)
         finally:
             process.kill()
 
@@ -242,28 +242,40 @@ def test_after_a_pause_a_handler_knows_at_once_that_its_task_is_lost(server):
             try:
                 os.waitpid(process.pid, os.WUNTRACED)
                 with pool.work({"charge": lambda _: "second"}):
-                    assert task.result(timeout=20) == "second"
+                    assert task.result(timeout=60) == "second"
                 process.send_signal(signal.SIGCONT)
-                assert process.communicate(timeout=20)[0] == b"fenced fenced\n"
+                assert process.communicate(timeout=60)[0] == b"fenced fenced\n"
             finally:
                 process.kill()
 
 
 @pytest.mark.parametrize("bound", ["concurrency", "key", "limit"])
 def test_a_thread_past_its_time_limit_keeps_its_place(run, url, bound):
+    begun = threading.Event()
     release = threading.Event()
 
     def call(job):
-        return release.wait(20) if job.payload == "slow" else release.is_set()
+        if job.payload != "slow":
+            return release.is_set()
+        begun.set()
+        return release.wait(120)
+
+    async def start_slow(pool: ponos.Pool, worker: ponos.Worker, key: str | None) -> ponos.Task:
+        """On a busy machine the limit can pass before the thread begins: then another task is needed."""
+        while not begun.is_set():
+            task = await pool.enqueue("call", "slow", key=key, time_limit=0.2, retries=0)
+            while not begun.is_set() and ((await task.info()).state != "dead" or worker.running):
+                await asyncio.sleep(0.005)
+        return task
 
     async def story():
         async with ponos.open(url) as client:
             pool = await client.pool("p", codec=ponos.json)
             await pool.limit_kind("call", running=1 if bound == "limit" else None)
             key = "account" if bound == "key" else None
-            slow = await pool.enqueue("call", "slow", key=key, time_limit=0.2, retries=0)
-            later = await pool.enqueue("call", "later", key=key)
             async with pool.work({"call": call}, concurrency=1 if bound == "concurrency" else 8) as worker:
+                slow = await start_slow(pool, worker, key)
+                later = await pool.enqueue("call", "later", key=key)
                 with pytest.raises(ponos.ConflictError, match="time limit"):
                     await slow.result()
                 await asyncio.wait([result := asyncio.ensure_future(later.result())], timeout=0.3)
@@ -303,10 +315,10 @@ def test_the_test_clock_skips_the_idle_time_of_a_worker(python):
 
 def test_the_test_clock_does_not_leak_into_a_later_test(run, url):
     async def story():
-        async with ponos.open(f"{url}-first?clock=test") as client:
+        async with ponos.open(f"{url}&clock=test") as client:
             await (await client.pool("p")).enqueue("remind", b"", delay=60)
             await client.advance(600)
-        async with ponos.open(f"{url}-second") as client:
+        async with ponos.open("memory://") as client:
             pool = await client.pool("p")
             async with pool.work({"remind": lambda _: None}):
                 soon = datetime.now(UTC) + timedelta(minutes=5)

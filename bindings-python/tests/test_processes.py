@@ -38,8 +38,8 @@ def pid(megabytes: int = 0):
 
 @app.task(retries=0)
 def spins(job):
-    job.progress(f"{os.getpid()} {subprocess.Popen(['sleep', '60']).pid if job.payload else ''}")
-    ctypes.PyDLL(None).sleep(60)  # with the GIL
+    job.progress(f"{os.getpid()} {subprocess.Popen(['sleep', '600']).pid if job.payload else ''}")
+    ctypes.PyDLL(None).sleep(600)  # with the GIL
 
 @app.task(retries=0)
 def does(code: str):
@@ -107,7 +107,7 @@ def wait_for_end(*pids):
         except OSError:
             return False
 
-    end = time.monotonic() + 10
+    end = time.monotonic() + 60
     while any(map(runs, pids)):
         assert time.monotonic() < end
         time.sleep(0.01)
@@ -127,14 +127,14 @@ def test_the_job_works_from_a_child(start, shop, pool):
     first, frame, *_ = error_of(pool.task(child)).splitlines()
     assert first.endswith("ZeroDivisionError: division by zero") and frame.endswith("in does")
     assert pool.dispatch("sums", "sum", 10).next_progress("") == "waiting"
-    assert [pool.ask("sum", number, 10) for number in (1, 2)] == [11, 13]
+    assert [pool.ask("sum", number, 60) for number in (1, 2)] == [11, 13]
 
 
 def test_residents_leave_the_children_to_tasks_and_their_own_end_with_them(start, pool):
     start("--processes", "1")
     resident = pool.dispatch("spins", "spins", False)
     assert pool.dispatch("sums", "sum", 10).next_progress("") == "waiting"
-    assert (pool.ask("sum", 1, 30), pool.enqueue("does", ["6 * 7"]).result(timeout=30)) == (11, 42)
+    assert (pool.ask("sum", 1, 30), pool.enqueue("does", ["6 * 7"]).result(timeout=60)) == (11, 42)
     spinning = pids(resident)
     resident.cancel()
     wait_for_end(*spinning)
@@ -142,8 +142,12 @@ def test_residents_leave_the_children_to_tasks_and_their_own_end_with_them(start
 
 def test_a_time_limit_and_a_cancellation_kill_the_child_and_what_it_has_started(start, pool):
     start("--processes", "1")
-    limited = pool.enqueue("spins", True, time_limit=0.5, retries=0)
-    wait_for_end(*pids(limited))
+    # On a busy machine a limit can pass before the child has said who it is.
+    for limit in (0.5, 5, 50):
+        limited = pool.enqueue("spins", True, time_limit=limit, retries=0)
+        if report := limited.next_progress(""):
+            break
+    wait_for_end(*map(int, report.split()))
     assert "time limit" in error_of(limited).replace("_", " ")
     cancelled = pool.enqueue("spins", True)
     spinning = pids(cancelled)
@@ -185,7 +189,7 @@ def test_children_are_replaced_after_tasks_or_memory_and_run_the_hooks(start, po
     os.kill(c, signal.SIGTERM)  # as systemd does to all processes of a service
     process.terminate()
     said = [f"{word} {pid}" for pid in (a, b, c) for word in ("start", "stop")]
-    assert process.communicate(timeout=20)[0].splitlines() == [
+    assert process.communicate(timeout=60)[0].splitlines() == [
         f"start {process.pid}",
         *said,
         f"stop {process.pid}",
@@ -197,7 +201,7 @@ def test_a_worker_whose_children_cannot_start_says_why(start, tmp_path):
     (tmp_path / "broken").touch()
     process = start("--processes", "2")
     assert "a child process cannot start: OSError: no database" in process.first_line
-    assert process.wait(10) == 1
+    assert process.wait(60) == 1
 
 
 def test_memory_is_known_on_a_system_without_proc(monkeypatch, tmp_path):

@@ -83,6 +83,7 @@ def test_no_more_run_at_once_than_allowed(run, url, synchronous):
     async def story():
         client, stream = await filled(url, 60)
         running, most = 0, 0
+        released = threading.Event()
         lock = threading.Lock()
 
         def begin(by):
@@ -93,21 +94,26 @@ def test_no_more_run_at_once_than_allowed(run, url, synchronous):
 
         async def work(_):
             begin(1)
+            await becomes(released.is_set)
             await asyncio.sleep(0.002)
             begin(-1)
 
         def work_hard(_):
             begin(1)
+            released.wait(120)
             time.sleep(0.002)
             begin(-1)
 
         handler = work_hard if synchronous else work
         async with stream.serve("g", handler, from_="first", concurrency=3) as serving:
-            await becomes(lambda: serving.counts().done >= 30)
+            await becomes(lambda: running >= 3)
+            await asyncio.sleep(0.05)  # a fourth would begin now
             assert most == 3
             serving.set_concurrency(7)
+            await becomes(lambda: running >= 7)
+            released.set()
             await becomes(lambda: serving.counts().done == 60)
-            assert 3 < most <= 7
+            assert most == 7
         await client.close()
 
     run(story())
@@ -140,15 +146,18 @@ def test_who_is_to_stop_hears_it(run, url):
     async def story():
         client, stream = await filled(url, 2)
         levels, ended = [], []
+        begun = []
 
         async def handler(event):
             assert ponos.cancellation() is None
+            begun.append(event)
             try:
                 await asyncio.Event().wait()
             finally:
                 levels.append(ponos.cancellation())
 
         def stubborn(event):
+            begun.append(event)
             while ponos.cancellation() in (None, "draining"):
                 time.sleep(0.001)
             ended.append(event.value)
@@ -156,16 +165,17 @@ def test_who_is_to_stop_hears_it(run, url):
 
         for name, each in [("a", handler), ("b", stubborn)]:
             serving = await stream.serve(name, each, from_="first", grace=0.05)
-            await becomes(lambda serving=serving: serving.counts().running == 2)
-            begun = time.monotonic()
-            await serving.close()
-            assert time.monotonic() - begun < 5
+            await becomes(lambda: len(begun) == 2)
+            begun.clear()
+            assert serving.counts().running == 2
+            async with asyncio.timeout(9):  # less than the default grace
+                await serving.close()
             assert (serving.counts().running, serving.counts().failed) == (0, 2)
         assert levels == ["cancelled"] * 2
         assert sorted(ended) == [0, 1]
         assert ponos.cancellation() is None
         sink = await stream.sink("a")
-        async with asyncio.timeout(10):
+        async with asyncio.timeout(20):
             assert {(await anext(sink)).value for _ in range(2)} == {0, 1}
         await client.close()
 
@@ -220,7 +230,7 @@ def test_a_handler_that_is_cancelled_or_out_of_time_ends_alone(run, url):
                 async with asyncio.timeout(0.01 if event.value % 3 == 1 else None):
                     if event.value % 3 > 0:
                         waiting.append(asyncio.current_task())
-                        await asyncio.sleep(25)
+                        await asyncio.sleep(600)
                 ended["done"] += 1
             except TimeoutError:
                 ended["timeout"] += 1
@@ -259,15 +269,15 @@ def test_a_handler_cannot_wait_for_its_own_end(run, url):
 
 
 def test_a_handler_that_blocks_the_event_loop_keeps_its_events_and_that_is_told(server, caplog):
-    blocked = 10.0  # twice as long as others wait for a consumer that gives no sign of life
+    blocked = 9.0  # nearly twice as long as others wait for a consumer that gives no sign of life
 
     async def other(begun, found, consumers):
         async with ponos.open(server) as client:
             stream = await client.stream("s", codec=ponos.json)
             await asyncio.to_thread(begun.wait)
-            async with stream.sink("g", ack_wait=1.0) as sink:
+            async with stream.sink("g", ack_wait=5.0) as sink:
                 try:
-                    async with asyncio.timeout(blocked - 1):
+                    async with asyncio.timeout(blocked):
                         found.append(await anext(sink))
                 except TimeoutError:
                     consumers.append((await stream.info()).groups[0].consumers)
@@ -280,12 +290,11 @@ def test_a_handler_that_blocks_the_event_loop_keeps_its_events_and_that_is_told(
 
         async def handler(_):
             begun.set()
-            time.sleep(blocked)  # noqa: ASYNC251 (this is what is tried)
+            thread.join()  # blocks the loop until the other consumer has given up
 
-        async with stream.serve("g", handler, from_="first", ack_wait=1.0) as serving:
+        async with stream.serve("g", handler, from_="first", ack_wait=5.0) as serving:
             await becomes(lambda: serving.counts().done == 1)
             assert serving.counts().blocked == 1
-        thread.join()
         assert (found, consumers) == ([], [2])
         await client.close()
 
@@ -343,8 +352,8 @@ print("over")
 
 
 @pytest.mark.parametrize("how", ["exit", "returns", "closes"])
-def test_a_process_ends_while_handlers_run(python, how):
-    for _ in range(17):
+def test_a_process_ends_while_handlers_run(python, how, is_full):
+    for _ in range(17 if is_full else 4):
         ended = python(BUSY, how)
         assert (ended.returncode, ended.stdout) == ((3, "") if how == "exit" else (0, "over\n")), ended.stderr
 

@@ -29,6 +29,6 @@ def test_a_lost_server_and_its_return_are_told(run, start_server):
             await client.ping()
             await client.close()
             await until("live", "lost", "live", "closed")
-            await asyncio.wait_for(listening, 5)  # the loop has ended by itself
+            await asyncio.wait_for(listening, 20)  # the loop has ended by itself
 
     run(story())

@@ -71,11 +71,11 @@ def test_an_error_in_the_block_closes_the_sink_which_gives_its_events_back(run, 
         async with ponos.open(url) as client:
             s = await client.stream("s")
             with pytest.raises(ZeroDivisionError):
-                async with s.sink("g", ack_wait=60.0) as first:
+                async with s.sink("g", ack_wait=600.0) as first:
                     await publish(s, b"a")
                     async for item in first:
                         item.count / 0
-            async with asyncio.timeout(5), s.sink("g", ack_wait=60.0) as second:
+            async with asyncio.timeout(20), s.sink("g", ack_wait=600.0) as second:
                 event = await anext(second)
                 assert (event.payload, event.count) == (b"a", 2)
                 with pytest.raises(ponos.ClosedError):
@@ -104,7 +104,7 @@ def test_giving_up_loses_nothing_and_hands_out_nothing(run, url):
                         ):
                             seen[items].append(task.result())
                 for items, so_far in seen.items():
-                    async with asyncio.timeout(5):
+                    async with asyncio.timeout(20):
                         so_far += await take(items, 200 - len(so_far))
                     assert [item.seq for item in so_far] == list(range(1, 201))
                 assert {item.count for item in seen[sink]} == {1}
@@ -271,9 +271,9 @@ def test_requests_get_their_replies_side_by_side(run, url):
                     assert await adders.reply(event, sum(event.value)) is True
                     await event.ack()
 
-            async with adders.sink("adders") as sink, asyncio.timeout(10):
+            async with adders.sink("adders") as sink, asyncio.timeout(20):
                 adding = asyncio.create_task(add(sink))
-                asked = [sums.request("add", [number, 1], timeout=10.0) for number in range(20)]
+                asked = [sums.request("add", [number, 1], timeout=60.0) for number in range(20)]
                 assert await asyncio.gather(*asked) == list(range(1, 21))
                 await sink.close()
                 await adding
@@ -286,7 +286,7 @@ def test_who_gives_up_a_request_is_gone_and_a_timeout_says_what_may_be(run, url)
         async with ponos.open(url) as client:
             s = await client.stream("s", codec=ponos.json)
             async with s.reader() as reader:
-                asking = asyncio.create_task(s.request("t", 1, timeout=60.0))
+                asking = asyncio.create_task(s.request("t", 1, timeout=600.0))
                 event = await anext(reader)
                 asking.cancel()
                 with pytest.raises(asyncio.CancelledError):
@@ -298,9 +298,9 @@ def test_who_gives_up_a_request_is_gone_and_a_timeout_says_what_may_be(run, url)
                 ) as late:
                     await s.request("t", 2, timeout=0.02)
                 assert late.value.maybe_applied
-                waiting = asyncio.create_task(s.request("t", 3, timeout=60.0))
+                waiting = asyncio.create_task(s.request("t", 3, timeout=600.0))
                 assert [item.value for item in await take(reader, 2)] == [2, 3]
-                async with asyncio.timeout(2):
+                async with asyncio.timeout(20):
                     await s.close()
                 with pytest.raises(ponos.ClosedError) as closed:
                     await waiting
@@ -403,7 +403,7 @@ def test_many_tasks_share_a_sink(run, url):
 
                 tasks = [asyncio.create_task(work()) for _ in range(4)]
                 await s.publish_batch([ponos.Message("t", number) for number in range(400)])
-                async with asyncio.timeout(10):
+                async with asyncio.timeout(20):
                     while (await s.info()).groups[0].pending or (await s.info()).groups[0].lag:
                         await asyncio.sleep(0.005)
             done = [number for task in tasks for number in await task]

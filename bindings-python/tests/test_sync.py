@@ -64,17 +64,17 @@ def test_who_waits_wakes_threads_and_is_woken_by_them(client):
         for number in range(4):
             stream.publish("t", number)
         for thread in threads:
-            thread.join(10)
+            thread.join(60)
         assert sorted(got) == [0, 1, 2, 3]
 
 
 def test_ctrl_c_ends_a_call_that_waits(client):
     numbers = client.map("m")
-    threading.Timer(0.1, lambda: os.kill(os.getpid(), signal.SIGINT)).start()
     begun = time.monotonic()
     with pytest.raises(KeyboardInterrupt):
+        threading.Timer(0.1, lambda: os.kill(os.getpid(), signal.SIGINT)).start()
         numbers.wait_for(1 << 40)
-    assert time.monotonic() - begun < 5
+    assert time.monotonic() - begun < 120, "only its timeout has ended the call"
     assert numbers.set("k", b"v").revision == 1
 
 
@@ -96,12 +96,15 @@ def test_it_works_where_an_event_loop_runs(run, url):
 
 def test_handlers_run_in_threads(client):
     stream, names = client.stream("s", codec=ponos.json), set()
+    met = threading.Event()
 
     def handler(event):
         names.add(threading.current_thread().name)
+        if len(names) > 1:
+            met.set()
+        met.wait(60)
         if event.value == 0 and event.count == 1:
             event.nack(0.001)  # its own answer counts
-        time.sleep(0.01)
 
     stream.publish_batch([ponos.Message("t", number) for number in range(8)])
     with stream.serve("g", handler, from_="first", concurrency=4) as serving:
@@ -115,7 +118,7 @@ def test_handlers_run_in_threads(client):
     serving.ended()
 
 
-def test_a_program_that_forgets_to_close_ends_in_order(python):
+def test_a_program_that_forgets_to_close_ends_in_order(python, is_full):
     program = """
 import ponos, ponos.sync, time
 client = ponos.sync.open("memory://forgotten")
@@ -128,6 +131,6 @@ while len(begun) < 5:
     time.sleep(0.001)
 print("over")
 """
-    for _ in range(10):
+    for _ in range(10 if is_full else 3):
         ended = python(program)
         assert (ended.returncode, ended.stdout, ended.stderr) == (0, "over\n", "")

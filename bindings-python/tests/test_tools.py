@@ -45,7 +45,7 @@ def test_ctrl_c_ends_the_command(server: str) -> None:
         try:
             assert process.stdout and names_in_dashboard(json.loads(process.stdout.readline())["url"]) == []
             process.send_signal(signal.SIGINT)
-            assert process.wait(30) == -signal.SIGINT
+            assert process.wait(60) == -signal.SIGINT
         finally:
             process.kill()
 

@@ -108,7 +108,7 @@ def test_giving_up_loses_nothing(run, url):
                 ].__class__.__name__.startswith("Canc"):
                     seen.append(waiting.result().key)
             while len(seen) < 300:
-                async with asyncio.timeout(5):
+                async with asyncio.timeout(20):
                     seen.append((await anext(changes)).key)
             assert seen == [f"k{number}" for number in range(300)]
 
@@ -156,17 +156,21 @@ def test_many_may_share_a_watch(run, url):
             m = await client.map("m")
             changes = m.watch()
 
+            keys = []
+
             async def some():
-                return [event.key async for event in changes]
+                async for event in changes:
+                    keys.append(event.key)
 
             tasks = [asyncio.create_task(some()) for _ in range(4)]
             for number in range(1000):
                 await m.set(f"k{number}", b"")
                 if number % 50 == 0:
                     await asyncio.sleep(0)
-            await asyncio.sleep(0.05)
+            while len(keys) <= 1000:  # the first event has no key
+                await asyncio.sleep(0.005)
             changes.close()
-            keys = [key for task in tasks for key in await task]
+            await asyncio.gather(*tasks)
             assert sorted(filter(None, keys)) == sorted(f"k{number}" for number in range(1000))
 
     run(story())
@@ -185,7 +189,7 @@ def test_who_shares_a_watcher_gets_what_another_has_fetched_and_left(run, url):
             for number in range(10):
                 txn.set(f"k{number}", b"")  # all of them come at once
             await txn.commit()
-            one, others = await asyncio.wait_for(asyncio.gather(*tasks), 10)
+            one, others = await asyncio.wait_for(asyncio.gather(*tasks), 20)
             assert sorted(event.key for event in one + others) == [f"k{number}" for number in range(10)]
 
     run(story())

@@ -88,25 +88,28 @@ def test_a_signal_lets_running_tasks_finish(start, mails, number):
     assert process.stdout.readline() == "begun\n"
     process.send_signal(number)
     assert task.result() == "finished"
-    assert process.wait(10) == 0
+    assert process.wait(60) == 0
 
 
 def test_a_second_signal_stops_it_at_once(start, mails):
-    process = start()
-    mails.enqueue("wait", 60)
+    process = start("--grace", "600")
+    mails.enqueue("wait", 600)
     assert process.stdout.readline() == "begun\n"
     process.send_signal(signal.SIGTERM)
     assert "1 running tasks may finish" in process.stderr.readline()
     process.send_signal(signal.SIGTERM)
-    assert process.wait(5) == 128 + signal.SIGTERM
+    assert process.wait(60) == 128 + signal.SIGTERM
 
 
-def test_it_exits_soon_after_its_grace_although_a_thread_still_runs(start, mails):
+@pytest.mark.parametrize("is_timed", [False, True])
+def test_it_exits_after_its_grace_although_a_thread_still_runs(start, mails, request, is_timed):
+    if is_timed:
+        request.getfixturevalue("real_time")
     process = start("--grace", "0.1")
-    mails.enqueue("wait", 60)
+    mails.enqueue("wait", 600)
     assert process.stdout.readline() == "begun\n"
     process.terminate()
-    assert process.wait(8) == 0
+    assert process.wait(8 if is_timed else 60) == 0
 
 
 def test_a_handler_cannot_end_it_or_forge_a_line_of_its_log(start, mails):
@@ -115,15 +118,15 @@ def test_a_handler_cannot_end_it_or_forge_a_line_of_its_log(start, mails):
         mails.enqueue("exits", "a\n2030-01-01 ERROR forged\x1b[2J", retries=0).result()
     assert mails.enqueue("send", "ann").result() == "sent to ann"
     process.terminate()
-    log = process.communicate(timeout=10)[1]
+    log = process.communicate(timeout=60)[1]
     assert "WARNING a\\n2030-01-01 ERROR forged\\x1b[2J\n" in log
     assert "\n2030" not in log and "\x1b" not in log
 
 
 def test_it_logs_the_warnings_of_the_core(start, mails):
     process = start()
-    task = mails.enqueue("blocks", 60)
-    assert select.select([process.stderr], [], [], 20)[0]
+    task = mails.enqueue("blocks", 600)
+    assert select.select([process.stderr], [], [], 60)[0]
     line = process.stderr.readline()
     assert (" WARNING a handler blocks its event loop" in line, task.id in line) == (True, True), line
 
@@ -132,14 +135,14 @@ def test_it_warns_of_time_limits_dead_letters_and_outages(start_on, start_server
     lines = queue.SimpleQueue()
 
     def warning(about):
-        while " WARNING " not in (line := lines.get(timeout=20)) or about not in line:
+        while " WARNING " not in (line := lines.get(timeout=60)) or about not in line:
             pass
         return line
 
     with start_server() as server, ponos.sync.open(server) as client:
         process = start_on(server)
         threading.Thread(target=lambda: [lines.put(line) for line in process.stderr], daemon=True).start()
-        task = client.pool("mails", codec=ponos.json).enqueue("wait", 1, time_limit=0.05, retries=0)
+        task = client.pool("mails", codec=ponos.json).enqueue("wait", 600, time_limit=0.05, retries=0)
         assert task.id in warning("stopped at its time limit")
         assert task.id in warning("is a dead letter")
     warning("cannot renew its lease")

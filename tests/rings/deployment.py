@@ -4,19 +4,36 @@ import asyncio
 import contextlib
 import itertools
 import json
-import os
 import sys
 import time
+from dataclasses import dataclass
 from pathlib import Path
 
 import ponos
 from servers import free_port
 
-# Within this time calls work again. Only `make test-full` has a machine that does nothing else.
-HEALED = 10 if "PONOS_SERVERS" in os.environ else 40
+
+@dataclass(frozen=True)
+class Plan:
+    """The size of a deployment, and its bounds in seconds."""
+
+    most_pods: int
+    #: Further parameters of the pods' URL.
+    parameters: str
+    #: Within this time calls work again.
+    healed: float
+    call_timeout: float
 
 
-async def until(what, holds, within=90):
+#: The defaults of a ring, and bounds that need a machine that does nothing else.
+REAL_TIME = Plan(most_pods=10, parameters="", healed=10, call_timeout=1)
+#: Only a hang exceeds these bounds.
+PATIENT = Plan(
+    most_pods=6, parameters="&partitions=32&leave_timeout=3m&join_timeout=3m", healed=180, call_timeout=5
+)
+
+
+async def until(what, holds, within=180):
     began = time.monotonic()
     while not await holds():
         assert time.monotonic() < began + within, what
@@ -31,11 +48,11 @@ class Pod:
 
     async def status(self):
         self.process.stdin.write(b"\n")
-        return json.loads(await asyncio.wait_for(self.process.stdout.readline(), 90))
+        return json.loads(await asyncio.wait_for(self.process.stdout.readline(), 240))
 
     async def stop(self):
         self.process.terminate()
-        report = json.loads(await asyncio.wait_for(self.process.stdout.read(), 60))
+        report = json.loads(await asyncio.wait_for(self.process.stdout.read(), 240))
         assert await self.process.wait() == 0
         return report
 
@@ -46,8 +63,9 @@ class Pod:
 
 
 class Deployment:
-    def __init__(self, server=None):
+    def __init__(self, server=None, plan: Plan = REAL_TIME):
         self.server, self.pods = server, []
+        self.plan = plan
 
     async def __aenter__(self):
         return self
@@ -59,6 +77,7 @@ class Deployment:
         new, pipe = [Pod() for _ in range(count)], asyncio.subprocess.PIPE
         for pod in new:
             url = f"ring://{pod.address}/shop?{self.server.query if query is None else query}"
+            url += self.plan.parameters
             program = [python, Path(__file__).with_name("pod.py"), url, *arguments]
             pod.process = await asyncio.create_subprocess_exec(*program, stdin=pipe, stdout=pipe)
             self.pods.append(pod)
@@ -97,6 +116,9 @@ class Client:
                 self.written.add(key)
             await asyncio.sleep(0.005)
 
+    async def has_written(self) -> bool:
+        return len(self.written) > 100
+
     async def follow(self):
         last = 0
         while True:
@@ -104,30 +126,38 @@ class Client:
                 self.reported.update(event.lost)
                 last = event.number
 
-    async def heals(self, step, deployment):
-        """Waits until calls work in all partitions. Returns whether a loss was reported; no other key may be missing."""
+    async def heals(self, step: str, deployment: Deployment, loses: bool = False) -> None:
+        """Waits until calls work in all partitions. A loss is reported if it `loses`; no other key may be missing."""
 
         async def works():
             # In batches: a busy machine cannot write all keys within one timeout.
             for first in range(0, 1000, 100):
                 keys = [f"probe {number}" for number in range(first, first + 100)]
-                if any(kept.error is not None for kept in await self.store.set_many(keys, keys, timeout=1)):
+                answers = await self.store.set_many(keys, keys, timeout=deployment.plan.call_timeout)
+                if any(kept.error is not None for kept in answers):
                     return False
             return True
 
-        print(f"{step}: calls work after {await until(step, works, HEALED):.1f} s")
+        print(f"{step}: calls work after {await until(step, works, deployment.plan.healed):.1f} s")
         await deployment.ready()
         written = set(self.written)
         missing = written - {entry.key async for entry in self.store}
-        await asyncio.sleep(0.5)  # events follow a view with the next tick
-        reported, self.reported = self.reported, set()
-        assert {(await self.store.owners(key)).partition for key in missing} <= reported, step
+        partitions = {(await self.store.owners(key)).partition for key in missing}
+
+        async def is_reported() -> bool:
+            return bool(self.reported) and partitions <= self.reported
+
+        if loses:
+            await until(f"{step}: the loss is reported", is_reported, deployment.plan.healed)
+        await asyncio.sleep(0.5)  # a false report would come with the next tick
+        if not loses:
+            assert (missing, self.reported) == (set(), set()), step
+        self.reported.clear()
         self.written -= missing
-        return bool(reported)
 
 
-async def live_through_deployments(server):
-    async with Deployment(server) as pods:
+async def live_through_deployments(server, plan: Plan = REAL_TIME):
+    async with Deployment(server, plan) as pods:
         await pods.start(3)
         await pods.ready()
         # The load ends before the ring: otherwise its errors would hide the one that ended the block.
@@ -138,29 +168,34 @@ async def live_through_deployments(server):
                 await pods.start()
                 await pods.ready()
                 await pods.end([old], Pod.kill)
-                assert not await client.heals("a rolling update by SIGKILL", pods)
+                await client.heals("a rolling update by SIGKILL", pods)
             await pods.end(pods.pods[:2], Pod.kill)
             await pods.start(2)
-            assert await client.heals("two of three are replaced", pods)
-            await pods.start(7)
-            assert not await client.heals("3 to 10", pods)
-            await pods.end(pods.pods[:8], Pod.stop)
-            assert not await client.heals("10 to 2", pods)
-            assert len(client.written) > 100
+            await client.heals("two of three are replaced", pods, loses=True)
+            await until("there are keys to hand over", client.has_written)
+            await pods.start(plan.most_pods - 3)
+            await client.heals(f"3 to {plan.most_pods}", pods)
+            await pods.end(pods.pods[:-2], Pod.stop)
+            await client.heals(f"{plan.most_pods} to 2", pods)
             await pods.end(pods.pods, Pod.stop)
             await pods.start(3)
-            assert await client.heals("2 to 0 to 3", pods)
+            await client.heals("2 to 0 to 3", pods, loses=True)
             for task in load:
                 task.cancel()
 
 
-async def register_again_after_an_outage(server, wipe):
-    async with Deployment(server) as pods:
+async def register_again_after_an_outage(server, wipe, plan: Plan = REAL_TIME):
+    async with Deployment(server, plan) as pods:
         await pods.start(3)
         await pods.ready()
         server.kill()
         wipe()
-        await asyncio.sleep(7)
+        await asyncio.sleep(7)  # the outage lasts longer than a lease
+
+        async def have_noticed() -> bool:
+            return all([(await pod.status())["problems"] for pod in pods.pods])
+
+        await until("all have noticed the outage", have_noticed, plan.healed / 2)
         for pod in pods.pods:
             status = await pod.status()
             assert status["ready"] and str(server.port) in status["problems"][0]
@@ -169,6 +204,6 @@ async def register_again_after_an_outage(server, wipe):
         async def are_registered():
             return not any([(await pod.status())["problems"] for pod in pods.pods])
 
-        await until("all have registered", are_registered, HEALED / 2)
+        await until("all have registered", are_registered, plan.healed / 2)
         await pods.start()
         await pods.ready()

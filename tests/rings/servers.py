@@ -12,18 +12,16 @@ import urllib.request
 from pathlib import Path
 
 GUIDE = Path(__file__).parents[2] / "docs" / "kubernetes.md"
-TAKEN = set()
+RESERVATIONS: list[socket.socket] = []
 
 
-def free_port():
-    """A port below those that the system gives to connections, and none twice."""
-    for port in range(12_000 + os.getpid() % 70 * 100, 20_000):
-        with socket.socket() as probe, contextlib.suppress(OSError):
-            if port not in TAKEN:
-                probe.bind(("127.0.0.1", port))
-                TAKEN.add(port)
-                return port
-    raise OSError("no port is free")
+def free_port() -> int:
+    """A port that the system gives to nobody else while this process runs. A server can still listen there."""
+    reservation = socket.socket()
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind(("127.0.0.1", 0))
+    RESERVATIONS.append(reservation)
+    return reservation.getsockname()[1]
 
 
 def installed(path):
@@ -111,7 +109,7 @@ class Etcd(Server):
         super().__init__(folder, port, command)
 
     def control(self, *words):
-        return run("etcdctl", *self.flags, *words)
+        return run("etcdctl", "--dial-timeout=60s", "--command-timeout=60s", *self.flags, *words)
 
     def is_ready(self):
         return super().is_ready() and self.control("endpoint", "health") is not None

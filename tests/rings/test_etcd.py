@@ -1,22 +1,30 @@
 """A ring that finds its peers in a real etcd."""
 
 import asyncio
+import os
 import shutil
 
 import ponos
 import pytest
-from deployment import live_through_deployments, register_again_after_an_outage
+from deployment import PATIENT, REAL_TIME, Plan, live_through_deployments, register_again_after_an_outage
 from servers import Etcd
 
+ONLY_FULL = pytest.mark.skipif(
+    os.environ.get("PONOS_FULL") != "1", reason="bounds in real time, for PONOS_FULL=1"
+)
+PLANS = [pytest.param(PATIENT, id="patient"), pytest.param(REAL_TIME, id="real_time", marks=ONLY_FULL)]
 
-def test_a_ring_lives_through_deployments(tmp_path):
+
+@pytest.mark.parametrize("plan", PLANS)
+def test_a_ring_lives_through_deployments(tmp_path, plan: Plan):
     with Etcd(tmp_path) as etcd:
-        asyncio.run(live_through_deployments(etcd))
+        asyncio.run(live_through_deployments(etcd, plan))
 
 
-def test_peers_register_again_when_the_registry_returns_empty(tmp_path):
+@pytest.mark.parametrize("plan", PLANS)
+def test_peers_register_again_when_the_registry_returns_empty(tmp_path, plan: Plan):
     with Etcd(tmp_path) as etcd:
-        asyncio.run(register_again_after_an_outage(etcd, lambda: shutil.rmtree(tmp_path / "etcd")))
+        asyncio.run(register_again_after_an_outage(etcd, lambda: shutil.rmtree(tmp_path / "etcd"), plan))
 
 
 def test_a_login_and_tls(tmp_path):

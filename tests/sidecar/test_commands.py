@@ -101,7 +101,7 @@ def test_an_unsupported_command_says_so(ring, line, advice):
 def test_an_unknown_outcome_is_an_error_that_clients_do_not_retry():
     import redis
 
-    with start_ring(["--copies=1"], ["--copies=1"], timeout="300ms") as (sidecar, other):
+    with start_ring(["--copies=1"], ["--copies=1"], timeout="1s") as (sidecar, other):
         sets = [["SET", key, 1] for key in range(30)]
         until("the store's owners", lambda: set(sidecar.connect().pipeline(sets)) == {"OK"})
         sidecar.settle(2)
