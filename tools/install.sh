@@ -9,12 +9,12 @@ root=$PWD
 packages=$root/target/packages
 installed=$root/target/installed
 
-# A fresh virtual environment: the wheel alone first, then what the tests need, from what setup.sh kept.
+# A fresh virtual environment: the wheel, and behind it the tools of .venv, which the tests need.
 install_python() {
+    local site='import sysconfig; print(sysconfig.get_path("purelib"))'
     python3 -m venv "$installed/python"
     "$installed/python/bin/pip" install --quiet --no-index "$packages"/*.whl
-    "$installed/python/bin/pip" install --quiet --no-index --find-links .venv/wheels \
-        --requirement tools/requirements.txt
+    .venv/bin/python -c "$site" >"$("$installed/python/bin/python" -c "$site")/test-tools.pth"
 }
 
 # An empty folder with the tarball.

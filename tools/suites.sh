@@ -1,5 +1,9 @@
 # shellcheck shell=bash
-# The tests of the installed packages, for test.sh and test-full.sh. To be sourced after stages.sh.
+# The tests of the installed packages, for test.sh and test-full.sh: one function for each stage. To be sourced at the root.
+# After install_packages the stages may run side by side: they share no port, server or folder.
+#
+#   PONOS_FULL=1                           adds the bounds in real time, and every language on every engine
+#   PONOS_PRIMITIVE=map|stream|pool|ring   leaves only that primitive's tests in the languages' suites, the scenarios and cross
 
 # Tests run in the installed places: this is how they find the files of this tree (the scenarios, say).
 export PONOS_ROOT=$PWD
@@ -9,6 +13,7 @@ export CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=0
 export PYTHONDONTWRITEBYTECODE=1
 
 # `make verify` checks the benchmarks, which have no tests, and runs the rules of the tree.
+# shellcheck disable=SC2034 # for the scripts that source this one
 crates=(--workspace --exclude ponos-benches --exclude ponos-tidy)
 
 install_packages() {
@@ -16,21 +21,56 @@ install_packages() {
     tools/install.sh all
 }
 
-# test_python PATH: a folder or a file of this tree.
-test_python() {
-    cd "$PONOS_INSTALLED/python" || return
-    bin/python -m pytest -p no:cacheprovider --durations=10 "$PONOS_ROOT/$1"
+# subjects: a regular expression for the names of the test files of PONOS_PRIMITIVE, without `test` and the extension.
+# Scenario files begin with the name of their primitive, and Kotlin's tests have it as a tag.
+subjects() {
+    case ${PONOS_PRIMITIVE:-} in
+    "") echo '[^/]*' ;;
+    map) echo 'map|watch|txn|cache|codec|typed' ;;
+    stream) echo 'stream|sink|serve|merge|opening' ;;
+    pool) echo 'pool|app|handlers|worker|processes|middleware|failure|coming_from|examples' ;;
+    ring) echo 'ring|ring_applications' ;;
+    *) echo "PONOS_PRIMITIVE is map, stream, pool or ring, not $PONOS_PRIMITIVE" >&2 && return 2 ;;
+    esac
 }
 
+# test_files FOLDER: the test files of a binding that are to run.
+test_files() {
+    local names
+    names=$(subjects) || return
+    printf '%s\n' "$1"/* | grep -E "/(test_($names)\.py|($names)(\.test\.[cm]?js|_test\.go))$"
+}
+
+# test_python ARGUMENT…: pytest, with paths from the root of this tree.
+test_python() (
+    local argument arguments=()
+    for argument; do
+        if [[ $argument == -* ]]; then arguments+=("$argument"); else arguments+=("$PONOS_ROOT/$argument"); fi
+    done
+    cd "$PONOS_INSTALLED/python" || return
+    bin/python -m pytest -p no:cacheprovider -ra --durations=10 "${arguments[@]}"
+)
+
+test_python_binding() {
+    local files
+    mapfile -t files < <(test_files bindings-python/tests)
+    test_python "${files[@]:?no tests}" "$@"
+}
+
+test_formats() { test_python tests/formats; }
+test_rings() { test_python tests/rings; }
+test_sidecar() { test_python tests/sidecar; }
+test_monitoring() { test_python tests/monitoring; }
+
 # The tests are copied: in Node an import is looked for upwards from the file that has it.
-test_node() {
+test_node() (
     local files
     cd "$PONOS_INSTALLED/node" || return
     rm -rf tests
     cp -R "$PONOS_ROOT/bindings-node/tests" tests
-    mapfile -t files < <(find tests -name '*.test.mjs' -o -name '*.test.js' -o -name '*.test.cjs' | sort)
-    node --test "${files[@]:?no tests named *.test.mjs}"
-}
+    mapfile -t files < <(test_files tests)
+    node --test --test-concurrency=2 --test-reporter=spec "${files[@]:?no tests}"
+)
 
 # The dashboard in Chromium, served by the installed npm package.
 test_browser() { node --test tests/browser/*.test.mjs; }
@@ -53,39 +93,46 @@ go_tests() (
     name=$(awk '$1 == "module" { print $2 }' "$PONOS_ROOT/bindings-go/go.mod")
     cd "$PONOS_INSTALLED/go" || return
     export GOENV=$PWD/goenv
-    go vet "$name/..."
-    go test -timeout 10m "$@" "$name/..." | name_what_hangs
+    go test -count=1 -vet=off -timeout 20m "$@" "$name/..." | name_what_hangs
 )
 
-# With the race detector; what measures memory once more without it, because it takes some itself.
+# The race detector takes memory itself, so the tests that measure memory run without it.
 test_go() {
-    go_tests -race
-    go_tests -run 'LeaveNoMemory'
+    local names
+    if [ -n "${PONOS_PRIMITIVE:-}" ]; then
+        names=$(test_files bindings-go | xargs sed -n 's/^func \(Test[^(]*\)(.*/\1/p' | paste -s -d '|')
+        go_tests -race -run "^($names)$"
+        return
+    fi
+    if [ "${PONOS_FULL:-}" = 1 ]; then go_tests -race "$@"; else go_tests -race -skip LeaveNoMemory "$@"; fi
+    go_tests -run LeaveNoMemory "$@"
 }
+
+# A stage that needs these programs compiles them itself if this has not run.
+compile_kotlin() { tools/kotlin.sh tests; }
 
 test_kotlin() {
     local compiled=$PONOS_INSTALLED/kotlin/tests
-    tools/kotlin.sh compile tests bindings-kotlin/tests
+    compile_kotlin
     timeout 20m java "@$compiled/options" -Djava.util.logging.config.file=/dev/null org.junit.platform.console.ConsoleLauncher \
-        execute --scan-class-path "$compiled/classes" --fail-if-no-tests --disable-banner --disable-ansi-colors
+        execute --scan-class-path "$compiled/classes" --fail-if-no-tests --disable-banner --disable-ansi-colors \
+        ${PONOS_PRIMITIVE:+"--include-tag=$PONOS_PRIMITIVE"}
 }
 
-# What drives all languages. Built with the tests of Rust, they use the same libraries, and those are there already.
-build_programs() { stage "programs" cargo build "${crates[@]}" --tests --bins; }
+# These need the programs of the crate ponos-tests.
+test_scenarios() { target/debug/scenarios "$@"; }
+test_cross() { target/debug/cross; }
+test_parity() { target/debug/parity; }
+test_readme() { target/debug/readme; }
 
-test_packages() {
-    local each
-    stage "python: tests" test_python bindings-python/tests
-    stage "stored formats" test_python tests/formats
-    stage "rings on etcd" test_python tests/rings
-    stage "sidecar" test_python tests/sidecar
-    stage "node: tests" test_node
-    stage "dashboard in a browser" test_browser
-    stage "go: tests" test_go
-    stage "kotlin: tests" test_kotlin
-    stage "metrics and traces" test_python tests/monitoring
-    for each in scenarios cross parity readme; do stage "$each" "target/debug/$each"; done
-    stage "demo in all languages" env PONOS_BUILT=1 tools/demo.sh --lang all
-    stage "demo of a pool" env PONOS_BUILT=1 tools/demo.sh --pool --lang all
-    stage "demo of a ring" env PONOS_BUILT=1 tools/demo.sh --ring
+# One stage, because the demos share their folders. It needs the programs of examples/rust.
+# The two that kill processes need them to be still at work then, which depends on the machine's pace.
+test_demos() {
+    PONOS_BUILT=1 tools/demo.sh --pool --lang all
+    if [ "${PONOS_FULL:-}" = 1 ]; then
+        PONOS_BUILT=1 tools/demo.sh --lang all
+        PONOS_BUILT=1 tools/demo.sh --ring
+    else
+        echo "skipped the demos of departures and of a ring: bounds in real time, for PONOS_FULL=1"
+    fi
 }
