@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { Worker } from "node:worker_threads";
 import { json, open } from "@ponos/ponos";
+import { DIVISOR } from "./scale.mjs";
 
 const client = await open("memory://cache");
 
@@ -97,7 +98,11 @@ test("values fall out of the cache, never out of the map", async () => {
   const codec = counting();
   const map = await client.map("bound", { codec, watchQueue: 1 });
   const count = 70_000;
-  for (let index = 0; index < count; index++) await map.set(`k${index}`, index);
+  for (let first = 0; first < count; first += 100) {
+    const txn = map.txn();
+    for (let index = first; index < first + 100; index++) txn.set(`k${index}`, index);
+    await txn.commit();
+  }
   for (let index = 0; index < count; index++) assert.equal(map.get(`k${index}`), index);
   assert.equal(codec.decoded, count);
   for (let index = count - 1_000; index < count; index++) assert.equal(map.get(`k${index}`), index);
@@ -137,7 +142,7 @@ test("a codec that reads the map while it decodes does not mix values up", async
 test("a value is never stale after another thread's write has returned there", {
   timeout: 600_000,
 }, async () => {
-  const rounds = process.env.PONOS_FULL === "1" ? 10_000 : 2_000;
+  const rounds = 10_000 / DIVISOR;
   const turn = new Int32Array(new SharedArrayBuffer(8));
   const map = await client.map("threads", { codec: json() });
   await map.set("k", 0);

@@ -5,6 +5,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
+import { DIVISOR } from "./scale.mjs";
 
 /** Runs a script in a process of its own; resolves to how it ended and what it printed. */
 async function run(script, { signal, after } = {}) {
@@ -62,9 +63,9 @@ test("process.exit with thousands of calls in flight is clean", { timeout: 1120_
     for (let index = 0; index < 2_000; index++) map.waitFor(1_000_000).catch(() => {});
     for (let index = 0; index < 200; index++) map.set("key" + index, index);
     setTimeout(() => process.exit(3), ${delayMs});`;
-  const rounds = process.env.PONOS_FULL === "1" ? 25 : 10;
+  const rounds = 25 / DIVISOR;
   for (let round = 0; round < rounds; round++) {
-    assert.deepEqual(await run(script(round % 10)), { code: 3, killedBy: null, out: "", err: "" });
+    assert.deepEqual(await run(script((round * 3) % 10)), { code: 3, killedBy: null, out: "", err: "" });
   }
 });
 

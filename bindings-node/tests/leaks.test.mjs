@@ -5,12 +5,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { open } from "@ponos/ponos";
+import { DIVISOR } from "./scale.mjs";
 import { redis } from "./server.mjs";
 
-/** Without PONOS_FULL=1, rounds and slack are both smaller by this: the bytes that a call may leave stay the same. */
-const DIVISOR = process.env.PONOS_FULL === "1" ? 1 : 5;
-
-/** By how much memory may grow in a round, in KiB; V8 takes and keeps some for itself. */
+/** By how much memory may grow in a round, in KiB; V8 takes and keeps some for itself. It shrinks with the rounds. */
 const SLACK = (8 * 1024) / DIVISOR;
 
 /** In how many rounds the memory of V8 and of the allocator has to settle. A leak grows in each of them. */

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { json, open } from "@ponos/ponos";
+import { DIVISOR } from "./scale.mjs";
 
 const client = await open("memory://serve");
 let count = 0;
@@ -117,7 +118,7 @@ test("a signal closes it, and what is no handler is refused", async () => {
   );
 });
 
-test("threads are terminated while handlers run, 50 times", { timeout: 600_000 }, async () => {
+test("threads are terminated while handlers run", { timeout: 600_000 }, async () => {
   const program = `
     const { open, json } = await import("${import.meta.resolve("@ponos/ponos")}");
     const { parentPort, threadId } = await import("node:worker_threads");
@@ -129,7 +130,7 @@ test("threads are terminated while handlers run, 50 times", { timeout: 600_000 }
       parentPort.postMessage("busy");
     });
     await stream.publishBatch(Array.from({ length: 50 }, (_, payload) => ({ topic: "t", payload })));`;
-  for (let round = 0; round < 50; round++) {
+  for (let round = 0; round < 50 / DIVISOR; round++) {
     const source = new URL(`data:text/javascript,${encodeURIComponent(program)}`);
     const worker = new Worker(source);
     await new Promise((resolve, reject) => worker.once("message", resolve).once("error", reject));

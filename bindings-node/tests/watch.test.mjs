@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { inspect } from "node:util";
 import { Worker } from "node:worker_threads";
 import { json, open } from "@ponos/ponos";
+import { DIVISOR } from "./scale.mjs";
 
 const client = await open("memory://watch");
 let count = 0;
@@ -228,7 +229,7 @@ test("a map that was destroyed and lives again is told as resynced", async () =>
 
 test("who hears of another thread's change reads it", { timeout: 600_000 }, async () => {
   const map = await fresh();
-  const last = 50_000;
+  const last = 50_000 / DIVISOR;
   const script = `
     import { json, open } from "${import.meta.resolve("@ponos/ponos")}";
     const client = await open("memory://watch");

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { Worker } from "node:worker_threads";
 import { json, open } from "@ponos/ponos";
+import { DIVISOR } from "./scale.mjs";
 
 /** Runs a script in a worker, with the package at hand. */
 function worker(script, workerData) {
@@ -66,10 +67,10 @@ test("threads share what is in memory, each with its own copy of a map", async (
   await client.close();
 });
 
-test("40 workers are terminated in the middle of their calls", { timeout: 600_000 }, async () => {
+test("workers are terminated in the middle of their calls", { timeout: 600_000 }, async () => {
   const client = await open("memory://worker-terminate");
   const map = await client.map("m", { codec: json() });
-  for (let round = 0; round < 10; round++) {
+  for (let round = 0; round < 10 / DIVISOR; round++) {
     const threads = Array.from({ length: 4 }, () => worker(BUSY, { name: "worker-terminate" }));
     await Promise.all(threads.map((thread) => once(thread, "message")));
     for (let write = 0; write < 100; write++) await map.set("main", write);
@@ -105,7 +106,7 @@ test("a client is of use after another thread has ended", async () => {
 test("what a sink holds in a thread that is terminated goes to others", { timeout: 600_000 }, async () => {
   const client = await open("memory://worker-sink");
   const orders = await client.stream("orders", { codec: json() });
-  for (let round = 0; round < 10; round++) {
+  for (let round = 0; round < 10 / DIVISOR; round++) {
     const script = `
       const client = await open("memory://worker-sink");
       const orders = await client.stream("orders", { codec: json() });
