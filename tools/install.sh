@@ -30,9 +30,9 @@ install_node() {
 install_go() {
     local proxies name cache
     proxies="file://$packages/goproxy,$(go env GOPROXY)"
-    name=$(cd "$packages/goproxy" && find . -name '*.mod' -exec awk '$1 == "module" { print $2 }' {} +)
+    name=$(awk '$1 == "module" { print $2 }' bindings-go/go.mod)
     # Go remembers the files of a module by its path, also over a new installation: each build has its own.
-    cache=$installed/go/modcache-$(find "$packages/goproxy" -name '*.zip' -exec git hash-object {} + | cut -c1-12)
+    cache=$installed/go/modcache-$(find "$packages/goproxy" -name '*.zip' -exec git hash-object {} + | sort | git hash-object --stdin | cut -c1-12)
     mkdir "$installed/go"
     cd "$installed/go"
     cat >goenv <<END

@@ -40,7 +40,6 @@ server() {
         install --no-install-recommends "$@" >/dev/null
 }
 
-# The wheels are kept in .venv/wheels: tools/install.sh makes its fresh environments from them, offline.
 python_tools() {
     local want
     want="$(python3 --version) $(sha256sum <tools/requirements.txt)"
@@ -50,8 +49,7 @@ python_tools() {
     fi
     say "python tools: making .venv"
     python3 -m venv --clear .venv
-    .venv/bin/pip download --quiet --dest .venv/wheels --requirement tools/requirements.txt
-    .venv/bin/pip install --quiet --no-index --find-links .venv/wheels --requirement tools/requirements.txt
+    .venv/bin/pip install --quiet --requirement tools/requirements.txt
     printf '%s\n' "$want" >.venv/ponos-setup
 }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The tests of the installed packages, for test.sh and test-full.sh: one function for each stage. To be sourced at the root.
+# The tests of the installed packages, for tools/stages.toml: one function for each stage. To be sourced at the root.
 # After install_packages the stages may run side by side: they share no port, server or folder.
 #
 #   PONOS_FULL=1                           adds the bounds in real time, and every language on every engine
@@ -8,13 +8,7 @@
 # Tests run in the installed places: this is how they find the files of this tree (the scenarios, say).
 export PONOS_ROOT=$PWD
 export PONOS_INSTALLED=$PWD/target/installed
-# Everything is built once, and nobody steps through it. A panic still names its line.
-export CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=0
 export PYTHONDONTWRITEBYTECODE=1
-
-# `make verify` checks the benchmarks, which have no tests, and runs the rules of the tree.
-# shellcheck disable=SC2034 # for the scripts that source this one
-crates=(--workspace --exclude ponos-benches --exclude ponos-tidy)
 
 install_packages() {
     tools/package.sh all
@@ -128,11 +122,12 @@ test_readme() { target/debug/readme; }
 # One stage, because the demos share their folders. It needs the programs of examples/rust.
 # The two that kill processes need them to be still at work then, which depends on the machine's pace.
 test_demos() {
+    PONOS_BUILT=1 tools/demo.sh
     PONOS_BUILT=1 tools/demo.sh --pool --lang all
     if [ "${PONOS_FULL:-}" = 1 ]; then
         PONOS_BUILT=1 tools/demo.sh --lang all
         PONOS_BUILT=1 tools/demo.sh --ring
     else
-        echo "skipped the demos of departures and of a ring: bounds in real time, for PONOS_FULL=1"
+        echo "skipped the demos that kill processes: bounds in real time, for PONOS_FULL=1"
     fi
 }

@@ -44,8 +44,9 @@ fn counted(count: &Arc<Count>) -> Handlers {
         let count = count.clone();
         async move {
             let _running = Running::new(&count);
-            let three_have_run = async || Ok::<_, Infallible>(count.most.load(Ordering::SeqCst) >= 3);
-            until("three run at once", three_have_run).await?;
+            while count.most.load(Ordering::SeqCst) < 3 {
+                tokio::time::sleep(Duration::from_millis(2)).await;
+            }
             if job.payload()[0].is_multiple_of(8) {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
