@@ -22,6 +22,9 @@ async fn main() -> ExitCode {
         Ok(programs) => {
             let files = scenario::read(&root.join("tests/cross"));
             play::run(plays(&files, &programs, &server), &mut report).await;
+            for program in &programs {
+                program.end().await;
+            }
         }
     }
     report.end()

@@ -33,7 +33,10 @@ async fn main() -> ExitCode {
         // A language that is not installed is a failure: silence would look like success.
         match Program::prepare(language, &root) {
             Err(why) => report.add(language.name(), Err(why)),
-            Ok(program) => play::run(plays(&files, &program, &server, &topologies), &mut report).await,
+            Ok(program) => {
+                play::run(plays(&files, &program, &server, &topologies), &mut report).await;
+                program.end().await;
+            }
         }
     }
     report.end()

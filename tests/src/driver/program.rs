@@ -62,6 +62,14 @@ impl Program {
         Self { command, idle: Arc::default(), ..self.clone() }
     }
 
+    /// Kills its idle drivers and waits for them, so that their processor time counts as this program's.
+    pub async fn end(&self) {
+        let idle = std::mem::take(&mut *self.idle.lock());
+        for driver in idle {
+            drop(driver.kill().await);
+        }
+    }
+
     /// The command that starts it, with pipes.
     pub(super) fn command(&self) -> Command {
         let mut command = Command::new(&self.command[0]);
