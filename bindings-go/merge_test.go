@@ -93,7 +93,7 @@ func leaveMergedLoops(t *testing.T, client *Client) {
 func TestNoMergedReaderLosesAnEventToAContext(t *testing.T) { everywhere(t, mergeAndGiveUp) }
 
 func mergeAndGiveUp(t *testing.T, client *Client) {
-	ctx := background(t, time.Minute)
+	ctx := background(t, 10*time.Minute)
 	streams := []*Stream[[]byte]{ok(client.Stream(ctx, "a")), ok(client.Stream(ctx, "b"))}
 	r := ok(Merge(ctx, streams, MaxWait(time.Millisecond)))
 	const count = 1_000

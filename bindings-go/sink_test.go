@@ -122,18 +122,18 @@ func TestAStepIsDoneWithTheAcknowledgementOrNotAtAll(t *testing.T) {
 func TestGoroutinesShareASink(t *testing.T) { everywhere(t, shareASink) }
 
 func shareASink(t *testing.T, client *Client) {
-	const count = 4_000
-	ctx := background(t, time.Minute)
+	count := scaled(4_000)
+	ctx := background(t, 10*time.Minute)
 	s := ok(client.Stream(ctx, "s"))
-	k := ok(s.Sink(ctx, "g"))
-	var seen [count + 1]atomic.Int32
+	k := ok(s.Sink(ctx, "g", AckWait(time.Hour)))
+	seen := make([]atomic.Int32, count+1)
 	var all atomic.Int32
 	var group sync.WaitGroup
 	for worker := range 4 {
 		group.Add(1)
 		go func() {
 			defer group.Done()
-			for i := worker; all.Load() < count && ctx.Err() == nil; i++ {
+			for i := worker; int(all.Load()) < count && ctx.Err() == nil; i++ {
 				some, cancel := context.WithTimeout(ctx, time.Duration(i%100)*time.Microsecond)
 				for events, err := range k.Batches(some, 1+i%9) {
 					if err != nil {

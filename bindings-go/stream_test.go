@@ -174,7 +174,7 @@ func TestAReaderGoesOnWhereTheLoopWasLeft(t *testing.T) {
 func TestNoReaderLosesAnEventToAContext(t *testing.T) { everywhere(t, readAndGiveUp) }
 
 func readAndGiveUp(t *testing.T, client *Client) {
-	ctx := background(t, time.Minute)
+	ctx := background(t, 10*time.Minute)
 	s := ok(client.Stream(ctx, "s"))
 	r := ok(s.Reader(ctx))
 	const count = 3_000

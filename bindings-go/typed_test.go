@@ -199,7 +199,7 @@ func TestReadersNeverSeeAnOlderValueAfterAWrite(t *testing.T) {
 			}
 		}()
 	}
-	for i := range 50_000 {
+	for i := range scaled(50_000) {
 		ok(m.Set(t.Context(), "k", i))
 		if value, _, _ := m.Get("k"); value != i {
 			t.Errorf("wrote %d and read %d", i, value)

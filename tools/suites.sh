@@ -10,6 +10,12 @@ export PONOS_ROOT=$PWD
 export PONOS_INSTALLED=$PWD/target/installed
 export PYTHONDONTWRITEBYTECODE=1
 
+# The stages link a dozen Go programs with the unoptimised library, at which GNU ld is slow. PONOS_FULL=1 links as users do.
+rust_linkers=$(rustc --print target-libdir)/../bin/gcc-ld
+if [ "${PONOS_FULL:-}" != 1 ] && [ -x "$rust_linkers/ld.lld" ]; then
+    export PATH=$PATH:$rust_linkers CGO_LDFLAGS=-fuse-ld=lld
+fi
+
 install_packages() {
     tools/package.sh all
     tools/install.sh all
