@@ -264,3 +264,15 @@ async fn pages_of_an_embedded_map_miss_no_key_while_others_are_deleted() -> pono
     }
     Ok(())
 }
+
+/// Such a map has no generation, which must not be mistaken for one that was replaced.
+#[tokio::test]
+async fn a_write_that_finds_no_map_succeeds_without_a_change() -> ponos::Result<()> {
+    let server = RedisServer::start();
+    for url in ["memory://never-written", &server.url()] {
+        let map = Ponos::open(url).await?.map("m").await?;
+        assert!(!map.delete("k").await?.changed, "{url}");
+        assert!(!map.touch("k", Some(Duration::from_secs(60))).await?.changed, "{url}");
+    }
+    Ok(())
+}
