@@ -133,8 +133,9 @@ func (c *call) run(ctx context.Context, on *handle, op string) {
 		(*C.uint8_t)(&c.room[0]), C.size_t(len(c.room)))
 	on.calling.Unlock()
 	runtime.KeepAlive(on)
+	canceled := false
 	if reply.held != 0 {
-		defer C.ponos_free(reply.held)
+		defer func() { freeCall(reply.held, canceled) }()
 	}
 	switch {
 	case bool(reply.waits) && bubbled():
@@ -143,7 +144,8 @@ func (c *call) run(ctx context.Context, on *handle, op string) {
 		select {
 		case <-c.done:
 		case <-ctx.Done():
-			C.ponos_cancel(reply.held)
+			canceled = true
+			cancelCall(reply.held)
 			<-c.done
 		}
 	case reply.held == 0:
@@ -151,6 +153,24 @@ func (c *call) run(ctx context.Context, on *handle, op string) {
 	default:
 		c.answer = answer{clone(unsafe.Slice((*byte)(reply.data), int(reply.len)))}
 	}
+}
+
+// canceling lets one canceled call at a time into the core. One context may cancel thousands at once, and each
+// goroutine that waited there for another would take a thread with it.
+var canceling sync.Mutex
+
+func cancelCall(held C.size_t) {
+	canceling.Lock()
+	defer canceling.Unlock()
+	C.ponos_cancel(held)
+}
+
+func freeCall(held C.size_t, canceled bool) {
+	if canceled {
+		canceling.Lock()
+		defer canceling.Unlock()
+	}
+	C.ponos_free(held)
 }
 
 // bubbled is whether this goroutine is in a bubble of testing/synctest, which has a clock of its own, decades behind.
@@ -166,7 +186,7 @@ func (c *call) poll(ctx context.Context, cancel C.size_t) {
 	const moment = 100 * time.Microsecond
 	for canceled := false; len(c.done) == 0 && !c.come.Load(); {
 		if !canceled && ctx.Err() != nil {
-			C.ponos_cancel(cancel)
+			cancelCall(cancel)
 			canceled = true
 		}
 		C.usleep(C.useconds_t(moment / time.Microsecond))
