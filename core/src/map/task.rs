@@ -31,6 +31,9 @@ const LOADS: usize = 5;
 /// After how many entries a load lets other tasks run, above all the one that reads the next page from the socket: the
 /// thread that takes entries in may be the only one that would notice that it is there.
 const BREATH: usize = 256;
+/// The same for the last page, which is all of an embedded map. No page is awaited then, and in a busy runtime each
+/// pause lasts until all other tasks have had their turn.
+const LAST_BREATH: usize = 16_384;
 
 /// What the task works with.
 pub(super) struct Task {
@@ -323,27 +326,24 @@ async fn scan(link: &dyn MapEngine, tip: &Tip) -> Result<Join> {
     loop {
         let Page { entries, cursor } = page;
         if cursor == 0 {
-            take_page(&mut join, entries).await?;
+            take_page(&mut join, entries, LAST_BREATH).await?;
             return Ok(join);
         }
         // The engine works on the next page while this one is taken in.
-        let (next, taken) = tokio::join!(link.scan(cursor), take_page(&mut join, entries));
+        let (next, taken) = tokio::join!(link.scan(cursor), take_page(&mut join, entries, BREATH));
         taken?;
         page = next?;
     }
 }
 
-async fn take_page(join: &mut Join, mut entries: Scanned) -> Result<()> {
-    loop {
-        let mut some = entries.by_ref().take(BREATH).peekable();
-        if some.peek().is_none() {
-            return Ok(());
+async fn take_page(join: &mut Join, entries: Scanned, breath: usize) -> Result<()> {
+    for (index, entry) in entries.enumerate() {
+        join.page([entry?]);
+        if (index + 1) % breath == 0 {
+            tokio::task::yield_now().await;
         }
-        for entry in some {
-            join.page([entry?]);
-        }
-        tokio::task::yield_now().await;
     }
+    Ok(())
 }
 
 /// Reads the changes that `join` lacks; `None` if the log does not reach back to them, or has more than so many effects.
@@ -354,7 +354,8 @@ async fn catch_up(link: &dyn MapEngine, mut join: Join, mut most: u64) -> Result
     let mut reaches = false;
     loop {
         let Log { batches, next } = page;
-        let take = take_log(&mut join, batches, &mut most);
+        let breath = if next.is_some() { BREATH } else { LAST_BREATH };
+        let take = take_log(&mut join, batches, &mut most, breath);
         let (taken, following) = match next {
             None => (take.await, None),
             Some(next) => {
@@ -386,9 +387,9 @@ enum Taken {
     Broken,
 }
 
-async fn take_log(join: &mut Join, batches: Vec<Batch>, most: &mut u64) -> Taken {
+async fn take_log(join: &mut Join, batches: Vec<Batch>, most: &mut u64, breath: usize) -> Taken {
     let mut taken = Taken::Nothing;
-    let mut breath = 0;
+    let mut since_pause = 0;
     for batch in batches {
         let effects: usize = batch.changes.iter().map(|change| change.effects.len()).sum();
         match most.checked_sub(effects as u64) {
@@ -396,9 +397,9 @@ async fn take_log(join: &mut Join, batches: Vec<Batch>, most: &mut u64) -> Taken
             _ => return Taken::Broken,
         }
         taken = Taken::Some;
-        breath += effects;
-        if breath >= BREATH {
-            breath = 0;
+        since_pause += effects;
+        if since_pause >= breath {
+            since_pause = 0;
             tokio::task::yield_now().await;
         }
     }

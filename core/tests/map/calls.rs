@@ -276,3 +276,21 @@ async fn a_write_that_finds_no_map_succeeds_without_a_change() -> ponos::Result<
     }
     Ok(())
 }
+
+/// Calls on the embedded engine never wait, so tasks that make many have long turns.
+#[tokio::test(start_paused = true)]
+async fn an_embedded_map_opens_beside_a_task_with_long_turns() -> ponos::Result<()> {
+    let writer = Ponos::open("memory://long-turns").await?;
+    let reader = Ponos::open("memory://long-turns").await?;
+    let map = writer.map("m").await?;
+    for key in 0..2_000 {
+        map.set(&key.to_string(), "v").await?;
+    }
+    tokio::spawn(async {
+        loop {
+            tokio::time::advance(Duration::from_secs(2)).await;
+        }
+    });
+    assert_eq!(reader.map("m").await?.len(), 2_000);
+    Ok(())
+}
