@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Installs Ponos as users do, in empty folders outside the checkout, and runs the README's program: tools/installs.sh [LANGUAGE…]
 # The commands are those of the README's table, from a git URL and from a built package. The repository is a copy of this tree as it is now.
-# PONOS_PROFILE is the profile of the packages and of the builds from source: `dist`, or `dev` to try it sooner.
+# PONOS_PROFILE is the profile of the packages and of pip's build from git: `dist`, or `dev` to try it sooner.
+# The other builds from source are not optimised: they compile the same core, and each would take minutes.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source tools/stages.sh
@@ -79,6 +80,7 @@ project_rust() {
 enter() {
     mkdir "$scratch/$2"
     cd "$scratch/$2"
+    [ "$2" = python-git ] || PONOS_PROFILE=dev
     # The builds from source share their dependencies, also with the next run.
     export CARGO_TARGET_DIR=$root/target/installs MATURIN_PEP517_ARGS="--profile $PONOS_PROFILE" PIP_NO_CACHE_DIR=1
     "project_$1"

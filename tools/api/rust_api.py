@@ -85,7 +85,8 @@ class Rust(Compiled):
         """Runs rustdoc on a crate. `cargo doc` would check all dependencies again, with other features."""
         target = artifact["target"]
         # A hidden module may define what a public one re-exports.
-        flags = ["-Zunstable-options", "--output-format=json", "--document-hidden-items", "--cap-lints=allow"]
+        flags = ["-Zunstable-options", "--output-format=json", "--document-hidden-items"]
+        flags.append("--deny=warnings")  # a broken link in the docs, for example
         flags += [
             f"--crate-name={target['name']}",
             f"--edition={target['edition']}",
