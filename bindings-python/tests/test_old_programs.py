@@ -107,6 +107,56 @@ def test_a_resident_receives_until_it_is_stopped(run: Callable[..., Any], url: s
     run(story())
 
 
+def kept(job):
+    more = job.receive()
+    return more is True
+
+
+def named(job):
+    return (more := job.receive()) and more is True
+
+
+def compared(job):
+    return job.receive() is True
+
+
+def matched(job):
+    match job.receive():
+        case True:
+            return True
+    return False
+
+
+def returned(job):
+    def receive():
+        return job.receive()
+
+    return receive() is True
+
+
+def kept_for_a_loop(job):
+    call = job.receive()
+    return asyncio.run(call) is True
+
+
+@pytest.mark.parametrize("gets_true", [kept, named, compared, matched, returned, kept_for_a_loop])
+def test_receive_gives_a_real_bool(run, url, gets_true):
+    def resident(job):
+        job.answer(gets_true(job))
+        while job.receive():
+            pass
+
+    async def story():
+        async with ponos.open(url) as client:
+            pool = await client.pool("p", codec=ponos.json)
+            async with pool.work({"resident": resident}):
+                await pool.dispatch("resident", "ann", None)
+                assert await pool.ask("ann", None, within=20) is True
+                await pool.stop("ann")
+
+    run(story())
+
+
 @pytest.mark.parametrize("wait", WAITS.values(), ids=list(WAITS))
 def test_the_other_calls_are_awaited(run: Callable[..., Any], url: str, wait: Wait) -> None:
     answers = []

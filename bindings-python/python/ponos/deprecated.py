@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 import warnings
 from collections.abc import Callable, Coroutine, Generator, Iterator
 from dataclasses import replace
@@ -10,6 +11,8 @@ from functools import wraps
 from inspect import isawaitable, iscoroutinefunction
 from typing import TYPE_CHECKING, Any, TypeVar
 from zlib import crc32
+
+from ._call_site import may_await
 
 __all__ = ["Unpackable", "awaitable", "deprecated", "renamed", "still_awaited"]
 
@@ -160,6 +163,9 @@ def still_awaited(waits: Callable[..., Any], awaited: Callable[..., Any]) -> Cal
             return awaited(*args, **named)
         if waits.__name__ == "once":
             return _once(*args, **named)
-        return awaitable(waits(*args, **named))
+        answer = waits(*args, **named)
+        if isinstance(answer, bool) and not may_await(sys._getframe(1)):
+            return answer
+        return awaitable(answer)
 
     return method
