@@ -18,9 +18,27 @@ pub(crate) fn is_local(op: &str) -> bool {
     find(op).is_some_and(|operation| operation.local)
 }
 
-/// Whether an operation goes through stored data that its arguments do not bound. On the memory engine that is one long poll.
+/// Whether an operation goes through stored data that its arguments do not bound. That is one long poll if the data is
+/// in this process. Single writes such as `map.clear` are not listed: a later write must not overtake them.
 fn is_bulk(op: &str) -> bool {
-    matches!(op, "client.check" | "client.map" | "client.metrics" | "client.objects" | "pool.backlog")
+    matches!(
+        op,
+        "client.check"
+            | "client.destroy_map"
+            | "client.destroy_pool"
+            | "client.destroy_stream"
+            | "client.map"
+            | "client.map_entries"
+            | "client.metrics"
+            | "client.objects"
+            | "multistore.page"
+            | "pool.backlog"
+            | "pool.reconcile"
+            | "pool.tasks"
+            | "store.count"
+            | "store.page"
+            | "store.total_bytes"
+    )
 }
 
 /// Begins an operation on an object.

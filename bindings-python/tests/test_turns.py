@@ -162,7 +162,7 @@ async def first_of_a_rare_topic(client: ponos.Client) -> Awaitable[object]:
     return anext(await stream.reader(from_="first", topics=["last"]))
 
 
-async def opening_of_a_map(client: ponos.Client) -> Awaitable[object]:
+async def fill_map(client: ponos.Client) -> None:
     m = await client.map("m")
     for batch in range(2 * EVENTS // 100):
         txn = m.txn()
@@ -170,6 +170,10 @@ async def opening_of_a_map(client: ponos.Client) -> Awaitable[object]:
             txn.set(f"{batch}-{key}", b"v")
         await txn.commit()
     await m.close()
+
+
+async def opening_of_a_map(client: ponos.Client) -> Awaitable[object]:
+    await fill_map(client)
     return client.map("m")
 
 
@@ -180,21 +184,55 @@ async def backlog_of_a_pool(client: ponos.Client) -> Awaitable[object]:
     return pool.backlog()
 
 
+async def search_of_a_map(client: ponos.Client) -> Awaitable[object]:
+    await fill_map(client)
+    return client.map_entries("m", "m", pattern="none*", max=1_000)
+
+
+async def start_of_residents(client: ponos.Client) -> Awaitable[object]:
+    pool = await client.pool("p")
+    return pool.reconcile("k", [str(key) for key in range(EVENTS // 5)], b"")
+
+
+async def assert_off_the_loop(call: Awaitable[object]) -> None:
+    gc.collect()
+    process_began = time.process_time()
+    loop_began = time.thread_time()
+    await call
+    on_loop = time.thread_time() - loop_began
+    assert on_loop < (time.process_time() - process_began) / 4
+
+
+def test_a_lone_peer_counts_on_another_thread() -> None:
+    async def story() -> None:
+        ring = await ponos.join_ring("ring://127.0.0.1:0/turns")
+        store = await ring.store("s")
+        for batch in range(2 * EVENTS // 1_000):
+            await store.set_many([f"{batch}-{key}" for key in range(1_000)], [b"v"] * 1_000)
+        await assert_off_the_loop(store.count())
+        await assert_off_the_loop(store.total_bytes())
+        await ring.close()
+
+    asyncio.run(asyncio.wait_for(story(), 300))
+
+
 @pytest.mark.parametrize(
-    "prepare", [first_of_a_merge, first_of_a_rare_topic, opening_of_a_map, backlog_of_a_pool]
+    "prepare",
+    [
+        first_of_a_merge,
+        first_of_a_rare_topic,
+        opening_of_a_map,
+        search_of_a_map,
+        backlog_of_a_pool,
+        start_of_residents,
+    ],
 )
 def test_a_bulk_call_works_on_another_thread(
     url: str, prepare: Callable[[ponos.Client], Awaitable[Awaitable[object]]]
 ) -> None:
     async def story() -> None:
         async with ponos.open(url) as client:
-            call = await prepare(client)
-            gc.collect()
-            process_began = time.process_time()
-            loop_began = time.thread_time()
-            await call
-            on_loop = time.thread_time() - loop_began
-            assert on_loop < (time.process_time() - process_began) / 4
+            await assert_off_the_loop(await prepare(client))
 
     asyncio.run(asyncio.wait_for(story(), 300))
 

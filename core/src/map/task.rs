@@ -339,7 +339,7 @@ async fn scan(link: &dyn MapEngine, tip: &Tip) -> Result<Join> {
 async fn take_page(join: &mut Join, entries: Scanned, breath: usize) -> Result<()> {
     for (index, entry) in entries.enumerate() {
         join.page([entry?]);
-        if (index + 1) % breath == 0 {
+        if (index + 1).is_multiple_of(breath) {
             tokio::task::yield_now().await;
         }
     }
