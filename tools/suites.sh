@@ -128,11 +128,12 @@ test_readme() { target/debug/readme; }
 # One stage, because the demos share their folders. It needs the programs of examples/rust.
 # The two that kill processes need them to be still at work then, which depends on the machine's pace.
 test_demos() {
-    PONOS_BUILT=1 tools/demo.sh
-    PONOS_BUILT=1 tools/demo.sh --pool --lang all
+    export PONOS_BUILT=1 PONOS_PROFILE=dev
+    tools/demo.sh
+    tools/demo.sh --pool --lang all
     if [ "${PONOS_FULL:-}" = 1 ]; then
-        PONOS_BUILT=1 tools/demo.sh --lang all
-        PONOS_BUILT=1 tools/demo.sh --ring
+        tools/demo.sh --lang all
+        tools/demo.sh --ring
     else
         echo "skipped the demos that kill processes: bounds in real time, for PONOS_FULL=1"
     fi
