@@ -24,7 +24,7 @@ sdist() {
 crates() {
     local names name bundle=$staging/ponos-crates
     read -ra names < <(cargo tree --quiet --package ponos --package ponos-cli --all-features --edges normal,build --prefix none |
-        awk '$3 ~ /^\(\// { print $1 }' | sort -u | xargs)
+        awk '/ \(\// { print $1 }' | sort -u | xargs)
     rm -rf "$bundle" "$packages"/*.crate "$packages"/ponos-crates-*.tar.gz
     # tools/installs.sh builds them, as a user does.
     cargo package --quiet --no-verify --allow-dirty --target-dir "$staging" "${names[@]/#/--package=}"
