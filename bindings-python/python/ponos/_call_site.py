@@ -20,14 +20,13 @@ LOOP_NAMES = frozenset({"asyncio", "run_coroutine_threadsafe", "run_until_comple
 def may_await(caller: FrameType | None) -> bool:
     """Whether the result of the call that this frame is making may be given to an event loop."""
     while caller:
-        use = _use(caller.f_code, caller.f_lasti)
+        use = _cached_use(caller.f_code, caller.f_lasti)
         if use != "returned":
             return use == "passed on"
         caller = caller.f_back
     return False
 
 
-@lru_cache(maxsize=256)
 def _use(code: CodeType, call_offset: int) -> Literal["read", "passed on", "returned"]:
     following = [
         instruction.opname
@@ -41,3 +40,6 @@ def _use(code: CodeType, call_offset: int) -> Literal["read", "passed on", "retu
     if following[0].startswith(("STORE_", "BUILD_")) and LOOP_NAMES.isdisjoint(code.co_names):
         return "read"
     return "passed on"
+
+
+_cached_use = lru_cache(maxsize=256)(_use)
