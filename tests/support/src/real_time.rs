@@ -1,4 +1,4 @@
-//! Bounds in real time. `make test-full` checks them, optimised and one test at a time; `make test` has their twins in `sim/tests`.
+//! Bounds in real time. `make test-full` checks them, one test at a time; `make test` has their twins in `sim/tests`.
 
 use std::time::Duration;
 
