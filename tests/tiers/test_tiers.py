@@ -71,6 +71,7 @@ def test_the_budget_counts_the_processor_time_of_children_and_no_waiting(capsys)
     assert passes(stage("waits", "sleep 0.6", budget=0.25), stage("slow", spin, budget=0.45))
     assert not passes(stage("slow", spin, budget=0.25))
     assert "times its budget" in capsys.readouterr().out
+    assert passes(stage("setup", spin, budget=0.25).replace("{", "{ is_enforced = false,"))
 
 
 def test_a_stage_that_hangs_is_ended(monkeypatch, capsys):

@@ -63,7 +63,7 @@ class Process:
         wall = time.monotonic() - self.began
         ended, status, usage = os.wait4(self.pid, os.WNOHANG)
         if not ended:
-            if wall > PATIENCE + 5 * self.stage.budget:
+            if self.stage.is_enforced and wall > PATIENCE + 5 * self.stage.budget:
                 self.hangs = True
                 self.stop()
                 os.kill(self.pid, signal.SIGKILL)
@@ -78,7 +78,7 @@ class Process:
             return "it hangs"
         if status != 0:
             return f"exit status {os.waitstatus_to_exitcode(status)}"
-        if processor >= TOLERANCE * self.stage.budget:
+        if self.stage.is_enforced and processor >= TOLERANCE * self.stage.budget:
             return f"it took {processor / self.stage.budget:.1f} times its budget in tools/stages.toml"
         return None
 

@@ -35,6 +35,7 @@ class Stage:
     tiers: list[str]
     budget: float
     full_budget: float | None = None
+    is_enforced: bool = True
     lane: str = "tests"
     needs: list[str] = field(default_factory=list)
 
