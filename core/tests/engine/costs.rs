@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use ponos::stream::{Message, PublishOptions, ReaderOptions, Start, StreamOptions};
 use ponos::{Bytes, Ponos, Result};
-use ponos_test_support::{Proxy, RedisServer, Spent, soon, until};
+use ponos_test_support::{Proxy, RedisServer, Spent, real_time_bound, soon, until};
 
 /// The commands that the server has run since it was asked last, those of scripts as well.
 fn ran(server: &RedisServer) -> BTreeSet<String> {
@@ -175,7 +175,8 @@ async fn one_item_is_removed_without_reading_the_others() -> Result<()> {
             *least = least.min(spent() - before);
         }
     }
-    assert!(2.0 * least[0] < least[1], "seconds for one item and for many: {least:?}");
+    let [one, many] = least.map(Duration::from_secs_f64);
+    real_time_bound(one, many / 2);
     Ok(())
 }
 
