@@ -14,6 +14,7 @@ import "C"
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"runtime"
 	"runtime/cgo"
 	"sync"
@@ -29,6 +30,7 @@ var start = sync.OnceFunc(func() {
 	if library := local(&nothing, "schema", (*answer).text); library != schema {
 		panic("ponos: the library is another than the package's: " + library + ", not " + schema + "; build it again")
 	}
+	listen(slog.Default, slog.LevelWarn)
 })
 
 // call is one in flight: where its answer arrives. The core knows it by number only.
@@ -36,6 +38,7 @@ type call struct {
 	number uint64
 	done   chan struct{} // of capacity 1, so that delivering never waits; nil if it was only used in bubbles
 	come   atomic.Bool   // the signal if there is no done
+	then   func() // if no goroutine waits: started when the answer is there
 	args   *packed
 	answer answer
 	room   [256]byte // for the answer, if it fits
@@ -126,13 +129,7 @@ func local[T any](on *handle, op string, read func(*answer) T, args ...any) T {
 
 // run gets the packed answer. What waits is delivered at once if the context is done.
 func (c *call) run(ctx context.Context, on *handle, op string) {
-	cancelable := ctx.Done() != nil // before the lock: the context of a handler calls the core
-	on.calling.Lock()
-	reply := C.ponos_submit(on.id, (*C.uint8_t)(unsafe.StringData(op)), C.size_t(len(op)),
-		(*C.uint8_t)(unsafe.SliceData(*c.args)), C.size_t(len(*c.args)), C.uint64_t(c.number), C.bool(cancelable),
-		(*C.uint8_t)(&c.room[0]), C.size_t(len(c.room)))
-	on.calling.Unlock()
-	runtime.KeepAlive(on)
+	reply := c.submit(on, op, ctx.Done() != nil)
 	canceled := false
 	if reply.held != 0 {
 		defer func() { freeCall(reply.held, canceled) }()
@@ -148,10 +145,43 @@ func (c *call) run(ctx context.Context, on *handle, op string) {
 			cancelCall(reply.held)
 			<-c.done
 		}
+	}
+}
+
+// submit begins a call. If it need not wait, it has its answer.
+func (c *call) submit(on *handle, op string, cancelable bool) C.PonosReply {
+	on.calling.Lock()
+	reply := C.ponos_submit(on.id, (*C.uint8_t)(unsafe.StringData(op)), C.size_t(len(op)),
+		(*C.uint8_t)(unsafe.SliceData(*c.args)), C.size_t(len(*c.args)), C.uint64_t(c.number), C.bool(cancelable),
+		(*C.uint8_t)(&c.room[0]), C.size_t(len(c.room)))
+	on.calling.Unlock()
+	runtime.KeepAlive(on)
+	switch {
+	case bool(reply.waits):
 	case reply.held == 0:
 		c.answer = answer{c.room[:reply.len]}
 	default:
 		c.answer = answer{clone(unsafe.Slice((*byte)(reply.data), int(reply.len)))}
+	}
+	return reply
+}
+
+// whenAnswered begins an operation without arguments. If that succeeds, a new goroutine reads its answer.
+func whenAnswered(on *handle, op string, read func(*answer)) {
+	c := &call{args: new(packed)}
+	c.then = func() {
+		cgo.Handle(c.number).Delete()
+		if c.answer.byte() == 0 {
+			read(&c.answer)
+		}
+	}
+	c.number = uint64(cgo.NewHandle(c))
+	reply := c.submit(on, op, false)
+	if reply.held != 0 {
+		freeCall(reply.held, false)
+	}
+	if !reply.waits {
+		go c.then()
 	}
 }
 
@@ -205,7 +235,9 @@ func ponosDeliver(batch *C.uint8_t, length C.size_t) {
 		c := cgo.Handle(a.rawU64()).Value().(*call)
 		c.answer = answer{append(c.room[:0], a.take(int(a.rawU64()))...)}
 		// One signal, and nothing after it: from then on the call may be another's.
-		if c.done != nil {
+		if c.then != nil {
+			go c.then()
+		} else if c.done != nil {
 			c.done <- struct{}{}
 		} else {
 			c.come.Store(true)

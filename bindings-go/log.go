@@ -22,35 +22,39 @@ const LevelTrace = slog.LevelDebug - 4
 // levels are the core's, each four less than the one before.
 var levels = [...]string{"error", "warn", "info", "debug", "trace"}
 
-// SetLogger gives what the core has to tell to logger, from level on; nil for silence, which is the default.
+// SetLogger gives what the core has to tell to logger, from level on; nil for silence. Until it is called, warnings
+// and errors go to [slog.Default].
 //
-// The logger is called from one goroutine, so one that is slow delays no call. If more than 10,000 records wait for it,
-// later ones are dropped, and a record says how many.
+// The logger is called from one goroutine at a time, so one that is slow delays no call. If more than 10,000 records
+// wait for it, later ones are dropped, and a record says how many.
 func SetLogger(logger *slog.Logger, level slog.Level) {
+	start()
 	logging.Lock()
 	defer logging.Unlock()
-	start()
 	local(logging.from, "log.close", readNothing)
-	if logger == nil {
-		return
+	if logger != nil {
+		listen(func() *slog.Logger { return logger }, level)
 	}
+}
+
+func listen(logger func() *slog.Logger, level slog.Level) {
 	// The one of the core's levels that is as talkative.
 	name := levels[min(4, max(0, slog.LevelError-level+3)/4)]
-	from := newHandle(local(&nothing, "log", (*answer).handle, name), "")
-	logging.from = from
-	go func() {
-		for ctx := context.Background(); ; {
-			records, err := do(ctx, from, "log.next", all(readRecord))
-			if err != nil {
-				return
-			}
-			for _, record := range records {
-				if logger.Enabled(ctx, record.Level) {
-					logger.Handler().Handle(ctx, record)
-				}
+	logging.from = newHandle(local(&nothing, "log", (*answer).handle, name), "")
+	forward(logging.from, logger)
+}
+
+// forward has no goroutine that waits for records: leak checks and testing/synctest would fail on it.
+func forward(from *handle, logger func() *slog.Logger) {
+	whenAnswered(from, "log.next", func(a *answer) {
+		ctx := context.Background()
+		for _, record := range all(readRecord)(a) {
+			if handler := logger().Handler(); handler.Enabled(ctx, record.Level) {
+				handler.Handle(ctx, record)
 			}
 		}
-	}()
+		forward(from, logger)
+	})
 }
 
 func readRecord(a *answer) slog.Record {

@@ -3,6 +3,10 @@ package ponos
 import (
 	"bytes"
 	"log/slog"
+	"net"
+	"net/url"
+	"os"
+	"os/exec"
 	"strings"
 	"sync"
 	"testing"
@@ -42,4 +46,27 @@ func TestTheCoreSpeaksToALogger(t *testing.T) {
 	if after := heard.String(); strings.Count(after, "\n") > strings.Count(before, "\n")+1 {
 		t.Fatalf("too talkative: %s", after)
 	}
+}
+
+func TestALossGoesToTheDefaultLogger(t *testing.T) {
+	// In a process of its own, because other tests call SetLogger.
+	if os.Getenv("PONOS_DEFAULT_LOGGER") == "" {
+		child := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")
+		child.Env = append(os.Environ(), "PONOS_DEFAULT_LOGGER=1")
+		if output, err := child.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, output)
+		}
+		return
+	}
+	server := redis(t)
+	client := ok(Open(t.Context(), server.url))
+	defer client.Close()
+	var heard guarded
+	slog.SetDefault(slog.New(slog.NewTextHandler(&heard, nil)))
+	ok(ok(client.Map(t.Context(), "prices")).Incr(t.Context(), "n", 1))
+	same(t, heard.String(), "")
+	admin := ok(net.Dial("tcp", ok(url.Parse(server.url)).Host))
+	defer admin.Close()
+	ok(admin.Write([]byte("FLUSHALL\r\n")))
+	becomes(t, "a warning names the map", func() bool { return strings.Contains(heard.String(), "prices") })
 }

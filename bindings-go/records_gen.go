@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "9424f379a766c321"
+var schema = "a6cc7812e69d87af"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -710,7 +710,8 @@ func (r Entry) Items() [][]byte { return split(r.Value, r.Shape) }
 type Finding struct {
 	// Server: the server's address.
 	Server string
-	// Subject: what was checked: "version", "eviction", "memory", "persistence" or "replicas".
+	// Subject: what was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server
+	// refuses them, and "shard" if it does not answer.
 	Subject string
 	// Severity: how bad it is.
 	Severity Severity
@@ -1658,6 +1659,12 @@ type Transfer struct {
 	Bytes uint64
 	// Changed: the objects that changed during the export. Their copies may mix older and newer data.
 	Changed []ObjectInfo
+	// Keys: how many keys its maps have.
+	Keys uint64
+	// Events: how many events its streams have, delayed ones included.
+	Events uint64
+	// Tasks: how many tasks its pools have, in any state.
+	Tasks uint64
 }
 
 func readTransfer(a *answer) (r Transfer) {
@@ -1667,6 +1674,9 @@ func readTransfer(a *answer) (r Transfer) {
 	r.Objects = all(readObjectInfo)(a)
 	r.Bytes = a.u64()
 	r.Changed = all(readObjectInfo)(a)
+	r.Keys = a.u64()
+	r.Events = a.u64()
+	r.Tasks = a.u64()
 	return r
 }
 

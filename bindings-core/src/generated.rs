@@ -3934,6 +3934,9 @@ impl From<ponos::Transfer> for Plain {
             Self::List(of.objects.into_iter().map(Into::into).collect()),
             of.bytes.into(),
             Self::List(of.changed.into_iter().map(Into::into).collect()),
+            of.keys.into(),
+            of.events.into(),
+            of.tasks.into(),
         ])
     }
 }

@@ -40,6 +40,7 @@ pub mod items;
 pub mod language;
 pub mod layout;
 pub mod log;
+mod log_sinks;
 mod loop_thread;
 mod names;
 mod operation;

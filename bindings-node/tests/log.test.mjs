@@ -1,8 +1,11 @@
 // The logger.
 
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { test } from "node:test";
+import { promisify } from "node:util";
 import { open, setLogger } from "@ponos/ponos";
+import { redis } from "./server.mjs";
 
 // Records alone do not keep a process alive.
 const alive = setTimeout(() => {}, 120_000);
@@ -36,4 +39,24 @@ test("levels and loggers are checked", () => {
     message: /none of error to trace/,
   });
   assert.throws(() => setLogger("debug"), TypeError);
+});
+
+test("a loss is on standard error without any setup, unless the log is turned off", async (context) => {
+  const { url } = await redis(context);
+  const errorsOf = async (setup) => {
+    const script = `
+      import { connect } from "node:net";
+      import { setTimeout as pause } from "node:timers/promises";
+      import { json, open, setLogger } from "${import.meta.resolve("@ponos/ponos")}";
+      ${setup}
+      const client = await open("${url}");
+      await (await client.map("prices", { codec: json() })).set("k", 1);
+      connect(${new URL(url).port}, "127.0.0.1").end("FLUSHALL\\r\\n").resume();
+      while (!/losses_total.* 1/.test(await client.metrics())) await pause(10);
+      await client.close();`;
+    const words = ["--input-type=module", "--eval", script];
+    return (await promisify(execFile)(process.execPath, words, { timeout: 120_000 })).stderr;
+  };
+  assert.match(await errorsOf(""), /^ponos: the server has lost .* name="prices" losses=1\n$/);
+  assert.equal(await errorsOf("setLogger();"), "");
 });

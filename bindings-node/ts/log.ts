@@ -17,7 +17,7 @@ export interface LogRecord {
 
 /**
  * Gives the core's log records up to `level` to `logger`, in place of the logger before; without one it is
- * silent again, which it is at first. For this thread; each worker thread may have its own.
+ * silent. For this thread; each worker thread may have its own. Until one is set, warnings and errors go to the console.
  *
  * At most 10,000 records wait for a thread that is busy; what comes on top of them is dropped. Records do not
  * keep the process alive: the last ones before its end may not come.
@@ -29,9 +29,15 @@ export function setLogger(logger?: (record: LogRecord) => void, level: LogLevel 
   if (logger !== undefined && typeof logger !== "function") {
     throw new TypeError(`the logger must be a function, not ${show(logger)}`);
   }
+  listen(logger, level);
+}
+
+function listen(logger: ((record: LogRecord) => void) | undefined, level: LogLevel | "default"): void {
   if (!loop.listen(logger && level)) throw new TypeError(`level=${show(level)} is none of error to trace`);
   waiting.set(0, ([, record]) => {
     const [level, target, message] = record as [LogLevel, string, string];
     logger?.({ level, target, message });
   });
 }
+
+listen(({ level, message }) => console[level]("ponos: %s", message), "default");

@@ -5539,9 +5539,12 @@ pub struct Transfer {
     objects: Vec<ObjectInfo>,
     bytes: i64,
     changed: Vec<ObjectInfo>,
+    keys: i64,
+    events: i64,
+    tasks: i64,
 }
 
-lifted!(Transfer { objects, bytes, changed });
+lifted!(Transfer { objects, bytes, changed, keys, events, tasks });
 
 #[derive(uniffi::Record)]
 pub struct TxnDone {

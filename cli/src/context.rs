@@ -46,7 +46,13 @@ impl Context {
                 "memory:// exists only inside its program: start the dashboard there, with client.dashboard()",
             ));
         }
-        Ok(self.client.get_or_try_init(|| Ponos::open(url)).await?)
+        Ok(self
+            .client
+            .get_or_try_init(|| {
+                crate::log::install(tracing::Level::WARN, self.json);
+                Ponos::open(url)
+            })
+            .await?)
     }
 
     pub(crate) async fn close(&self) {

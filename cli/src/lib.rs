@@ -12,6 +12,7 @@ mod dashboard;
 mod exporter;
 mod failure;
 mod http;
+mod log;
 mod password;
 mod pool;
 mod program;
@@ -23,4 +24,6 @@ mod view;
 
 pub use dashboard::{Dashboard, DashboardOptions, dashboard, ring_dashboard};
 pub use exporter::{serve_metrics, serve_ring_metrics};
+#[doc(hidden)]
+pub use log::LogLines;
 pub use program::run;

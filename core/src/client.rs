@@ -1,6 +1,7 @@
 //! The client: opens an engine by URL and gives out handles by name.
 
 mod destroy;
+mod export_file;
 mod inspect;
 mod metrics;
 

@@ -47,6 +47,7 @@ mod rt;
 pub mod simulation;
 mod step;
 pub mod stream;
+mod text;
 mod time;
 #[cfg(any(feature = "redis", feature = "ring"))]
 mod tls;
@@ -78,6 +79,7 @@ pub use ponos_model::why::{WaitCause, Why};
 pub use pool::{Pool, PoolOptions};
 pub use step::StepBuilder;
 pub use stream::{Delivery, EventId, Item, Reader, Serving, Sink, Stream, StreamOptions};
+pub use text::decode_text;
 pub use url::{Blocking, Callers, EngineUrl, OpenOptions, RedisUrl, Settings, TlsFiles};
 
 /// The version of this crate, and of the packages of all languages that are built with it.

@@ -3,10 +3,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use arc_swap::ArcSwapOption;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{self, CryptoProvider, WebPkiSupportedAlgorithms};
-use rustls::pki_types::pem::{self, PemObject};
+use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
 use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
 use tokio::net::TcpStream;
@@ -14,6 +15,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use crate::error::{Error, Result};
+use crate::text;
 use crate::url::TlsFiles;
 
 /// Makes TLS connections to one server.
@@ -46,11 +48,10 @@ impl Tls {
             )?));
         let config = match (&files.cert, &files.key) {
             (Some(cert), Some(key)) => {
-                let secret = PrivateKeyDer::from_pem_file(key).map_err(|error| match error {
-                    pem::Error::Io(error) => unreadable(key, &error),
-                    // The parser's error may quote the file.
-                    _ => unreadable(key, &"it has no private key, or an encrypted one"),
-                })?;
+                let pem = read_pem(key).map_err(|error| unreadable(key, &error))?;
+                // The parser's error may quote the file.
+                let secret = PrivateKeyDer::from_pem_slice(&pem)
+                    .map_err(|_| unreadable(key, &"it has no private key, or an encrypted one"))?;
                 let shown = config.with_client_auth_cert(certificates(cert)?, secret);
                 shown.map_err(|error| unreadable(cert, &error))?
             }
@@ -81,16 +82,17 @@ impl Verifier {
         if !verifies {
             return Ok(Self { known: Vec::new(), signed: None, algorithms });
         }
-        let mut roots = RootCertStore::empty();
         let known = ca.map(certificates).transpose()?.unwrap_or_default();
-        if let Some(ca) = ca {
+        let roots = if let Some(ca) = ca {
+            let mut roots = RootCertStore::empty();
             for certificate in &known {
                 roots.add(certificate.clone()).map_err(|error| unreadable(ca, &error))?;
             }
+            Arc::new(roots)
         } else {
-            roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-        }
-        let signed = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build();
+            system_authorities()
+        };
+        let signed = WebPkiServerVerifier::builder_with_provider(roots, provider).build();
         let nobody = "this system trusts no certificate authority; name yours with ca=";
         let signed = signed.map_err(|error| Error::invalid(nobody).with_source(error))?;
         Ok(Self { known, signed: Some(signed), algorithms })
@@ -169,9 +171,29 @@ impl ServerCertVerifier for Verifier {
     }
 }
 
+/// Read once for the process: they take milliseconds to parse, and a client connects often during an outage.
+fn system_authorities() -> Arc<RootCertStore> {
+    // No lock: one that is held at a fork would stay taken in the child.
+    static READ: ArcSwapOption<RootCertStore> = ArcSwapOption::const_empty();
+    if let Some(roots) = READ.load_full().filter(|roots| !roots.is_empty()) {
+        return roots;
+    }
+    let mut roots = RootCertStore::empty();
+    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+    let roots = Arc::new(roots);
+    READ.store(Some(roots.clone()));
+    roots
+}
+
+/// Reads a PEM file, also one that was joined from files without a last line end.
+pub(crate) fn read_pem(file: &Path) -> std::io::Result<Vec<u8>> {
+    Ok(text::read_settings(file)?.replace("----------BEGIN", "-----\n-----BEGIN").into_bytes())
+}
+
 fn certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>> {
-    let found: Vec<_> = CertificateDer::pem_file_iter(file)
-        .and_then(Iterator::collect)
+    let pem = read_pem(file).map_err(|error| unreadable(file, &error))?;
+    let found: Vec<_> = CertificateDer::pem_slice_iter(&pem)
+        .collect::<Result<_, _>>()
         .map_err(|error| unreadable(file, &error))?;
     if found.is_empty() { Err(unreadable(file, &"it has no certificate")) } else { Ok(found) }
 }
@@ -188,4 +210,16 @@ pub(crate) fn shown(file: &Path) -> String {
         return "(a text that is not shown: give the path of a file, not its content)".to_owned();
     }
     text.escape_debug().to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_authorities_of_the_system_are_read_once() {
+        let first = system_authorities();
+        assert!(!first.is_empty(), "this system trusts no certificate authority");
+        assert!(Arc::ptr_eq(&first, &system_authorities()));
+    }
 }

@@ -73,9 +73,9 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is down, or does not reach its server"
-      # It sees only a loss that reaches back before the last scrape. The logs of the clients have every loss.
+      # The clients count each loss. The counters of the server show only one that reaches back before the last scrape.
       - alert: PonosWritesLost
-        expr: resets(ponos_tasks_enqueued_total[30m]) > 0 or resets(ponos_stream_published_total[30m]) > 0
+        expr: increase(ponos_losses_total[30m]) > 0 or resets(ponos_tasks_enqueued_total[30m]) > 0 or resets(ponos_stream_published_total[30m]) > 0
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.pool }}{{ $labels.stream }} has lost writes, or was deleted and created again"

@@ -194,6 +194,13 @@ impl Case {
                 let sentinel = chance.below(SENTINELS.len() as u64) as usize;
                 case.faults.push((at - 1, Fault::Stale(sentinel, free.min(case.active) - at)));
             }
+            if chance.percent(30) {
+                let stranger = Fault::Stranger(chance.between(2, 5) as usize, fault.length() + 500);
+                case.faults.push((
+                    at - 500,
+                    if topology == Topology::Cluster { stranger } else { Fault::ResetSentinels },
+                ));
+            }
             case.faults.push((at, fault));
         }
         case.faults.sort_by_key(|(at, _)| *at);

@@ -48,6 +48,10 @@ pub enum Fault {
     Lag(u64, u64),
     /// This sentinel learns of no failover for so long.
     Stale(usize, u64),
+    /// The sentinels that are not stale start again, at epoch 0.
+    ResetSentinels,
+    /// For so long, the address of this cluster node or sentinel belongs to one of another deployment.
+    Stranger(usize, u64),
 }
 
 /// How a replica replaces its primary.
@@ -72,6 +76,15 @@ pub enum Cause {
     Stop,
     /// It runs on, as after `SENTINEL FAILOVER`. If nothing is lost, the two swap roles at once, as with `CLUSTER FAILOVER`.
     Manual,
+    /// It runs on, and clients reach it, but the other servers do not for a long time.
+    Isolated,
+}
+
+impl Failover {
+    /// After how many milliseconds the old primary is a replica.
+    pub(crate) const fn length(self) -> u64 {
+        self.takes + if matches!(self.cause, Cause::Isolated) { 5 * REJOIN } else { REJOIN }
+    }
 }
 
 /// Which lines of a client.
@@ -131,7 +144,8 @@ pub enum Climate {
 
 impl Fault {
     /// Whose lines it strikes; none if it strikes the server.
-    pub(crate) const fn client(&self) -> Option<usize> {
+    #[must_use]
+    pub const fn client(&self) -> Option<usize> {
         match self {
             Self::Cut(client, _)
             | Self::Break { client, .. }
@@ -149,8 +163,9 @@ impl Fault {
             | Self::Trouble(_, time)
             | Self::Lag(_, time)
             | Self::Stale(_, time)
+            | Self::Stranger(_, time)
             | Self::Freeze(time) => *time,
-            Self::Failover(failover) => failover.takes + REJOIN,
+            Self::Failover(failover) => failover.length(),
             Self::Move(_, time) => *time + GOSSIP,
             _ => 0,
         }

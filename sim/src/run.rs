@@ -140,8 +140,11 @@ fn play(case: &Case, pulse: Arc<Pulse>, recorded: bool) -> (Report, Vec<Asked>) 
         }
         let mut history = stage.history.take();
         history.haste = world.haste;
-        history.loss_warnings =
-            log.lines().into_iter().filter(|line| line.contains("message=the server has lost")).collect();
+        history.loss_warnings = log
+            .lines()
+            .into_iter()
+            .filter(|line| line.contains("message=the server has lost") || line.contains("may have lost"))
+            .collect();
         let broken = invariants::judge(&Run { case, history: &history });
         // The memory engine has no traffic that would tell two runs apart.
         let starts: Vec<_> = history.tasks.runs.iter().map(|run| (&run.task, run.began.ms)).collect();

@@ -6,6 +6,8 @@ use crate::redis::{HOST, SERVICE, port};
 
 /// The numbers of the sentinels, behind the primary and its replica.
 pub(crate) const SENTINELS: Range<usize> = 2..5;
+/// The number of a server of another deployment: a whole cluster, or a sentinel whose primary is the server before it.
+pub(crate) const STRANGER: usize = 6;
 /// How many shards a cluster has.
 pub(crate) const SHARDS: usize = 3;
 

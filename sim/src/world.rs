@@ -1,6 +1,6 @@
 //! The world around the clients: the servers, the lines, and what goes wrong when.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::pin::Pin;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use crate::net::{self, Event, LineId, Net, Way, Weather};
 use crate::player::SCOPE;
 use crate::pulse::Pulse;
 use crate::redis::{Asked, ClientId, Server, Snapshot};
-use crate::topology::Topology;
+use crate::topology::{STRANGER, Topology};
 
 /// Where clients tell each other of the server's clock.
 pub(crate) const CLOCK: &str = "ponos:clock";
@@ -51,6 +51,8 @@ pub(crate) struct World {
     sockets: BTreeMap<(usize, ClientId), LineId>,
     plan: BTreeMap<(u64, usize), Planned>,
     saved: BTreeMap<usize, Snapshot>,
+    /// The servers whose addresses lead to the stranger.
+    reused: BTreeSet<usize>,
     /// How far the server's clock was ahead, and what was told of it, before it jumped, until somebody has told of that.
     jumped: Option<(i64, i64)>,
     /// What has arrived at servers that stand still, by their numbers.
@@ -81,6 +83,7 @@ impl World {
             sockets: BTreeMap::new(),
             plan: BTreeMap::new(),
             saved: BTreeMap::new(),
+            reused: BTreeSet::new(),
             jumped: None,
             waiting: BTreeMap::new(),
             trace: 0,
@@ -140,6 +143,7 @@ impl World {
             Fault::Silence(.., time)
             | Fault::Weather(.., time)
             | Fault::Trouble(_, time)
+            | Fault::Stranger(_, time)
             | Fault::Lag(_, time) => Some(at + time),
             _ => None,
         };
@@ -236,6 +240,9 @@ impl World {
     fn connects(&mut self, id: LineId) {
         let mut state = self.net.lock();
         if let Some(line) = state.lines.get_mut(&id) {
+            if self.reused.contains(&line.server) {
+                line.server = STRANGER;
+            }
             if self.servers.nodes[line.server].is_down {
                 return line.cut();
             }
@@ -283,7 +290,7 @@ impl World {
         let mut net = self.net.lock();
         net.clock_is_odd = self.jumped.is_some();
         // Who has connected meanwhile hears of it with its next look.
-        net.steady_from = net.ms() + 2_000;
+        net.steady_from = net.ms() + 11_000;
     }
 
     /// Sends what the server has for a client, as much as the line takes.
@@ -323,6 +330,7 @@ impl World {
     /// Ends all trouble that is not over yet.
     fn calm(&mut self) {
         self.plan.clear();
+        self.reused.clear();
         self.servers.calm();
         let mut state = self.net.lock();
         state.weather.iter_mut().for_each(|weather| *weather = Weather::default());
@@ -403,6 +411,14 @@ impl World {
             Fault::Move(key, time) => self.servers.move_slot(key, time, now),
             Fault::Lag(lag, _) => self.servers.lag = lag,
             Fault::Stale(sentinel, time) => self.servers.isolate_sentinel(sentinel, now + time),
+            Fault::ResetSentinels => {
+                self.servers.reset_sentinels().into_iter().for_each(|sentinel| self.cut_lines_of(sentinel));
+            }
+            Fault::Stranger(server, _) => {
+                self.servers.start_stranger();
+                self.reused.insert(server);
+                self.cut_lines_of(server);
+            }
             Fault::Restart(_) => {}
             Fault::Flush => self.restart(None),
             Fault::Forget => self.servers.server(self.servers.primary(SCOPE)).forget_scripts(),
@@ -426,6 +442,10 @@ impl World {
             Fault::Weather(client, ..) => self.net.lock().weather[*client] = Weather::default(),
             Fault::Trouble(trouble, _) => {
                 self.servers.nodes.iter().for_each(|node| Self::trouble(&node.server, *trouble, false));
+            }
+            Fault::Stranger(server, _) => {
+                self.reused.remove(server);
+                self.cut_lines_of(STRANGER);
             }
             Fault::Lag(..) => self.servers.lag = USUAL_LAG,
             _ => {}

@@ -3,10 +3,12 @@
 mod day;
 mod failover;
 mod idle;
+mod right_server;
 mod ring;
 mod ring_promises;
 mod same_answers;
 mod seeds;
 mod streams;
 mod timing;
+mod whole_reads;
 mod why;

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos::border::quoted;
-use ponos::{ClientStatus, Durability, Error, Ponos, Result};
+use ponos::{ClientStatus, Durability, Ponos, Result};
 
 use super::{DashboardOptions, Map, MapOptions, Pool, PoolOptions, Stream, StreamOptions};
 use crate::args::File;
@@ -261,10 +260,7 @@ impl Log {
     /// *Errors*: `Invalid` for another level.
     #[doc(alias = "log", hidden)]
     pub fn listen(level: String) -> Result<Self> {
-        let refused = || {
-            Error::invalid(format!("the level is error, warn, info, debug or trace, not {}", quoted(&level)))
-        };
-        Logs::listen(&level).ok_or_else(refused).map(Self)
+        Logs::listen(&level).ok_or_else(|| crate::log::unknown_level(&level)).map(Self)
     }
 
     /// Ends it, and gives what is left.

@@ -108,8 +108,7 @@ impl Client {
     /// `Closed`, `Timeout`, `Unavailable`. *Consistency*: it is no snapshot. Stop the writers first; the result lists the
     /// objects that changed meanwhile. *Cost*: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
     pub async fn export_scope(self, scope: String, path: File) -> Result<Transfer> {
-        let mut file = std::fs::File::create_new(&path).map_err(|error| unusable(&path, &error))?;
-        self.0.scope(&scope).export(&mut file).await.inspect_err(|_| drop(std::fs::remove_file(&path)))
+        self.0.scope(&scope).export_file(path.as_ref(), &|_| ()).await
     }
 }
 

@@ -45,7 +45,7 @@ extern "C" fn in_child() {
     INSIDE.store(0, Ordering::SeqCst);
 }
 
-fn watch_forks() {
+pub(crate) fn watch_forks() {
     // No `Once`: a fork while another thread is in one would leave it taken for ever.
     static WATCHED: AtomicBool = AtomicBool::new(false);
     if WATCHED.load(Ordering::Relaxed) || WATCHED.swap(true, Ordering::SeqCst) {
@@ -158,6 +158,7 @@ fn owned() -> Result<Arc<Owned>> {
 
 /// Threads as `PONOS_THREADS` says: 1 by default, which batches best; more for many busy maps.
 fn build() -> std::io::Result<Runtime> {
+    crate::log_sinks::install();
     let threads = std::env::var("PONOS_THREADS").ok().and_then(|text| text.parse().ok()).unwrap_or(1);
     let mut builder = Builder::new_multi_thread();
     builder.worker_threads(threads.clamp(1, 64)).thread_name("ponos").enable_all();

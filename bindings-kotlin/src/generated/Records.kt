@@ -376,7 +376,10 @@ internal fun <T : Any> ponos.ffi.Entry.lift(codec: Codec<T>): Entry<T> = Entry(t
 public data class Finding internal constructor(
     /** The server's address. */
     val server: String,
-    /** What was checked: "version", "eviction", "memory", "persistence" or "replicas". */
+    /**
+     * What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the
+     * server refuses them, and "shard" if it does not answer.
+     */
     val subject: String,
     /** How bad it is. */
     val severity: Severity,
@@ -1324,11 +1327,20 @@ public data class Transfer internal constructor(
     val bytes: Long,
     /** The objects that changed during the export. Their copies may mix older and newer data. */
     val changed: List<ObjectInfo>,
+    /** How many keys its maps have. */
+    val keys: Long,
+    /** How many events its streams have, delayed ones included. */
+    val events: Long,
+    /** How many tasks its pools have, in any state. */
+    val tasks: Long,
 ) {
     internal constructor(raw: ponos.ffi.Transfer) : this(
         raw.objects.map { it.lift() },
         raw.bytes,
         raw.changed.map { it.lift() },
+        raw.keys,
+        raw.events,
+        raw.tasks,
     )
 }
 

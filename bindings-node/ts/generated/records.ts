@@ -391,7 +391,10 @@ export const entry = <T>([value, revision, expires, shape]: EntryFields, values:
 export interface Finding {
   /** The server's address. */
   readonly server: string;
-  /** What was checked: "version", "eviction", "memory", "persistence" or "replicas". */
+  /**
+   * What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server
+   * refuses them, and "shard" if it does not answer.
+   */
   readonly subject: string;
   /** How bad it is. */
   readonly severity: Severity;
@@ -1572,14 +1575,34 @@ export interface Transfer {
   readonly bytes: number;
   /** The objects that changed during the export. Their copies may mix older and newer data. */
   readonly changed: ObjectInfo[];
+  /** How many keys its maps have. */
+  readonly keys: number;
+  /** How many events its streams have, delayed ones included. */
+  readonly events: number;
+  /** How many tasks its pools have, in any state. */
+  readonly tasks: number;
 }
 
 /** @internal As it crosses the border. */
-export type TransferFields = [objects: ObjectInfoFields[], bytes: bigint, changed: ObjectInfoFields[]];
+export type TransferFields = [
+  objects: ObjectInfoFields[],
+  bytes: bigint,
+  changed: ObjectInfoFields[],
+  keys: bigint,
+  events: bigint,
+  tasks: bigint,
+];
 
 /** @internal */
-export const transfer = ([objects, bytes, changed]: TransferFields): Transfer =>
-  data({ objects: objects.map(objectInfo), bytes: Number(bytes), changed: changed.map(objectInfo) });
+export const transfer = ([objects, bytes, changed, keys, events, tasks]: TransferFields): Transfer =>
+  data({
+    objects: objects.map(objectInfo),
+    bytes: Number(bytes),
+    changed: changed.map(objectInfo),
+    keys: Number(keys),
+    events: Number(events),
+    tasks: Number(tasks),
+  });
 
 /** The result of a transaction. */
 export interface TxnDone {

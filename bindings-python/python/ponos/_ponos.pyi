@@ -174,6 +174,13 @@ class Merged(Data, Generic[_V]):
 def shutdown(seconds: float) -> None:
     """Ends the runtime, with calls in flight, within `seconds`."""
 
+@final
+class Logger:
+    """Calls `write` with the records up to a level, on a thread that exists only while there are some."""
+    def __new__(cls, level: str, write: object) -> Self: ...
+    def close(self) -> list[tuple[str, str, str]]:
+        """Ends it, and returns the records that were not written."""
+
 @disjoint_base
 class Handle(Generic[_V]):
     """A client, map, snapshot, watcher, stream, sink or reader; or nothing, for what is done on no object."""
@@ -239,6 +246,7 @@ __all__ = [
     "Delivery",
     "Event",
     "Handle",
+    "Logger",
     "Merged",
     "Pending",
     "Queue",

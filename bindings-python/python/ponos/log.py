@@ -1,54 +1,39 @@
-"""What the core logs, given to Python's `logging`: off until it is asked for."""
+"""Passes what the core logs to Python's `logging`. Warnings and errors are on from the start."""
 
 from __future__ import annotations
 
-import asyncio
 import atexit
 import logging
-from contextlib import suppress
-from threading import Thread
-from typing import Any
+import os
 
-from ._generated.errors import ClosedError
-from ._ponos import Handle
-from .runtime import do
+from ._ponos import Logger
 
 #: What the core calls `trace` is below `logging.DEBUG`.
 logging.addLevelName(5, "TRACE")
 
-_listening: tuple[Handle[Any], Thread] | None = None
+_listening: tuple[Logger, str] | None = None
 
 
 def enable_logging(level: str = "info") -> None:
     """Sends what the core logs, up to `level` (`error`, `warn`, `info`, `debug` or `trace`), to loggers named like
-    `ponos.map.task`, from a thread of its own.
+    `ponos.map.task`, from a thread of its own. Without this call the level is `warn`.
 
-    Calling it again changes the level. Records that 10,000 others wait before are dropped. A forked child calls it
-    again.
+    Calling it again changes the level. Records that 10,000 others wait before are dropped.
 
     Errors: `InvalidError` for an unknown level.
     """
     global _listening
-    logs: Handle[Any] = Handle()._ask("log", level)
+    logger = Logger(level, _write)
     disable_logging()
-    _listening = logs, Thread(target=asyncio.run, args=(_follow(logs),), name="ponos-log", daemon=True)
-    _listening[1].start()
+    _listening = logger, level
 
 
 def disable_logging() -> None:
-    """Ends what `enable_logging` began; what was logged before is still written."""
+    """Turns the core's log off, warnings too; what was logged before is still written."""
     global _listening
     listening, _listening = _listening, None
-    if listening and listening[1].is_alive():
-        left = listening[0]._ask("log.close")
-        listening[1].join(1.0)
-        _write(left)
-
-
-async def _follow(logs: Handle[Any]) -> None:
-    with suppress(ClosedError):
-        while True:
-            _write(await do(logs._ask, "log.next"))
+    if listening:
+        _write(listening[0].close())
 
 
 def _write(records: list[tuple[str, str, str]]) -> None:
@@ -56,4 +41,11 @@ def _write(records: list[tuple[str, str, str]]) -> None:
         logging.getLogger(target.replace("::", ".")).log(logging.getLevelName(level.upper()), "%s", message)
 
 
+def _after_fork() -> None:
+    if _listening:
+        enable_logging(_listening[1])
+
+
+enable_logging("warn")
+os.register_at_fork(after_in_child=_after_fork)
 atexit.register(disable_logging)

@@ -79,7 +79,7 @@ pub(crate) enum Command {
     Serve(serve::Serve),
     /// Find settings of the server that put data at risk
     Check(check::Check),
-    /// Write all maps, streams and pools of a scope to a file
+    /// Write all maps, streams and pools of a scope to a file, or all scopes to a folder
     Export(transfer::Export),
     /// Fill an empty scope from an export
     Import(transfer::Import),

@@ -36,8 +36,7 @@ impl Serve {
         let url = url.ok_or_else(|| {
             Failure::usage("a sidecar is a peer of a ring: give its URL, such as ring://127.0.0.1:7400/shop")
         })?;
-        // A host program that has a logger already keeps it.
-        drop(tracing_subscriber::fmt().with_max_level(Level::INFO).with_writer(std::io::stderr).try_init());
+        crate::log::install(Level::INFO, false);
         let mut signals = Signals::catch()?;
         let sidecar = tokio::select! {
             sidecar = Sidecar::start(url, self.options) => sidecar?,

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::support::{Site, column, command, run};
 
 /// The user that docs/redis.md describes.
-pub(crate) const READER: &str = "ACL SETUSER reader on >secret %R~ponos:* &ponos:* +@read +@connection +@pubsub -@dangerous -publish -spublish +time +info +cluster|slots";
+pub(crate) const READER: &str = "ACL SETUSER reader on >secret %R~ponos:* &ponos:* +@read +@connection +@pubsub -@dangerous -publish -spublish +time +info +cluster|slots +cluster|nodes";
 
 pub(crate) fn as_reader(url: &str) -> String {
     url.replace("://", "://reader:secret@")
@@ -130,4 +130,22 @@ async fn the_check_fails_for_dangerous_settings() {
     assert_eq!(dangers(), json!([1, ["memory"]]));
     site.server.run("CONFIG SET maxmemory-policy allkeys-lru");
     assert_eq!(dangers(), json!([1, ["open"]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_payload_is_read_as_people_save_it_and_bytes_stay_as_they_are() -> Result<()> {
+    let site = Site::start().await;
+    let typed = site.client.map_with("typed", MapOptions::default().codec("json")).await?;
+    let raw = site.client.map("raw").await?;
+    tokio::try_join!(typed.set("k", "0"), raw.set("k", "0"))?;
+    site.client.pool_with("p", ponos::PoolOptions::default().codec("json")).await?;
+    for (form, file) in ponos_test_support::saved_forms("{\"to\":\n\"Zoë\"}\n") {
+        for line in ["map set typed k -", "map set raw k -", "enqueue p send -"] {
+            assert_eq!(crate::support::run_with(&site.server.url(), line, &file).code, 0, "{form}: {line}");
+        }
+        let stored = typed.get_latest("k").await?.unwrap().value;
+        assert_eq!(serde_json::from_slice::<Value>(&stored).unwrap()["to"], "Zoë", "{form}");
+        assert_eq!(raw.get_latest("k").await?.unwrap().value, file, "{form}");
+    }
+    Ok(())
 }

@@ -10,6 +10,7 @@ mod groups;
 mod mails;
 mod metrics;
 mod overview;
+mod rescue;
 mod ring;
 mod support;
 mod tasks;

@@ -1,7 +1,7 @@
 //! Runs the binary. It blocks the test's thread, so tests use a runtime with several threads.
 
-use std::io::{BufRead, BufReader};
-use std::process::{Child, Command, Stdio};
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Child, Command, Output, Stdio};
 use std::sync::mpsc::{Receiver, sync_channel};
 use std::time::Duration;
 
@@ -32,7 +32,10 @@ pub(crate) fn command(url: &str, line: &str) -> Command {
 }
 
 pub(crate) fn run(url: &str, line: &str) -> Ran {
-    let output = command(url, line).output().unwrap();
+    ran(command(url, line).output().unwrap())
+}
+
+fn ran(output: Output) -> Ran {
     let [out, err] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
     Ran { code: output.status.code().unwrap(), out, err }
 }
@@ -104,4 +107,37 @@ impl Drop for Running {
 /// One field of each row.
 pub(crate) fn column(rows: &Value, field: &str) -> Vec<Value> {
     rows.as_array().unwrap().iter().map(|row| row[field].clone()).collect()
+}
+
+/// The output of a command that gets `input` on its standard input.
+pub(crate) fn run_with(url: &str, line: &str, input: &[u8]) -> Ran {
+    let mut child = command(url, line)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    drop(child.stdin.take().unwrap().write_all(input)); // it may refuse before it has read all
+    ran(child.wait_with_output().unwrap())
+}
+
+/// An empty folder, which is removed at the end.
+pub(crate) struct Folder(String);
+
+impl Folder {
+    pub(crate) fn new(name: &str) -> Self {
+        let path = format!("{}/{name}-{}", env!("CARGO_TARGET_TMPDIR"), std::process::id());
+        std::fs::create_dir_all(&path).unwrap();
+        Self(path)
+    }
+
+    pub(crate) fn path(&self, file: &str) -> String {
+        format!("{}/{file}", self.0)
+    }
+}
+
+impl Drop for Folder {
+    fn drop(&mut self) {
+        let _ = std::fs::remove_dir_all(&self.0);
+    }
 }

@@ -7,15 +7,15 @@ use std::time::Duration;
 use ponos::pool::{BatchOptions, Handlers, Job};
 use ponos::stream::PublishOptions;
 use ponos::{ErrorKind, ImportOptions, Ponos, Result, SetOptions};
-use ponos_test_support::{Cluster, RedisServer, STEADY, soon};
+use ponos_test_support::{Cluster, RedisServer, STEADY, saved_forms, soon, until};
 
 use crate::data::{READER, as_reader};
-use crate::support::{Site, column, command, run};
+use crate::support::{Folder, Site, column, command, run, run_with};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
 /// Fills the scope "shop" with several pages of each type of key; returns the id of a task.
-async fn fill(url: &str) -> Result<String> {
+pub(crate) async fn fill(url: &str) -> Result<String> {
     let client = Ponos::open(url).await?;
     let shop = client.scope("shop");
     let (prices, orders, mails) =
@@ -34,7 +34,7 @@ async fn fill(url: &str) -> Result<String> {
     Ok(id)
 }
 
-fn export(url: &str, scope: &str) -> Vec<u8> {
+pub(crate) fn export(url: &str, scope: &str) -> Vec<u8> {
     let output = command(url, &format!("export {scope} -")).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     output.stdout
@@ -42,14 +42,7 @@ fn export(url: &str, scope: &str) -> Vec<u8> {
 
 /// Returns the error, which is empty after a success.
 fn import(url: &str, arguments: &str, file: &[u8]) -> String {
-    let mut child = command(url, &format!("import {arguments} -"))
-        .stdin(Stdio::piped())
-        .stdout(Stdio::null())
-        .stderr(Stdio::piped())
-        .spawn()
-        .unwrap();
-    drop(child.stdin.take().unwrap().write_all(file)); // it may refuse before it has read all
-    String::from_utf8(child.wait_with_output().unwrap().stderr).unwrap()
+    run_with(url, &format!("import {arguments} -"), file).err
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -59,9 +52,21 @@ async fn a_copy_has_the_same_data_and_a_bad_file_leaves_nothing() -> Result<()> 
     let file = export(&source.url(), "shop");
     let mut bent = file.clone();
     *bent.last_mut().unwrap() ^= 1;
-    for (bad, said) in
-        [(&file[..file.len() / 2], "truncated"), (&bent, "damaged"), (b"REDIS0011", "not an export")]
-    {
+    let with_crlf = file.split(|byte| *byte == b'\n').collect::<Vec<_>>().join(&b"\r\n"[..]);
+    let as_utf16: Vec<u8> = [0xff, 0xfe].into_iter().chain(file.iter().flat_map(|byte| [*byte, 0])).collect();
+    for (bad, said) in [
+        (&file[..file.len() / 2], "truncated"),
+        (&bent, "damaged"),
+        (b"REDIS0011", "not an export"),
+        (b"", "empty"),
+        (b"ponos export 2\n", "upgrade"),
+        (&file.repeat(2), "second export"),
+        (&[&file, &b"\n"[..]].concat(), "is damaged"),
+        (&["\u{feff}".as_bytes(), &file].concat(), "handled as text"),
+        (&with_crlf, "handled as text"),
+        (&as_utf16, "handled as text"),
+        (String::from_utf8_lossy(&file).as_bytes(), "damaged"),
+    ] {
         assert!(import(&target.url(), "shop", bad).contains(said), "{said}");
         assert_eq!(target.run("DBSIZE").trim(), ":0");
     }
@@ -160,4 +165,47 @@ async fn changes_during_an_export_are_reported_and_need_force() -> Result<()> {
     assert_eq!(import(&site.server.url(), "--force shop", &file), "");
     assert_eq!(shop.stream("orders").await?.publish("t", "x").await?.seq, 52);
     Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn all_scopes_are_copied_and_both_sides_count_the_same() -> Result<()> {
+    let source = Site::start().await;
+    let target = Site::start().await;
+    fill(&source.server.url()).await?;
+    let odd = source.client.stream_with("../Shop", ponos::StreamOptions::default().max_len(10)).await?;
+    odd.publish_batch(vec![ponos::stream::Message::new("t", ""); 15]).await?;
+    odd.remove(odd.publish("t", "").await?).await?;
+    let folder = Folder::new("all");
+    let all = format!("--all '{}'", folder.path("backup"));
+    let exported = source.json(&format!("export {all}"));
+    assert_eq!([&exported["keys"], &exported["events"], &exported["tasks"]], [1_001, 51 + 9, 1_001]);
+    source.fails(&format!("export {all}"), 1, "is not empty");
+    let index = folder.path("backup/scopes.json");
+    for (form, bytes) in saved_forms(&std::fs::read_to_string(&index).unwrap()) {
+        target.server.run("FLUSHALL");
+        std::fs::write(&index, bytes).unwrap();
+        assert_eq!(target.json(&format!("import {all}")), exported, "{form}");
+    }
+    target.client.destroy_stream("../Shop").await?;
+    target.fails(&format!("import {all}"), 1, "\"shop\" is left out");
+    assert_eq!(target.client.objects().await?.objects.len(), 4);
+    std::fs::remove_file(index).unwrap();
+    target.fails(&format!("import {all}"), 2, "no complete export");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_import_removes_what_a_killed_one_has_left() -> Result<()> {
+    let server = RedisServer::start();
+    fill(&server.url()).await?;
+    let file = export(&server.url(), "shop");
+    let has_staging_keys = || server.run("KEYS *import*") != "*0\r\n";
+    let mut killed = command(&server.url(), "import copy -").stdin(Stdio::piped()).spawn().unwrap();
+    killed.stdin.as_mut().unwrap().write_all(&file[..file.len() / 2]).unwrap();
+    let staged = until("staging keys", async || Result::<_>::Ok(has_staging_keys())).await;
+    killed.kill().unwrap();
+    killed.wait().unwrap();
+    assert_eq!(import(&server.url(), "copy", &file), "");
+    assert!(!has_staging_keys());
+    staged
 }

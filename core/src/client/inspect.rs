@@ -16,8 +16,8 @@ use crate::time;
 impl Ponos {
     /// Lists the maps, streams and pools of all scopes, sorted by scope and name.
     ///
-    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: an object that exists throughout the call is listed, unless
-    /// its hash slot moves meanwhile. *Cost*: a round trip for each 1,000 keys of each primary, also those of other programs.
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: an object that exists throughout the call is listed, or its
+    /// shard is named as unreachable. *Cost*: a round trip for each 1,000 keys of each primary, also those of other programs.
     ///
     /// ```
     /// # tokio::runtime::Runtime::new()?.block_on(async {

@@ -68,6 +68,11 @@ impl Ponos {
         {
             pool.meters.expose(&mut out, &labels);
         }
+        let mut losses = inner.engine.losses();
+        losses.sort_by_key(|(_, count)| *count == 0); // the bound must not hide a loss
+        for (object, count) in out.bounded(losses) {
+            out.add(&names::LOSSES, &Labels::of(&object.scope, object.kind.as_str(), &object.name), count);
+        }
         if options.server || options.tenants {
             Box::pin(self.expose_server(&mut out, options.tenants)).await?;
         }

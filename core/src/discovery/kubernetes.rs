@@ -98,7 +98,7 @@ impl Api {
             token.get_or_insert_with(|| of_account("token"));
         }
         let own =
-            || std::fs::read_to_string(of_account("namespace")).unwrap_or_else(|_| "default".to_owned());
+            || crate::text::read_settings(&of_account("namespace")).unwrap_or_else(|_| "default".to_owned());
         let pods = format!("/api/v1/namespaces/{}/pods", namespace.map_or_else(own, str::to_owned).trim());
         let http = Http::new(Dialer::new("the API server of Kubernetes", servers, tls)?);
         Ok(Self { http, pods, selector: selector.to_owned(), ports, token })
@@ -106,8 +106,8 @@ impl Api {
 
     /// The token is read for each request: the kubelet replaces it before it expires.
     fn login(&self) -> Result<Option<String>> {
-        let read = |path: &PathBuf| match std::fs::read_to_string(path) {
-            Ok(token) => Ok(format!("Bearer {}", token.trim_start_matches('\u{feff}').trim())),
+        let read = |path: &PathBuf| match crate::text::read_settings(path) {
+            Ok(token) => Ok(format!("Bearer {token}")),
             // The path is not quoted: by mistake it may be the token itself.
             Err(error) => Err(Error::invalid(format!(
                 "the file of registry_token, or of the service account's token, cannot be read: {error}"

@@ -116,16 +116,9 @@ fn no_address_in(path: &Path) -> Error {
     ))
 }
 
-/// The entries of a file of peers. Addresses are ASCII, so any encoding will do for its comments.
+/// The entries of a file of peers.
 fn entries_of(path: &Path) -> Result<Vec<String>> {
-    let bytes = std::fs::read(path)
+    let text = crate::text::read_settings(path)
         .map_err(|error| Error::unavailable(format!("{} cannot be read: {error}", path.display())))?;
-    // Windows PowerShell writes UTF-16.
-    let unit: fn([u8; 2]) -> u16 = match bytes[..] {
-        [0xFF, 0xFE, ..] => u16::from_le_bytes,
-        [0xFE, 0xFF, ..] => u16::from_be_bytes,
-        _ => return Ok(entries_in(&String::from_utf8_lossy(&bytes))),
-    };
-    let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
-    Ok(entries_in(&String::from_utf16_lossy(&units)))
+    Ok(entries_in(&text))
 }

@@ -38,7 +38,8 @@ impl Severity {
 pub struct Finding {
     /// The server's address.
     pub server: String,
-    /// What was checked: "version", "eviction", "memory", "persistence" or "replicas".
+    /// What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server refuses
+    /// them, and "shard" if it does not answer.
     pub subject: String,
     /// How bad it is.
     pub severity: Severity,
@@ -46,6 +47,41 @@ pub struct Finding {
     pub message: String,
     /// What to change; empty if nothing.
     pub remedy: String,
+}
+
+impl Finding {
+    #[cfg(feature = "redis")]
+    pub(super) fn unreachable(server: String, why: &str) -> Self {
+        Self {
+            server,
+            subject: "shard".into(),
+            severity: Severity::Danger,
+            message: format!("the shard does not answer, so its scopes cannot be used: {why}"),
+            remedy: "start its primary, or promote a replica".into(),
+        }
+    }
+}
+
+/// Why a server takes no writes, although it serves reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(not(feature = "redis"), expect(dead_code, reason = "only servers are checked"))]
+pub(super) enum WriteStop {
+    Disk,
+    Replicas,
+    Memory,
+}
+
+impl WriteStop {
+    fn judgement(self) -> Judgement {
+        let (cause, remedy) = match self {
+            Self::Disk => {
+                ("it cannot save to its disk", "repair the disk or free space on it, then run BGSAVE")
+            }
+            Self::Replicas => ("it has fewer replicas than min-replicas-to-write", "start its replicas"),
+            Self::Memory => ("it is out of memory", "raise maxmemory, or delete data"),
+        };
+        (Severity::Danger, format!("the server refuses writes: {cause}"), remedy)
+    }
 }
 
 /// What a primary says of itself.
@@ -57,6 +93,7 @@ pub(super) struct Facts {
     pub(super) memory: Option<(u64, u64)>,
     /// Whether its last write to disk has failed.
     pub(super) cannot_save: bool,
+    pub(super) write_stop: Option<WriteStop>,
 }
 
 /// A severity, a message and a remedy.
@@ -68,7 +105,7 @@ fn untold(remedy: &'static str) -> Judgement {
 
 impl Facts {
     #[cfg_attr(not(feature = "redis"), expect(dead_code, reason = "only servers are checked"))]
-    pub(super) fn findings(&self) -> [Finding; 5] {
+    pub(super) fn findings(&self) -> impl Iterator<Item = Finding> {
         let judgements = [
             ("version", self.version()),
             ("eviction", self.eviction()),
@@ -76,7 +113,8 @@ impl Facts {
             ("persistence", self.persistence()),
             ("replicas", self.replicas()),
         ];
-        judgements.map(|(subject, (severity, message, remedy))| {
+        let writes = self.write_stop.map(|cause| ("writes", cause.judgement()));
+        judgements.into_iter().chain(writes).map(|(subject, (severity, message, remedy))| {
             let (server, subject, remedy) = (self.server.clone(), subject.into(), remedy.into());
             Finding { server, subject, severity, message, remedy }
         })

@@ -43,6 +43,7 @@ pub use self::finding::{Finding, Severity};
 pub use self::object::{ImportOptions, Listing, ObjectInfo, ObjectKind, Transfer};
 pub use self::status::ClientStatus;
 pub use crate::model::map::replica::Source;
+use paged::{Cursor, EntryPage};
 use pool::{PoolEngine, PoolId, PoolSink};
 use reply::Address;
 use step::{Outcome, Step};
@@ -52,6 +53,7 @@ mod durability;
 mod finding;
 pub mod memory;
 mod object;
+pub mod paged;
 pub mod pool;
 #[cfg(feature = "redis")]
 pub mod redis;
@@ -241,6 +243,11 @@ pub trait Engine: Send + Sync {
         unsupported("import a scope: only Redis can")
     }
 
+    /// The objects that this client uses, and how often the engine has lost writes to each.
+    fn losses(&self) -> Vec<(ObjectInfo, u64)> {
+        Vec::new()
+    }
+
     /// Logs in again. An engine without users refuses it.
     fn authenticate(&self, _user: String, _password: String) -> Reply<'_, ()> {
         Box::pin(ready(Err(Error::invalid("this engine has no users: there is nothing to log in to"))))
@@ -268,6 +275,9 @@ pub trait MapEngine: Send + Sync {
     /// The newest position; `None` if the map does not exist.
     fn tip(&self) -> Reply<'_, Option<Tip>>;
 
+    /// A copy has found that the engine has another history than the one up to this change.
+    fn report_fork(&self, _known: Position) {}
+
     /// Has the map begin a new generation if the sink knows changes that the engine has lost. An engine that loses
     /// nothing has nothing to do.
     fn renew(&self) -> Reply<'_, ()> {
@@ -280,6 +290,19 @@ pub trait MapEngine: Send + Sync {
     /// As [`MapEngine::scan`], with about `most` entries or fewer.
     fn scan_some(&self, cursor: u64, _most: usize) -> Reply<'_, Page> {
         self.scan(cursor)
+    }
+
+    /// A page of a [whole scan](paged), of about `most` entries or of any size. An engine whose cursors are valid on only one
+    /// process overrides it.
+    fn page(&self, cursor: Cursor, most: Option<usize>) -> Reply<'_, EntryPage> {
+        Box::pin(async move {
+            let page = match most {
+                Some(most) => self.scan_some(cursor.place, most).await?,
+                None => self.scan(cursor.place).await?,
+            };
+            let next = (page.cursor != 0).then_some(Cursor { place: page.cursor, process: 0 });
+            Ok(EntryPage { entries: page.entries, fields: 0, next, census: None })
+        })
     }
 
     /// How many keys are stored, expired ones included.

@@ -65,6 +65,12 @@ pub struct Transfer {
     pub bytes: u64,
     /// The objects that changed during the export. Their copies may mix older and newer data.
     pub changed: Vec<ObjectInfo>,
+    /// How many keys its maps have.
+    pub keys: u64,
+    /// How many events its streams have, delayed ones included.
+    pub events: u64,
+    /// How many tasks its pools have, in any state.
+    pub tasks: u64,
 }
 
 /// How a scope is imported.

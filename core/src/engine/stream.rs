@@ -84,7 +84,7 @@ pub trait StreamEngine: Send + Sync {
     /// without.
     fn listen(&self) -> Reply<'_, bool>;
 
-    /// Names the connection to its server. While that stays the same, there was neither a failover nor a restart.
+    /// Not called: an engine [reports its losses](super::Engine::losses) itself. It stays for engines that implement it.
     fn connection(&self) -> Option<u64> {
         None
     }

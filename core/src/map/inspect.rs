@@ -6,6 +6,7 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 
 use super::local::LocalMap;
+use super::search::Search;
 use super::shared::{refused, unknown};
 use super::write::check_op;
 use crate::engine::{Engine, MapEngine, MapId, Request, Tip, Verdict};
@@ -125,26 +126,22 @@ impl Inspector {
         if max == 0 {
             return Err(Error::invalid("max=0 must be at least 1"));
         }
-        let cursor = cursor.as_deref().unwrap_or("0");
-        let mut cursor = cursor
-            .parse()
-            .map_err(|_| Error::invalid(format!("{} is not the cursor of a page", quoted(cursor))))?;
+        let mut search = Search::resume(cursor.as_deref().unwrap_or("0"))?;
         let (mut entries, mut scanned, mut bytes, now) = (Vec::new(), 0, 0, self.engine.now());
         loop {
             // As many as will fill the page, if as few match as have so far.
             let step = (max - entries.len()).saturating_mul(scanned + 1) / (entries.len() + 1);
-            let page = self.link.scan_some(cursor, step.clamp(1, 500)).await?;
-            for found in page.entries {
+            for found in search.next(&*self.link, self.tip.position.revision, step.clamp(1, 500)).await? {
                 let (key, entry) = found?;
                 (scanned, bytes) = (scanned + 1, bytes + entry.value.len());
                 if entry.alive(now) && filter.matches(&key) {
                     entries.push(MapEntry::new(&key, entry));
                 }
             }
-            cursor = page.cursor;
-            if cursor == 0 || entries.len() >= max || scanned >= SCANNED.0 || bytes >= SCANNED.1 {
+            if search.is_done || entries.len() >= max || scanned >= SCANNED.0 || bytes >= SCANNED.1 {
                 entries.sort_unstable_by(|one, other| one.key.cmp(&other.key));
-                return Ok(MapPage { entries, cursor: (cursor != 0).then(|| cursor.to_string()) });
+                entries.dedup_by(|one, other| one.key == other.key);
+                return Ok(MapPage { entries, cursor: (!search.is_done).then(|| search.to_string()) });
             }
         }
     }

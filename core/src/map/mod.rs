@@ -20,10 +20,12 @@
 
 mod channel;
 mod inspect;
+mod load;
 mod local;
 mod options;
 mod part;
 mod read;
+mod search;
 mod shared;
 mod snapshot;
 mod task;

@@ -7,9 +7,10 @@ use std::time::Duration;
 use ponos_macros::boxed;
 use tracing::Instrument;
 
+use super::load::load;
 use super::local::{Captured, LocalMap, Status};
 use super::options::MapOptions;
-use super::task::{self, Task};
+use super::task::Task;
 use crate::engine::{Engine, MapEngine, MapId, Request, Sink, Verdict};
 use crate::error::{Error, Result};
 use crate::metrics::{Calls, Exposition, Labels, names};
@@ -54,7 +55,7 @@ impl Shared {
         let local = Arc::new(LocalMap::new(options.ordered));
         let sink: Arc<dyn Sink> = local.clone();
         let link = time::within(deadline, "opening", engine.map(id.clone(), Arc::downgrade(&sink))).await?;
-        let snapshot = time::within(deadline, "loading", task::load(&*link, &id)).await?;
+        let snapshot = time::within(deadline, "loading", load(&*link, &id)).await?;
         let (keys, revision) = (snapshot.entries.len(), snapshot.position.revision);
         tracing::debug!(map = id.name, keys, revision, "map is loaded");
         local.install(snapshot, None);

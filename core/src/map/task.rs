@@ -5,14 +5,13 @@ use std::time::Duration;
 
 use ponos_macros::boxed;
 
+use super::load::{checked_tip, load};
 use super::local::{Cause, LocalMap, Need, Status};
-use crate::engine::{Engine, Log, MapEngine, MapId, Page, Request, Scanned, Sink, Source, Tip};
+use crate::engine::{Engine, MapEngine, MapId, Request, Sink, Source};
 use crate::error::{Error, Result};
-use crate::model::format;
 use crate::model::map::change::Batch;
-use crate::model::map::join::Join;
 use crate::model::map::op::Op;
-use crate::model::map::replica::{Snapshot, Standing};
+use crate::model::map::replica::Standing;
 use crate::model::map::txn::{Txn, Write};
 use crate::model::map::value::Position;
 use crate::model::op_id::OpId;
@@ -26,14 +25,6 @@ const EARLY: Duration = Duration::from_millis(20);
 const PAUSE: Duration = Duration::from_millis(100);
 /// How many keys one janitor's write lets expire.
 const EXPIRE: usize = 1_000;
-/// How often a load is begun again when the log is trimmed faster than it is read.
-const LOADS: usize = 5;
-/// After how many entries a load lets other tasks run, above all the one that reads the next page from the socket: the
-/// thread that takes entries in may be the only one that would notice that it is there.
-const BREATH: usize = 256;
-/// The same for the last page, which is all of an embedded map. No page is awaited then, and in a busy runtime each
-/// pause lasts until all other tasks have had their turn.
-const LAST_BREATH: usize = 16_384;
 
 /// What the task works with.
 pub(super) struct Task {
@@ -232,14 +223,15 @@ impl Task {
             let Some(found) = self.seek_bridge().await? else { return Ok(()) };
             cause = found;
         }
-        if cause == Cause::Forked {
-            tracing::warn!(
-                map = self.id.name,
-                "the server has lost changes of the map (a failover or a restart)"
-            );
+        if cause == Cause::Forked && !self.local.is_paused() {
+            self.link.report_fork(self.local.position());
         }
         tracing::info!(map = self.id.name, reason = cause.reason().as_str(), "map is loaded again");
-        self.local.set_status(Status::Resyncing);
+        // It is paused already if a load has failed, and stays stale until one succeeds.
+        let has_failed = self.local.is_paused();
+        if !has_failed {
+            self.local.set_status(Status::Resyncing);
+        }
         self.local.pause();
         let loaded = async {
             if cause == Cause::Forked {
@@ -248,7 +240,12 @@ impl Task {
             load(&*self.link, &self.id).await
         };
         let loaded = loaded.await;
-        if loaded.is_err() {
+        if let Err(error) = &loaded {
+            if !has_failed && error.passes() {
+                let MapId { scope, name, .. } = &self.id;
+                tracing::warn!(scope, map = name, %error, "the map cannot be loaded: reads show its last state");
+            }
+            self.local.set_status(Status::Stale { since: time::wall_ms() });
             self.local.ask(Need::Rejoin(cause));
         }
         let snapshot = loaded?;
@@ -285,123 +282,4 @@ impl Task {
         }
         next.map(|next| time::now() + Duration::from_millis(next.saturating_sub(now).clamp(1, 3_600_000)))
     }
-}
-
-/// Reads the whole map. Its log alone is enough if it reaches back to the first change and does not have many
-/// more effects than there are keys: the server reads it in a tenth of the time that a scan takes.
-#[boxed]
-pub(super) async fn load(link: &dyn MapEngine, id: &MapId) -> Result<Snapshot> {
-    for attempt in 0..LOADS {
-        let (tip, replayable) = tokio::join!(checked_tip(link, id), link.replayable());
-        let (Some(tip), replayable) = (tip?, replayable?) else { return Ok(Snapshot::default()) };
-        if attempt == 0 && tip.position.revision <= replayable {
-            let birth = Position { revision: 0, ..tip.position };
-            let replayed = catch_up(link, Join::start(birth, OpId::default()), replayable).await?;
-            if let Some(snapshot) = replayed.filter(|snapshot| snapshot.position >= tip.position) {
-                return Ok(snapshot);
-            }
-        }
-        let join = scan(link, &tip).await?;
-        if let Some(snapshot) = catch_up(link, join, u64::MAX).await? {
-            return Ok(snapshot);
-        }
-    }
-    Err(Error::unavailable(format!(
-        "the map changes faster than it can be loaded: its log was trimmed under {LOADS} attempts; \
-         open it with a larger log_len"
-    )))
-}
-
-/// The newest position of a map that has the caller's codec.
-async fn checked_tip(link: &dyn MapEngine, id: &MapId) -> Result<Option<Tip>> {
-    let tip = link.tip().await?;
-    tip.iter().try_for_each(|tip| format::check_codec("map", &tip.codec, &id.codec))?;
-    Ok(tip)
-}
-
-/// Reads the entries, while writes may overlap.
-async fn scan(link: &dyn MapEngine, tip: &Tip) -> Result<Join> {
-    let mut join = Join::start(tip.position, tip.id);
-    let mut page = link.scan(0).await?;
-    loop {
-        let Page { entries, cursor } = page;
-        if cursor == 0 {
-            take_page(&mut join, entries, LAST_BREATH).await?;
-            return Ok(join);
-        }
-        // The engine works on the next page while this one is taken in.
-        let (next, taken) = tokio::join!(link.scan(cursor), take_page(&mut join, entries, BREATH));
-        taken?;
-        page = next?;
-    }
-}
-
-async fn take_page(join: &mut Join, entries: Scanned, breath: usize) -> Result<()> {
-    for (index, entry) in entries.enumerate() {
-        join.page([entry?]);
-        if (index + 1).is_multiple_of(breath) {
-            tokio::task::yield_now().await;
-        }
-    }
-    Ok(())
-}
-
-/// Reads the changes that `join` lacks; `None` if the log does not reach back to them, or has more than so many effects.
-#[boxed]
-async fn catch_up(link: &dyn MapEngine, mut join: Join, mut most: u64) -> Result<Option<Snapshot>> {
-    let from = join.position();
-    let mut page = link.replay(from).await?;
-    let mut reaches = false;
-    loop {
-        let Log { batches, next } = page;
-        let breath = if next.is_some() { BREATH } else { LAST_BREATH };
-        let take = take_log(&mut join, batches, &mut most, breath);
-        let (taken, following) = match next {
-            None => (take.await, None),
-            Some(next) => {
-                let (following, taken) = tokio::join!(link.replay(next), take);
-                (taken, Some(following))
-            }
-        };
-        match taken {
-            Taken::Some => reaches = true,
-            Taken::Nothing => {}
-            Taken::Broken => return Ok(None),
-        }
-        match following {
-            Some(following) => page = following?,
-            None if reaches => return Ok(Some(join.finish())),
-            None => {
-                let still = link.tip().await?.is_some_and(|tip| tip.position == from);
-                return Ok(still.then(|| join.finish()));
-            }
-        }
-    }
-}
-
-/// What became of a page of the log.
-enum Taken {
-    Some,
-    Nothing,
-    /// Something is missing before it, or it is too much.
-    Broken,
-}
-
-async fn take_log(join: &mut Join, batches: Vec<Batch>, most: &mut u64, breath: usize) -> Taken {
-    let mut taken = Taken::Nothing;
-    let mut since_pause = 0;
-    for batch in batches {
-        let effects: usize = batch.changes.iter().map(|change| change.effects.len()).sum();
-        match most.checked_sub(effects as u64) {
-            Some(left) if join.catch_up(batch).is_ok() => *most = left,
-            _ => return Taken::Broken,
-        }
-        taken = Taken::Some;
-        since_pause += effects;
-        if since_pause >= breath {
-            since_pause = 0;
-            tokio::task::yield_now().await;
-        }
-    }
-    taken
 }

@@ -29,6 +29,8 @@ metrics! {
     CALL_ERRORS: counter call_errors_total;
     /// The duration of every 16th call.
     CALL_SECONDS: histogram call_seconds;
+    /// How often the server has lost writes that this process had made or seen.
+    LOSSES: counter losses_total;
     /// Whether this process's copy of a map may be behind.
     MAP_STALE: gauge map_stale;
     /// How long tasks were due before they started in this process.

@@ -184,10 +184,7 @@ impl StepBuilder {
     /// What came of it; `tried`, if there was an attempt before, says whether the group had given the event then.
     async fn outcome(&self, outcome: Outcome, tried: Option<bool>, deadline: Instant) -> Result<()> {
         match outcome {
-            Outcome::Done { maps, publishes } => {
-                self.streams.iter().zip(&publishes).for_each(|(part, verdict)| part.done(verdict));
-                self.shown(maps, deadline).await
-            }
+            Outcome::Done { maps, .. } => self.shown(maps, deadline).await,
             // The event is settled, and nobody but us could: an attempt whose answer was lost has done it all.
             Outcome::GroupRefuses(Answer::Lost(_)) if tried == Some(true) => Ok(()),
             Outcome::GroupRefuses(Answer::Lost(_)) if tried == Some(false) => {

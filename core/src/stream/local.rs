@@ -10,7 +10,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 
-use super::losses::Losses;
 use crate::engine::stream::StreamSink;
 use crate::model::stream::cursor::{Cursor, Step};
 use crate::model::stream::record::{Batch, EventId};
@@ -35,7 +34,6 @@ pub(super) struct Known {
 #[derive(Default)]
 pub(super) struct LocalStream {
     known: watch::Sender<Known>,
-    pub(super) losses: Losses,
     recent: Mutex<Recent>,
     /// When the next delayed event is due.
     due: watch::Sender<Option<u64>>,
@@ -123,7 +121,6 @@ impl LocalStream {
             let news = last > known.last || (last.generation == 0 && known.last.generation != 0);
             if news {
                 turned = last.generation != known.last.generation;
-                self.losses.saw(last);
                 if turned {
                     known.over = known.over.max(known.last.generation);
                 }

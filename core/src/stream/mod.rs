@@ -22,7 +22,6 @@ mod event;
 mod info;
 mod inspect;
 mod local;
-mod losses;
 mod merge;
 mod metrics;
 mod options;

@@ -9,7 +9,7 @@ use crate::engine::step::{Home, Settlement};
 use crate::engine::stream::StreamId;
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::stream::group::{ConsumerId, Place, Request, Settling};
-use crate::model::stream::log::{Publish, Retention, Verdict};
+use crate::model::stream::log::{Publish, Retention};
 use crate::model::stream::record::EventId;
 use crate::rt::Pass;
 
@@ -21,11 +21,6 @@ pub(crate) struct Part {
 }
 
 impl Part {
-    /// Its step is done.
-    pub(crate) fn done(&self, verdict: &Verdict) {
-        self.shared.local.losses.published(verdict);
-    }
-
     pub(crate) fn new(stream: &Stream, messages: &[Message]) -> Result<Self> {
         let request = Publish { items: stream.items(messages)?, ..Publish::default() };
         Ok(Self { shared: stream.shared.clone(), request })

@@ -182,7 +182,6 @@ impl Stream {
             request.retry_after = attempts.repeats.then_some(before);
             let sent = shared.link.publish(&request, shared.options.retention);
             if let Some(verdict) = attempts.make("publishing", sent).await? {
-                shared.local.losses.published(&verdict);
                 return match (verdict, request.expect_last) {
                     (Verdict::Done { generation, fates }, _) => {
                         let known = |fate: &Fate| matches!(fate, Fate::Duplicate(1..));

@@ -107,11 +107,6 @@ impl Shared {
             shared.tasks.spawn(poll(Arc::downgrade(&shared), Ending(shared.local.clone())));
             return Ok(shared);
         }
-        shared.tasks.spawn(super::losses::report(
-            shared.id.name.clone(),
-            shared.link.clone(),
-            shared.local.losses.ended.subscribe(),
-        ));
         shared.tasks.spawn(release(Arc::downgrade(&shared), Ending(shared.local.clone())));
         Ok(shared)
     }

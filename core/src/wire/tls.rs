@@ -106,7 +106,7 @@ impl Configs {
         let read = |name: &str, file: &Option<std::path::PathBuf>| {
             let needed = "ca, cert and key go together: each peer shows a certificate, and asks for one";
             let file = file.as_ref().ok_or_else(|| Error::invalid(format!("{name} is missing; {needed}")))?;
-            std::fs::read(file).map_err(|error| {
+            crate::tls::read_pem(file).map_err(|error| {
                 Error::invalid(format!("{name}={} cannot be read: {error}", crate::tls::shown(file)))
             })
         };

@@ -234,3 +234,23 @@ async fn a_private_key_in_the_place_of_a_path_is_not_printed() {
         );
     }
 }
+
+#[tokio::test]
+async fn certificates_and_keys_are_read_as_people_save_them() -> Result<()> {
+    let authority = Authority::new("forms");
+    let (_server, port) = secured(&authority, "yes");
+    authority.sign("client", &["127.0.0.1"]);
+    let paths = ["ca.pem", "client.pem", "client.key"].map(|file| authority.path(file));
+    let [ca, cert, key] = &paths;
+    let files = format!("ca={ca}&cert={cert}&key={key}");
+    for path in &paths {
+        for (form, bytes) in ponos_test_support::saved_settings(&std::fs::read_to_string(path).unwrap()) {
+            // Authorities are often joined into one file.
+            std::fs::write(path, bytes.repeat(if path == ca { 2 } else { 1 })).unwrap();
+            Ponos::open(&format!("rediss://localhost:{port}?{files}")).await.expect(form);
+            #[cfg(feature = "ring")]
+            ponos::ring::Ring::join(&format!("ring://127.0.0.1:0?partitions=16&{files}")).await.expect(form);
+        }
+    }
+    Ok(())
+}

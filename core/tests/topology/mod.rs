@@ -8,9 +8,13 @@
 mod cluster;
 mod confirm;
 mod history;
+mod identity;
 mod load;
+mod losses;
 mod opening;
 mod sentinel;
+mod services;
+mod whole_reads;
 
 use ponos::{Error, ErrorKind, Ponos};
 use ponos_test_support::{Log, RedisServer, soon, until};

@@ -82,13 +82,12 @@ async fn a_request_ends_when_the_connection_for_its_reply_is_lost() -> Result<()
 }
 
 #[tokio::test]
-async fn eviction_that_cannot_be_checked_is_a_warning() -> Result<()> {
+async fn eviction_that_cannot_be_checked_is_logged_but_no_warning() -> Result<()> {
     let (log, server) = (Log::capture(), RedisServer::start());
-    Ponos::open(&server.url()).await?;
-    assert_eq!(warnings(&log, &[]), 0);
     server.run("ACL SETUSER default -@dangerous");
     Ponos::open(&server.url()).await?;
-    assert_eq!(warnings(&log, &["maxmemory-policy"]), 1);
+    assert!(log.lines().iter().any(|line| line.contains("maxmemory-policy")));
+    assert_eq!(warnings(&log, &[]), 0);
     Ok(())
 }
 

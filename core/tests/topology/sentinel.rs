@@ -13,7 +13,7 @@ fn monitoring(port: u16, more: &str) -> RedisServer {
 async fn a_reader_leaves_a_primary_that_still_takes_writes_though_its_only_sentinel_is_gone() -> Result<()> {
     let (log, mut group) = (Log::capture(), Sentinels::start(STEADY));
     let reader = Ponos::open(&format!("redis+sentinel://{}/main/2", group.sentinels[0].address())).await?;
-    assert_eq!(warnings(&log, &["confirm=replica"]), 1);
+    assert_eq!(warnings(&log, &[]), 0, "a healthy program prints nothing");
     let map = reader.map("m").await?;
     group.sentinels[0].kill();
     group.servers[0].run("ACL SETUSER default -slaveof -replicaof -client|kill"); // sentinels cannot demote it

@@ -4,10 +4,10 @@ use bytes::Bytes;
 use ponos::model::ring::placement::slot;
 use ponos::model::topology::Slot;
 
-use super::Deployment;
-use crate::fault::{Cause, Failover, GOSSIP, REJOIN};
-use crate::redis::{ClusterView, SentinelView};
-use crate::topology::{SENTINELS, SHARDS, Topology};
+use super::{Deployment, Node};
+use crate::fault::{Cause, Failover, GOSSIP};
+use crate::redis::{ClusterView, Layout, SentinelView};
+use crate::topology::{SENTINELS, SHARDS, STRANGER, Topology};
 
 /// How long an old primary that is back takes writes, before it learns that it was replaced.
 const UNAWARE: u64 = 500;
@@ -44,7 +44,7 @@ impl Deployment {
         if !loses {
             self.catch_up(shard);
         }
-        let (old, back) = (self.layout.shards[shard][0], now + takes + REJOIN);
+        let (old, back) = (self.layout.shards[shard][0], now + failover.length());
         self.stale.insert(old);
         let node = &mut self.nodes[old];
         node.in_flight.clear();
@@ -55,6 +55,7 @@ impl Deployment {
                 node.server.restart(Some(node.server.snapshot()));
             }
             Cause::Stop => node.frozen = back,
+            Cause::Isolated => {}
             Cause::Manual if loses => {}
             Cause::Manual => {
                 self.apply(Change::Promote(shard), now);
@@ -90,6 +91,26 @@ impl Deployment {
     pub(crate) fn isolate_sentinel(&mut self, sentinel: usize, until: u64) {
         self.stale.insert(SENTINELS.start + sentinel);
         self.plan(until, Change::Inform(SENTINELS.start + sentinel));
+    }
+
+    /// Restarts the sentinels that are not stale, at epoch 0. Returns their numbers.
+    pub(crate) fn reset_sentinels(&mut self) -> Vec<usize> {
+        let restarted: Vec<usize> = SENTINELS.filter(|number| !self.stale.contains(number)).collect();
+        restarted.iter().for_each(|number| self.server(*number).restart(None));
+        self.epoch = 0;
+        self.announce();
+        restarted
+    }
+
+    /// Starts the other deployment, unless it runs.
+    pub(crate) fn start_stranger(&mut self) {
+        self.nodes.extend((self.nodes.len()..=STRANGER).map(Node::new));
+        if self.topology == Topology::Cluster {
+            let layout = Layout { shards: vec![[STRANGER; 2]], ..Layout::default() };
+            self.server(STRANGER).set_view(ClusterView { layout, moving: None });
+        } else {
+            self.server(STRANGER).monitor(SentinelView { primary: STRANGER - 1, epoch: 99, sentinels: 0..0 });
+        }
     }
 
     pub(super) fn apply(&mut self, change: Change, now: u64) {
@@ -134,7 +155,7 @@ impl Deployment {
     }
 
     pub(super) fn announce(&mut self) {
-        for number in 0..self.nodes.len() {
+        for number in 0..self.nodes.len().min(STRANGER) {
             if !self.stale.contains(&number) {
                 self.inform(number);
             }

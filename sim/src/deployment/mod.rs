@@ -30,6 +30,12 @@ pub(crate) struct Node {
     in_flight: VecDeque<(u64, Vec<Write>)>,
 }
 
+impl Node {
+    fn new(number: usize) -> Self {
+        Self { server: Server::numbered(number), frozen: 0, is_down: false, in_flight: VecDeque::new() }
+    }
+}
+
 /// The servers.
 #[derive(Debug)]
 pub(crate) struct Deployment {
@@ -56,13 +62,7 @@ impl Deployment {
             Topology::Sentinel => (SENTINELS.end, vec![[0, 1]]),
             Topology::Cluster => (2 * SHARDS, (0..SHARDS).map(|shard| [shard, shard + SHARDS]).collect()),
         };
-        let node = |number| Node {
-            server: Server::numbered(number),
-            frozen: 0,
-            is_down: false,
-            in_flight: VecDeque::new(),
-        };
-        let nodes: Vec<_> = (0..count).map(node).collect();
+        let nodes: Vec<_> = (0..count).map(Node::new).collect();
         shards.iter().for_each(|[primary, replica]| nodes[*replica].server.follow(&nodes[*primary].server));
         let (moved, stale, changes) = Default::default();
         let layout = Layout { shards, moved };

@@ -15,6 +15,7 @@ const SLOTS: usize = 16_384;
 
 pub(super) const ROWS: &[Row] = &[
     ("cluster|slots", 2, 0, "", "@slow", Run::Data(list_slots)),
+    ("cluster|nodes", 2, 0, "", "@slow", Run::Data(list_nodes)),
     ("cluster|info", 2, 0, "", "@slow", Run::Data(info)),
 ];
 
@@ -144,6 +145,20 @@ fn list_slots(call: &mut Call<'_>) -> Answer {
         Reply::Array([slots, layout.servers(*first).map(describe)].concat())
     };
     Ok(Reply::Array(borders.iter().zip(borders.iter().skip(1)).map(range).collect()))
+}
+
+/// With the ids, the flags and a slot that moves away; without epochs and ranges.
+fn list_nodes(call: &mut Call<'_>) -> Answer {
+    let view = call.store.cluster()?;
+    let describe = |server: &usize| {
+        let is_own = *server == call.store.number;
+        let leaving = view.moving.filter(|(_, importer)| is_own && importer != server);
+        let leaving =
+            leaving.map(|(slot, importer)| format!(" [{slot}->-{importer:040x}]")).unwrap_or_default();
+        let flags = if is_own { "myself" } else { "noflags" };
+        format!("{server:040x} {HOST}:{} {flags} - 0 0 0 connected{leaving}\n", port(*server))
+    };
+    Ok(Reply::Text(view.layout.shards.iter().flatten().map(describe).collect()))
 }
 
 fn info(call: &mut Call<'_>) -> Answer {

@@ -9,7 +9,7 @@ use super::{HOST, Reply, Server, port};
 pub(crate) const SERVICE: &str = "main";
 
 pub(super) const ROWS: &[Row] =
-    &[("sentinel", 3, flag::NO_SCRIPT, "", "@admin @slow @dangerous", Run::Data(query))];
+    &[("sentinel", -2, flag::NO_SCRIPT, "", "@admin @slow @dangerous", Run::Data(query))];
 
 /// What one sentinel knows. Servers go by their numbers.
 #[derive(Clone, Debug)]
@@ -45,7 +45,8 @@ fn query(call: &mut Call<'_>) -> Answer {
         let fields = ["ip", HOST, "port", &port, "flags", flags, "config-epoch", &epoch];
         Reply::Map(fields.map(|word| Reply::bulk(word.to_owned())).into())
     };
-    match (&call.words[1].to_ascii_lowercase()[..], call.words[2] == SERVICE) {
+    match (&call.words[1].to_ascii_lowercase()[..], call.words.get(2).is_some_and(|name| name == SERVICE)) {
+        (b"myid", _) => Ok(Reply::bulk(format!("{:040x}", call.store.life))),
         (b"get-master-addr-by-name", true) => {
             Ok(Reply::Array(vec![Reply::bulk(HOST), Reply::bulk(port(view.primary).to_string())]))
         }

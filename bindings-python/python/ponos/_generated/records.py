@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "9424f379a766c321"
+SCHEMA = "a6cc7812e69d87af"
 
 
 class Announcement(Data, Generic[V]):
@@ -223,7 +223,9 @@ class Finding(Data):
     server: str
     """The server's address."""
     subject: str
-    """What was checked: "version", "eviction", "memory", "persistence" or "replicas"."""
+    """What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server refuses
+    them, and "shard" if it does not answer.
+    """
     severity: Literal["ok", "unknown", "warning", "danger"]
     """How bad it is."""
     message: str
@@ -983,11 +985,22 @@ class Transfer(Data):
     """The size of the export in bytes."""
     changed: list[ObjectInfo]
     """The objects that changed during the export. Their copies may mix older and newer data."""
+    keys: int
+    """How many keys its maps have."""
+    events: int
+    """How many events its streams have, delayed ones included."""
+    tasks: int
+    """How many tasks its pools have, in any state."""
 
     @classmethod
     def _of(cls, found: Any) -> Transfer:
         return cls(
-            [ObjectInfo(*each) for each in found[0]], found[1], [ObjectInfo(*each) for each in found[2]]
+            [ObjectInfo(*each) for each in found[0]],
+            found[1],
+            [ObjectInfo(*each) for each in found[2]],
+            found[3],
+            found[4],
+            found[5],
         )
 
 

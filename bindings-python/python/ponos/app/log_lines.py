@@ -6,8 +6,6 @@ import copy
 import logging
 import re
 
-from ..log import enable_logging
-
 #: How many characters of a message, or of a line of a traceback, are written; and how many lines of a traceback.
 WIDTH, LINES = 4_000, 200
 
@@ -32,11 +30,10 @@ def _escaped(text: str) -> str:
 
 
 def install() -> None:
-    """Logs to the standard error, with the warnings of the core. A program can change both when it is imported."""
+    """Logs to the standard error. A program can change that when it is imported."""
     handler = logging.StreamHandler()
     handler.setFormatter(Formatter("%(asctime)s %(levelname)s %(message)s"))
     logging.basicConfig(level=logging.INFO, handlers=[handler])
-    enable_logging("warn")
 
 
 def is_installed() -> bool:

@@ -3,6 +3,9 @@
 //! Guarantees: a stale answer never takes a slot from a primary that works. A primary that has failed is replaced by the next
 //! answer that names another one.
 
+pub mod members;
+pub mod sentinels;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -15,8 +18,8 @@ pub type Slot = u16;
 /// All hash slots.
 pub const ALL_SLOTS: RangeInclusive<Slot> = 0..=16_383;
 
-/// After how many milliseconds without a sentinel that repeats it, an epoch counts for nothing: new sentinels begin at 0.
-const EPOCH_EXPIRES: u64 = 10_000;
+/// The host of a cluster node that is to announce a host name and has none. It may be any node.
+pub const UNKNOWN_HOST: &str = "?";
 
 /// The address of a server.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,10 +37,10 @@ impl Endpoint {
         Self { host: host.trim_matches(['[', ']']).into(), port }
     }
 
-    /// An endpoint that this server has announced. A server that does not know a host means its own.
+    /// An endpoint that this server has announced. An empty or hidden host means its own.
     #[must_use]
     pub fn announces(&self, host: &str, port: u16) -> Self {
-        Self::new(if matches!(host, "" | "?") { &self.host } else { host }, port)
+        Self::new(if host.is_empty() { &self.host } else { host }, port)
     }
 }
 
@@ -80,6 +83,8 @@ pub struct Shard {
     pub slots: RangeInclusive<Slot>,
     /// The server that takes their writes.
     pub primary: Endpoint,
+    /// The id of that node.
+    pub primary_id: SmolStr,
     /// The servers that may replace it.
     pub replicas: Vec<Endpoint>,
 }
@@ -143,41 +148,6 @@ impl SlotMap {
                 *current = Some(owner.clone());
             }
         }
-    }
-}
-
-/// What a sentinel says of its primary.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Report {
-    /// The primary.
-    pub primary: Endpoint,
-    /// Rises with each failover; 0 if the sentinel does not tell.
-    pub epoch: u64,
-}
-
-/// Chooses among the reports of sentinels, of which some may be cut off from the others.
-#[derive(Debug, Default)]
-pub struct Reports {
-    chosen: Option<Report>,
-    /// When a sentinel last gave the chosen report.
-    repeated: u64,
-}
-
-impl Reports {
-    /// Takes in a sentinel's report, which follows its report `before`. Returns whether to switch to that primary.
-    pub fn take(&mut self, report: &Report, before: Option<&Report>, primary_works: bool, now: u64) -> bool {
-        let wins = self.chosen.as_ref().is_none_or(|chosen| {
-            if report.epoch == chosen.epoch {
-                report == chosen || before == Some(chosen) || !primary_works
-            } else {
-                report.epoch > chosen.epoch || (!primary_works && now >= self.repeated + EPOCH_EXPIRES)
-            }
-        });
-        if !wins {
-            return false;
-        }
-        self.repeated = now;
-        self.chosen.replace(report.clone()).is_none_or(|old| old.primary != report.primary)
     }
 }
 

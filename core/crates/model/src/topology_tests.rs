@@ -9,15 +9,11 @@ fn node(port: u16) -> Endpoint {
 }
 
 fn shard(slots: RangeInclusive<Slot>, port: u16) -> Shard {
-    Shard { slots, primary: node(port), replicas: Vec::new() }
+    Shard { slots, primary: node(port), primary_id: SmolStr::default(), replicas: Vec::new() }
 }
 
 fn port(map: &SlotMap, slot: Slot) -> Option<u16> {
     map.owner(slot).map(|owner| owner.endpoint.port)
-}
-
-fn report(port: u16, epoch: u64) -> Report {
-    Report { primary: node(port), epoch }
 }
 
 #[test]
@@ -26,6 +22,7 @@ fn a_redirect_names_any_kind_of_host_or_means_that_of_its_sender() {
     assert_eq!(parse("MOVED 7 a.b:2"), Some(Redirect::Moved(7, Endpoint::new("a.b", 2))));
     assert_eq!(parse("ASK 7 ::1:2"), Some(Redirect::Ask(Endpoint::new("[::1]", 2))));
     assert_eq!(parse("MOVED 7 :2"), Some(Redirect::Moved(7, node(2))));
+    assert_eq!(parse("MOVED 7 ?:2"), Some(Redirect::Moved(7, Endpoint::new(UNKNOWN_HOST, 2))));
     assert_eq!([parse("MOVED 7"), parse("MOVED x h:2"), parse("BUSY 7 h:2")], [None, None, None]);
 }
 
@@ -60,29 +57,4 @@ proptest! {
             prop_assert_eq!((0..41).map(|slot| port(&map, slot)).collect::<Vec<_>>(), table);
         }
     }
-}
-
-#[test]
-fn a_sentinel_that_missed_a_failover_is_not_followed() {
-    let mut reports = Reports::default();
-    assert!(reports.take(&report(1, 4), None, false, 0));
-    assert!(reports.take(&report(2, 5), None, true, 0));
-    assert!(!reports.take(&report(1, 4), None, true, 60_000));
-    assert!(!reports.take(&report(2, 5), None, false, 60_000), "it is chosen already");
-    assert!(!reports.take(&report(1, 4), None, false, 61_000), "also while the primary is down");
-}
-
-#[test]
-fn new_sentinels_are_followed_when_the_old_ones_and_their_primary_are_gone() {
-    let mut reports = Reports::default();
-    reports.take(&report(1, 4), None, false, 0);
-    assert!(reports.take(&report(2, 0), None, false, EPOCH_EXPIRES));
-}
-
-#[test]
-fn without_epochs_a_sentinel_is_followed_when_it_changes_its_answer() {
-    let (mut reports, old, new) = (Reports::default(), report(1, 0), report(2, 0));
-    reports.take(&old, None, false, 0);
-    assert!(reports.take(&new, Some(&old), true, 1));
-    assert!(!reports.take(&old, Some(&old), true, 2));
 }

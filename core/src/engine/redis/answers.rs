@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use super::resp::Value;
 use super::room;
+use crate::engine::finding::WriteStop;
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::format::Unreadable;
 use crate::url::{EngineUrl, RedisUrl};
@@ -134,6 +135,11 @@ impl Refusal {
             || self.0.contains("Error running script")
     }
 
+    /// Whether a script could not be compiled or has failed.
+    pub(super) fn is_of_script(&self) -> bool {
+        self.class().is_none() && self.unknown_command().is_none() && self.0.to_lowercase().contains("script")
+    }
+
     /// The command that the server does not know.
     fn unknown_command(&self) -> Option<&str> {
         self.0.strip_prefix("ERR unknown command ")?.split(['\'', '`']).nth(1)
@@ -202,6 +208,16 @@ pub(super) fn refusal(error: &Error) -> Option<&Refusal> {
 /// Whether a command has failed because its key has another type.
 pub(super) fn is_wrong_type(error: &Error) -> bool {
     refusal(error).is_some_and(|refusal| refusal.code() == "WRONGTYPE")
+}
+
+/// The cause, if this is the refusal of a server that serves reads and takes no writes.
+pub(super) fn write_stop(error: &Error) -> Option<WriteStop> {
+    match refusal(error)?.code() {
+        "MISCONF" => Some(WriteStop::Disk),
+        "NOREPLICAS" => Some(WriteStop::Replicas),
+        "OOM" => Some(WriteStop::Memory),
+        _ => None,
+    }
 }
 
 /// Whether the user may run no scripts at all.

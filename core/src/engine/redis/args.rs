@@ -20,6 +20,27 @@ impl Args {
         self.count += 1;
     }
 
+    /// Adds one argument that holds these words, each behind its length in four bytes.
+    pub(super) fn push_list<'a>(&mut self, words: impl Iterator<Item = &'a [u8]>) {
+        let mut list = Vec::new();
+        for word in words {
+            list.extend_from_slice(&(word.len() as u32).to_be_bytes());
+            list.extend_from_slice(word);
+        }
+        self.push(list);
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &[u8]> {
+        let mut rest = &self.packed[..];
+        std::iter::from_fn(move || {
+            let (head, body) = rest.split_at(rest.iter().position(|byte| *byte == b'\n')? + 1);
+            let length = str::from_utf8(head).ok()?.trim_matches(['$', '\r', '\n']).parse().ok()?;
+            let (word, tail) = body.split_at(length);
+            rest = tail.strip_prefix(b"\r\n")?;
+            Some(word)
+        })
+    }
+
     /// Adds a number as decimal text.
     pub(super) fn push_number(&mut self, number: impl itoa::Integer) {
         self.push(itoa::Buffer::new().format(number));

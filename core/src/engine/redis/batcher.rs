@@ -83,6 +83,9 @@ pub(super) trait BatchKind: Send + Sync + 'static {
         requests: &[&Self::Request],
     ) -> Option<Result<Done<Self>>>;
 
+    /// Notes a verdict in the receipt of the object, unless [`BatchKind::unpack`] does.
+    fn acknowledged(&self, _request: &Self::Request, _verdict: &Self::Verdict) {}
+
     /// Notifies subscribers, before any caller gets its verdict.
     fn tell(&self, news: Self::News);
 }
@@ -274,6 +277,9 @@ impl<F: BatchKind> Batcher<F> {
             }
         };
         for (waiting, verdict) in batch.into_iter().zip(verdicts) {
+            if let Ok(verdict) = &verdict {
+                self.kind.acknowledged(&waiting.request, verdict);
+            }
             // The caller may have stopped waiting.
             drop(waiting.answer.send(verdict));
         }

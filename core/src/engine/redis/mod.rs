@@ -16,8 +16,10 @@ mod caller_count;
 mod codec;
 pub mod connection;
 mod constants;
+mod losses;
 mod map;
 mod names;
+mod pages;
 mod paging;
 mod pool;
 mod resp;
@@ -44,8 +46,11 @@ use super::{Engine, MapEngine, MapId, Reply, Sink};
 use crate::engine::reply::{Address, Mailbox};
 use crate::engine::step::{Outcome, Step};
 use crate::engine::stream::{StreamEngine, StreamId, StreamSink};
-use crate::engine::{ClientStatus, Durability, Finding, ImportOptions, Listing, Transfer};
+use crate::engine::{
+    ClientStatus, Durability, Finding, ImportOptions, Listing, ObjectInfo, ObjectKind, Transfer, paged,
+};
 use crate::error::{Error, Result, quoted};
+use crate::model::pool::store::Table;
 use crate::model::stream::group::ConsumerId;
 use crate::model::topology::Slot;
 use crate::time;
@@ -59,6 +64,7 @@ use connection::probe;
 use connection::pubsub::Subscriber;
 use connection::servers::Servers;
 use connection::subscriptions::Subscription;
+use losses::{Keys, Ledger, Receipt};
 use map::RedisMap;
 use map::writes::Writes;
 use names::Place;
@@ -76,6 +82,7 @@ pub struct Redis {
     /// One for each slot that has had a stream.
     heartbeats: Mutex<HashMap<Slot, Arc<Heartbeat>>>,
     groups: Groups,
+    ledger: Arc<Ledger>,
     /// One for each slot in which this client has sent a request.
     replies: Mutex<HashMap<Slot, Arc<Replies>>>,
 }
@@ -123,6 +130,7 @@ impl Redis {
         let place = Place { prefix: url.prefix.clone(), database: url.database };
         let (heartbeats, groups, replies) = Default::default();
         Ok(Self {
+            ledger: Ledger::start(&opened.0),
             opened,
             place,
             log_len: settings.log_len,
@@ -139,6 +147,22 @@ impl Redis {
 
     fn link(&self, scope: &str) -> Arc<Link> {
         Link::new(self.servers(), self.place.spare_key(scope).into())
+    }
+
+    fn map_receipt(&self, id: &MapId) -> Arc<Receipt> {
+        let object = ObjectInfo::new(&id.scope, &id.name, ObjectKind::Map);
+        self.ledger.receipt(object, || (self.link(&id.scope), Keys::Map(self.place.map(id))))
+    }
+
+    fn stream_receipt(&self, id: &StreamId) -> Arc<Receipt> {
+        let object = ObjectInfo::new(&id.scope, &id.name, ObjectKind::Stream);
+        self.ledger.receipt(object, || (self.link(&id.scope), Keys::Stream(self.place.stream(id).into())))
+    }
+
+    fn pool_receipt(&self, id: &PoolId) -> Arc<Receipt> {
+        let object = ObjectInfo::new(&id.scope, &id.name, ObjectKind::Pool);
+        let records = || self.place.pool(id).table(Table::Records).clone();
+        self.ledger.receipt(object, || (self.link(&id.scope), Keys::Pool(records())))
     }
 
     /// With shards, replies go through that of their scope: they do not depend on a second one.
@@ -174,14 +198,22 @@ impl Redis {
         subscription: Option<Subscription>,
     ) -> Arc<dyn MapEngine> {
         let (link, keys) = (self.link(&id.scope), self.place.map(id));
-        let writes = Writes::new(link.clone(), sink, keys, &id.codec, self.log_len, self.max_value);
+        let writes = Writes::new(
+            link.clone(),
+            sink,
+            keys,
+            self.map_receipt(id),
+            &id.codec,
+            self.log_len,
+            self.max_value,
+        );
         let batcher = Batcher::new(link.clone(), writes);
         Arc::new(RedisMap::new(link, &id.name, batcher, subscription))
     }
 
     fn scope_keys(&self, scope: &str) -> ScopeKeys {
         let prefix = format!("{}{{{scope}}}:", self.place.prefix);
-        ScopeKeys { link: self.link(scope), scope: scope.to_owned(), prefix }
+        ScopeKeys { link: self.link(scope).pinned(), scope: scope.to_owned(), prefix }
     }
 
     async fn attach_stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Result<Arc<dyn StreamEngine>> {
@@ -193,7 +225,7 @@ impl Redis {
         let (link, keys) = (self.link(&id.scope), self.place.stream(id));
         let heartbeat =
             self.heartbeats.lock().entry(link.slot).or_insert_with(|| Heartbeat::begin(&link)).clone();
-        RedisStream::new(link, heartbeat, keys, sink, self.groups.clone())
+        RedisStream::new(link, heartbeat, keys, self.stream_receipt(id), sink, self.groups.clone())
     }
 }
 
@@ -214,7 +246,7 @@ impl Engine for Redis {
         Box::pin(async move {
             let (link, keys) = (self.link(&id.scope), self.place.pool(&id));
             probe::pool(&link, &keys).await?;
-            Ok(Arc::new(RedisPool::new(link, id.name, keys, sink)) as Arc<dyn PoolEngine>)
+            Ok(Arc::new(RedisPool::new(link, keys, self.pool_receipt(&id), sink)) as Arc<dyn PoolEngine>)
         })
     }
 
@@ -222,7 +254,7 @@ impl Engine for Redis {
         Box::pin(async move {
             let (link, keys) = (self.link(&id.scope), self.place.pool(&id));
             pool::refuse_format_2(&link, &keys).await?;
-            Ok(Arc::new(RedisPool::new(link, id.name, keys, sink)) as Arc<dyn PoolEngine>)
+            Ok(Arc::new(RedisPool::new(link, keys, self.pool_receipt(&id), sink)) as Arc<dyn PoolEngine>)
         })
     }
 
@@ -262,21 +294,20 @@ impl Engine for Redis {
     }
 
     fn check(&self) -> Reply<'_, Vec<Finding>> {
-        Box::pin(async {
-            Ok(self.servers().facts().await?.iter().flat_map(|facts| facts.findings()).collect())
-        })
+        Box::pin(self.servers().check())
     }
 
     fn objects(&self) -> Reply<'_, Listing> {
         Box::pin(async {
-            let (keys, failed) = self.servers().scan(&format!("{}{{", self.place.prefix), "*").await?;
-            let heads =
-                keys.iter().filter_map(|key| key.split_once("}:")).filter(|(_, key)| names::is_head(key));
+            let prefix = format!("{}{{", self.place.prefix);
+            let found = paged::whole(|| self.servers().scan(&prefix)).await?;
+            let heads = found
+                .keys
+                .iter()
+                .filter_map(|key| key.split_once("}:"))
+                .filter(|(_, key)| names::is_head(key));
             let objects = heads.filter_map(|(scope, key)| names::owner(scope, key)).collect();
-            Ok(Listing {
-                objects,
-                unreachable: failed.iter().map(|(primary, _)| primary.to_string()).collect(),
-            })
+            Ok(Listing { objects, unreachable: found.unreachable.iter().map(ToString::to_string).collect() })
         })
     }
 
@@ -301,6 +332,10 @@ impl Engine for Redis {
         Box::pin(async move { self.scope_keys(scope).import(file, options).await })
     }
 
+    fn losses(&self) -> Vec<(ObjectInfo, u64)> {
+        self.ledger.losses()
+    }
+
     fn authenticate(&self, user: String, password: String) -> Reply<'_, ()> {
         Box::pin(self.servers().authenticate(Login { user: Some(user), password }))
     }
@@ -318,6 +353,12 @@ impl Engine for Redis {
 
     fn close(&self) -> Reply<'_, ()> {
         Box::pin(async {
+            // The last write of a program may be the one that meets a loss.
+            tokio::select! {
+                biased;
+                () = self.ledger.check_doubted() => {}
+                () = time::sleep(self.servers().timeout() / 10) => {}
+            }
             self.servers().close().await;
             Ok(())
         })

@@ -141,6 +141,16 @@ pub(super) fn is_head(key: &str) -> bool {
     )
 }
 
+/// The hash that has the last destroyed generation of the object with this first key: see `lua/tombstone.lua`.
+pub(super) fn tombstone(head: &[u8]) -> Vec<u8> {
+    [head, b"-"].concat()
+}
+
+/// Whether a key, without its prefix and scope, is a [`tombstone`].
+pub(super) fn is_tombstone(key: &str) -> bool {
+    key.strip_suffix('-').is_some_and(is_head)
+}
+
 impl MapKeys {
     pub(super) const fn hash(&self) -> &Vec<u8> {
         &self.names[0]
@@ -158,6 +168,17 @@ impl StreamKeys {
 
     pub(super) const fn log(&self) -> &Vec<u8> {
         &self.publish[1]
+    }
+
+    pub(super) const fn delayed(&self) -> &Vec<u8> {
+        &self.publish[2]
+    }
+
+    /// The command that reads the stream's head, and where its generations begin.
+    pub(super) fn read_lineage(&self) -> redis::Cmd {
+        let mut command = redis::cmd("HMGET");
+        command.arg(self.info()).arg(b"").arg(b"\x01");
+        command
     }
 
     /// The keys of a script that may create the stream.

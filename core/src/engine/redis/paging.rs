@@ -37,6 +37,11 @@ impl Paging {
         Self { next: AtomicUsize::new(4), most: 400, bytes: 256 << 10 }
     }
 
+    /// Heartbeats of an export. They change their order all the time, so they are read in one call.
+    pub(super) const fn at_once() -> Self {
+        Self { next: AtomicUsize::new(1 << 20), most: 1 << 20, bytes: 1 << 30 }
+    }
+
     /// Begins to read the next page.
     pub(super) fn ask(&self) -> Asked<'_> {
         Asked { paging: self, most: self.next.load(Ordering::Relaxed), read: false }

@@ -43,7 +43,10 @@ pub(super) struct Target<'a> {
 }
 
 /// How every script begins.
-const PRELUDE: &str = "local server_run = table.remove(ARGV)";
+const PRELUDE: &str = include_str!("lua/prelude.lua");
+
+/// The most keys and arguments of one command. ElastiCache Serverless takes 3,999, and a script has a few of its own.
+pub(super) const MOST_WORDS: usize = 3_990;
 
 /// What a server does with a script while it is full. What it refuses to run it has not begun: that is why all scripts
 /// say which they are.
@@ -79,6 +82,8 @@ scripts! {
     FREE = Always Durable, whole(include_str!("lua/map/write.lua"));
     /// Sets keys, whatever they hold.
     SET = Roomy Durable, whole(include_str!("lua/map/set.lua"));
+    /// Reads any number of fields.
+    FIELDS = Always None, include_str!("lua/map/fields.lua");
     /// Gives a map that has lost changes a new generation.
     RENEW = Always Volatile, whole("--BEGIN\nreturn generation\n");
     /// Removes a map.
@@ -130,7 +135,7 @@ scripts! {
     /// Hides slots of format 2 from their clients.
     FREEZE_SLOTS = Always Durable, include_str!("lua/pool/freeze.lua");
     /// Removes a pool.
-    DESTROY_POOL = Always Durable, include_str!("lua/pool/destroy.lua");
+    DESTROY_POOL = Always Durable, together(include_str!("lua/pool/destroy.lua"), &[]);
     /// Stores a page of an import.
     STAGE_IMPORT = Roomy Durable, include_str!("lua/stage_import.lua");
     /// Makes an import visible.
@@ -199,9 +204,10 @@ const STREAM_PARTS: &[(&str, &str)] = &[
     ("--OUTDATED\n", include_str!("lua/stream/outdated.lua")),
 ];
 
-/// The parts that maps and streams share.
+/// The parts that several primitives share.
 const SHARED_PARTS: &[(&str, &str)] = &[
     ("--GENERATION\n", include_str!("lua/generation.lua")),
+    ("--TOMBSTONE\n", include_str!("lua/tombstone.lua")),
     ("--HEAD\n", include_str!("lua/head.lua")),
     ("--EMPTY_LOG\n", include_str!("lua/empty_log.lua")),
 ];
@@ -236,6 +242,8 @@ fn together(script: &str, parts: &[(&str, &str)]) -> String {
 impl Script {
     fn new(when: When, effect: Effect, text: &str) -> Self {
         let flags = match when {
+            // Such a script also runs while the server refuses writes.
+            _ if effect == Effect::None => " flags=no-writes",
             When::Roomy => "",
             When::Always => " flags=allow-oom",
         };
@@ -256,6 +264,20 @@ impl Script {
 
     /// The whole call of it, for a server that knows it or for one that does not.
     pub(super) fn command(&self, known: bool, target: Target<'_>, keys: &[Vec<u8>], args: &Args) -> Vec<u8> {
+        let mut digits = itoa::Buffer::new();
+        let run = digits.format(target.run);
+        if keys.len() + args.len() <= MOST_WORDS {
+            return self.call(known, target, keys, args, run);
+        }
+        // A server allows keys that are not declared, if they are in the slot of the others.
+        let (declared, others) = keys.split_at(keys.len().min(MOST_WORDS));
+        let mut packed = Args::default();
+        packed.push_list(others.iter().map(Vec::as_slice));
+        packed.push_list(args.iter().chain([run.as_bytes()]));
+        self.call(known, target, declared, &packed, "packed")
+    }
+
+    fn call(&self, known: bool, target: Target<'_>, keys: &[Vec<u8>], args: &Args, last: &str) -> Vec<u8> {
         let Text { text, sha } = if target.guard.is_some() { self.sharded() } else { &self.plain };
         let (name, script) = if known { ("EVALSHA", sha) } else { ("EVAL", text) };
         let count = keys.len() + usize::from(target.guard.is_some());
@@ -265,7 +287,7 @@ impl Script {
         command.push_number(count);
         keys.iter().map(Vec::as_slice).chain(target.guard).for_each(|key| command.push(key));
         command.append(args);
-        command.push_number(target.run);
+        command.push(last);
         command.into_bytes()
     }
 }

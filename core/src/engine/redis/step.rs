@@ -15,6 +15,7 @@ use crate::engine::redis::script::STEP;
 use crate::engine::step::{Outcome, Step};
 use crate::error::Result;
 use crate::model::format::{self, Unreadable};
+use crate::model::pool::history::{History, Mark};
 use crate::model::stream::group::{Answer, Request};
 use crate::model::stream::log::{Refusal, Verdict};
 use crate::model::stream::record::EventId;
@@ -168,7 +169,17 @@ impl Redis {
                 let publishes = said.by_ref().take(streams).map(|said| published(&said));
                 let publishes = publishes.collect::<Option<Vec<Verdict>>>().ok_or_else(unexpected_reply)?;
                 let written = |said| writes::first_verdict(said).ok_or_else(unexpected_reply)?;
-                let maps = said.take(step.maps.len()).map(written).collect::<Result<Vec<_>>>()?;
+                let maps = said.by_ref().take(step.maps.len()).map(written).collect::<Result<Vec<_>>>()?;
+                for ((id, request, _), verdict) in step.publishes.iter().zip(&publishes) {
+                    self.stream_receipt(id).published(request, verdict);
+                }
+                for ((id, _), verdict) in step.maps.iter().zip(&maps) {
+                    self.map_receipt(id).wrote_map(verdict);
+                }
+                if let (Some((name, _)), Some(Value::Text(history))) = (&step.pool, said.next()) {
+                    let id = PoolId { scope: step.scope.clone(), name: name.clone() };
+                    self.pool_receipt(&id).wrote_pool(Mark::default(), History(&history));
+                }
                 Ok(Outcome::Done { maps, publishes })
             }
             Value::Int(part) => {

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::{Answer, Call, Run, syntax};
-use crate::redis::data::hash::Hash;
+use crate::redis::data::hash::{self, Hash};
 use crate::redis::reply::Reply;
 use crate::redis::table::{Row, flag};
 
@@ -105,13 +105,23 @@ fn scan(call: &mut Call<'_>) -> Answer {
     };
     let count = usize::try_from(count).ok().filter(|count| *count > 0).ok_or_else(syntax)?;
     let whole = call.store.settings.small_hash;
+    let life = call.store.life;
     let (next, page) = match hash(call)? {
         None => (0, Vec::new()),
         // A small one is given at once, in the order that it has.
         Some(hash) if hash.len() <= whole => {
             (0, hash.iter().map(|(field, value)| (field.clone(), value.clone())).collect())
         }
-        Some(hash) => hash.scan(cursor, count),
+        Some(hash) => {
+            let (next, fields) = hash::scan(hash.iter().map(|(field, _)| field), life, cursor, count);
+            (
+                next,
+                fields
+                    .into_iter()
+                    .filter_map(|field| Some((field.clone(), hash.get(field)?.clone())))
+                    .collect(),
+            )
+        }
     };
     let fields = page.into_iter().flat_map(|(field, value)| [Reply::Bulk(field), Reply::Bulk(value)]);
     Ok(Reply::Array(vec![Reply::bulk(next.to_string()), Reply::Array(fields.collect())]))

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::{Answer, Call, Run, not_integer, syntax};
-use crate::redis::data::Data;
+use crate::redis::data::{Data, hash};
 use crate::redis::reply::Reply;
 use crate::redis::table::{Row, flag};
 
@@ -19,6 +19,7 @@ pub(super) const ROWS: &[Row] = &[
     ("set", -3, flag::WRITE | flag::MEMORY, "first", "@write @string @slow", Run::Data(set)),
     ("get", 2, 0, "first", "@read @string @fast", Run::Data(get)),
     ("keys", 2, 0, "", "@keyspace @read @slow @dangerous", Run::Data(names)),
+    ("scan", 6, 0, "", "@keyspace @read @slow", Run::Data(scan)),
     ("dbsize", 1, 0, "", "@keyspace @read @fast", Run::Data(size)),
     ("flushall", -1, flag::WRITE, "", "@keyspace @write @slow @dangerous", Run::Data(flush_all)),
     ("flushdb", -1, flag::WRITE, "", "@keyspace @write @slow @dangerous", Run::Data(flush)),
@@ -106,6 +107,19 @@ fn names(call: &mut Call<'_>) -> Answer {
     }
     let (data, now) = call.data();
     Ok(Reply::Array(data.names(now).into_iter().map(Reply::Bulk).collect()))
+}
+
+/// Only with a pattern that is a prefix. The count is a hint, and small pages let faults strike between them.
+fn scan(call: &mut Call<'_>) -> Answer {
+    const PAGE: usize = 20;
+    let cursor = call.number(1)?.unsigned_abs();
+    let prefix = call.words[3].strip_suffix(b"*").ok_or_else(syntax)?;
+    let life = call.store.life;
+    let (data, now) = call.data();
+    let names = data.names(now);
+    let (next, page) = hash::scan(names.iter(), life, cursor, PAGE);
+    let found = page.into_iter().filter(|name| name.starts_with(prefix)).cloned().map(Reply::Bulk);
+    Ok(Reply::Array(vec![Reply::bulk(next.to_string()), Reply::Array(found.collect())]))
 }
 
 fn size(call: &mut Call<'_>) -> Answer {

@@ -1,10 +1,9 @@
 //! Hashes: fields in the order in which they came, as a small one has them at the server.
 
-use std::hash::BuildHasher;
-
 use bytes::Bytes;
 use foldhash::fast::FixedState;
 use indexmap::IndexMap;
+use ponos::model::hash;
 
 /// The fields of a key with their values.
 #[derive(Clone, Debug, Default)]
@@ -33,18 +32,21 @@ impl Hash {
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&Bytes, &Bytes)> {
         self.fields.iter()
     }
+}
 
-    /// About `count` fields behind a cursor, and the cursor to go on with: 0 at the end. Fields are visited by their
-    /// hashes, so one that is there all the time is seen, whatever comes and goes meanwhile.
-    pub(crate) fn scan(&self, cursor: u64, count: usize) -> (u64, Vec<(Bytes, Bytes)>) {
-        let place = |field: &Bytes| FixedState::with_seed(1).hash_one(field) >> 16;
-        let mut left: Vec<_> =
-            self.fields.iter().map(|(field, value)| (place(field), field, value)).collect();
-        left.retain(|(at, ..)| *at >= cursor);
-        left.sort_unstable_by(|a, b| (a.0, a.1).cmp(&(b.0, b.1)));
-        let last = left.get(count.saturating_sub(1)).map(|(at, ..)| *at);
-        let end = last.map_or(left.len(), |last| left.partition_point(|(at, ..)| *at <= last));
-        let next = if end == left.len() { 0 } else { last.map_or(0, |last| last + 1) };
-        (next, left[..end].iter().map(|(_, field, value)| ((*field).clone(), (*value).clone())).collect())
-    }
+/// About `count` names behind a cursor, and the cursor to go on with: 0 at the end. Names are visited by their hashes, so one
+/// that is there all the time is seen. Each `life` of a server has its own hashes, so the cursor of another gives wrong pages.
+pub(crate) fn scan<'a>(
+    names: impl Iterator<Item = &'a Bytes>,
+    life: u64,
+    cursor: u64,
+    count: usize,
+) -> (u64, Vec<&'a Bytes>) {
+    let mut left: Vec<_> = names.map(|name| (hash::mix(hash::stable(name) ^ life) >> 16, name)).collect();
+    left.retain(|(at, _)| *at >= cursor);
+    left.sort_unstable();
+    let last = left.get(count.saturating_sub(1)).map(|(at, _)| *at);
+    let end = last.map_or(left.len(), |last| left.partition_point(|(at, _)| *at <= last));
+    let next = if end == left.len() { 0 } else { last.map_or(0, |last| last + 1) };
+    (next, left[..end].iter().map(|(_, name)| *name).collect())
 }

@@ -5,6 +5,8 @@
 //! the start of the scan on are all given, in order. In between the entries are a mixture of moments, so
 //! nobody sees them before the end.
 
+use std::ops::RangeInclusive;
+
 use super::change::{Batch, Change, Effect};
 use super::entries::Entries;
 use super::replica::Snapshot;
@@ -21,6 +23,8 @@ pub struct Join {
     scanned: u64,
     /// Whether an entry may have a deadline.
     deadlines: bool,
+    /// A count of the engine that it has not met yet, and where that was taken.
+    expected: Option<(RangeInclusive<Position>, u64)>,
 }
 
 /// The changes given to [`Join::catch_up`] do not follow on what it has: start again.
@@ -31,7 +35,7 @@ impl Join {
     /// Begins at the engine's position as of before the scan.
     #[must_use]
     pub fn start(position: Position, id: OpId) -> Self {
-        Self { position, id, entries: Entries::default(), scanned: 0, deadlines: false }
+        Self { position, id, entries: Entries::default(), scanned: 0, deadlines: false, expected: None }
     }
 
     /// Which change it has reached.
@@ -46,6 +50,23 @@ impl Join {
             self.scanned = self.scanned.max(entry.revision);
             self.insert(key, entry);
         }
+    }
+
+    /// After the scan, the engine has counted so many keys at one of these positions.
+    pub fn expect(&mut self, positions: RangeInclusive<Position>, keys: u64) {
+        self.expected = Some((positions, keys));
+        self.compare_count();
+    }
+
+    fn compare_count(&mut self) {
+        let count = self.entries.len() as u64;
+        self.expected.take_if(|(positions, keys)| positions.contains(&self.position) && count >= *keys);
+    }
+
+    /// Whether it has met the expected count.
+    #[must_use]
+    pub const fn is_whole(&self) -> bool {
+        self.expected.is_none()
     }
 
     /// Takes changes made since the start.
@@ -64,6 +85,7 @@ impl Join {
                 return Err(Broken);
             }
             self.apply(change);
+            self.compare_count();
         }
         Ok(())
     }

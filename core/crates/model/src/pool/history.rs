@@ -3,19 +3,34 @@
 //! The server counts the pool's writes, and begins a generation when it is another run than that of the last write. A client
 //! keeps the mark of its last write. That write is lost if its generation has fewer writes now, or is gone.
 
+use crate::map::value::Position;
+use crate::stream::record::EventId;
+
 /// The key of the record: the server's run, then the marks at which generations end, newest first.
 pub const KEY: &[u8] = b"#";
 
 /// How many generations are kept.
 const KEPT: usize = 8;
 
-/// A write of a pool.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+/// A write of a pool. Those of maps and streams convert to it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Mark {
     /// When its generation began, in milliseconds; 0 for no write.
     pub generation: u64,
     /// Its number in the generation.
     pub count: u64,
+}
+
+impl From<Position> for Mark {
+    fn from(Position { generation, revision }: Position) -> Self {
+        Self { generation, count: revision }
+    }
+}
+
+impl From<EventId> for Mark {
+    fn from(EventId { generation, seq }: EventId) -> Self {
+        Self { generation, count: seq }
+    }
 }
 
 /// The stored record; empty if there is none.
@@ -33,6 +48,12 @@ impl History<'_> {
     #[must_use]
     pub fn last(self) -> Mark {
         self.ends().next().unwrap_or_default()
+    }
+
+    /// Whether it has a generation as old as a write.
+    #[must_use]
+    pub fn reaches_back_to(self, write: Mark) -> bool {
+        self.ends().any(|end| end.generation <= write.generation)
     }
 
     /// Whether a write is lost. Of one that is older than all kept generations, nothing is known.

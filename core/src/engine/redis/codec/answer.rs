@@ -15,6 +15,14 @@ pub(in crate::engine::redis) fn pairs(fields: &[Value]) -> Result<Vec<(Bytes, By
     fields.chunks(2).map(pair).collect()
 }
 
+/// The message in an entry of a map's log: `[id, ["d", message]]`.
+pub(in crate::engine::redis) fn log_message(entry: Value) -> Result<Bytes> {
+    let Value::Array(mut entry) = entry else { return Err(unexpected_reply()) };
+    let Some(Value::Array(mut fields)) = entry.pop() else { return Err(unexpected_reply()) };
+    let Some(Value::Text(message)) = fields.pop() else { return Err(unexpected_reply()) };
+    Ok(message)
+}
+
 /// Members of a sorted set with their scores, in turn or in pairs.
 pub(in crate::engine::redis) fn scores(members: &[Value]) -> Result<Vec<(Bytes, u64)>> {
     let flat = members.iter().flat_map(|member| match member {
@@ -55,4 +63,14 @@ pub(in crate::engine::redis) fn parts(value: &Value) -> &[Value] {
 /// The value of a name in a map.
 pub(in crate::engine::redis) fn field<'a>(map: &'a Value, name: &str) -> Option<&'a Value> {
     parts(map).chunks_exact(2).find(|pair| text(&pair[0]) == Some(name)).map(|pair| &pair[1])
+}
+
+/// The next cursor and the items of an answer to `SCAN` or `HSCAN`.
+pub(in crate::engine::redis) fn scanned(answer: Value) -> Result<(u64, Vec<Value>)> {
+    let Value::Array(answer) = answer else { return Err(unexpected_reply()) };
+    let Ok([cursor, Value::Array(items)]) = <[Value; 2]>::try_from(answer) else {
+        return Err(unexpected_reply());
+    };
+    let cursor = text(&cursor).and_then(|cursor| cursor.parse().ok());
+    Ok((cursor.ok_or_else(unexpected_reply)?, items))
 }

@@ -65,7 +65,7 @@ impl EngineClock {
     }
 
     /// The server's clock was `server` at some moment since `asked`, and this is the note about it.
-    pub(super) fn learn(&self, session: &Session, asked: u64, server: u64, note: &Value) {
+    fn learn(&self, session: &Session, asked: u64, server: u64, note: &Value) {
         let sample = Sample { asked, answered: time::steady_ms(), server, wall: time::wall_ms() };
         let told = read_note(note).unwrap_or_default();
         let mut clock = self.known.lock().map_or_else(|| Clock::begin(&sample, told), |(clock, _)| clock);

@@ -1,22 +1,22 @@
 //! Follows a Redis Cluster: reads its slots when a node redirects or fails, and never while all is well.
+//! `model/topology/members.rs` says whose list is believed.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::{join_all, select_ok};
 use ponos_macros::boxed;
 
 use super::clock;
+use super::cluster_view::ClusterView;
 use super::node::Role;
 use super::pause::Pause;
 use super::servers::Servers;
-use super::session::Session;
-use crate::engine::redis::answers::{self, unexpected_reply};
-use crate::engine::redis::codec::answer::{number, parts, text};
-use crate::engine::redis::resp::Value;
-use crate::error::{Error, Result};
-use crate::model::topology::{Endpoint, Shard};
-use crate::time;
+use crate::error::Result;
+use crate::model::topology::Endpoint;
+use crate::model::topology::members::{Kinship, Sighting};
+use crate::time::{self, Instant};
 
 /// How long a node may take to list the slots before the next one is asked.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -24,53 +24,34 @@ const PATIENCE: Duration = Duration::from_secs(1);
 const PAUSES: [Duration; 2] = [Duration::from_millis(250), Duration::from_secs(2)];
 /// How long a failover is expected: twice the usual `cluster-node-timeout`.
 const FAILOVER: Duration = Duration::from_secs(30);
-
-/// Asks a node for all shards.
-#[boxed]
-pub(super) async fn shards(session: &Session) -> Result<Vec<Shard>> {
-    let answer = session.ask(redis::cmd("CLUSTER").arg("SLOTS")).await.map_err(answers::greeted)?;
-    let small = |value: &Value| u16::try_from(number(value)?).ok();
-    let endpoint = |node: &Value| {
-        let [host, port, ..] = parts(node) else { return None };
-        Some(session.endpoint.announces(text(host).unwrap_or_default(), small(port)?))
-    };
-    let shard = |range: &Value| {
-        let [first, last, primary, replicas @ ..] = parts(range) else { return None };
-        let replicas = replicas.iter().filter_map(endpoint).collect();
-        Some(Shard { slots: small(first)?..=small(last)?, primary: endpoint(primary)?, replicas })
-    };
-    let shards: Vec<Shard> =
-        parts(&answer).iter().map(shard).collect::<Option<_>>().ok_or_else(unexpected_reply)?;
-    if shards.is_empty() {
-        let hint = "create the cluster first, as with redis-cli --cluster create";
-        return Err(Error::unavailable(format!(
-            "{} is a cluster node that knows no slots: {hint}",
-            session.name
-        )));
-    }
-    Ok(shards)
-}
+/// For how long the known cluster must not answer at any address before another one is followed.
+const ABSENCE: Duration = Duration::from_secs(3);
 
 /// Reads the slots of a cluster, one refresh at a time.
 pub(super) struct Refresher {
     servers: Arc<Servers>,
     /// The seeds and the nodes of the last list. They are asked in turn, because any of them may be cut off from the others.
     candidates: VecDeque<Endpoint>,
+    /// Since when only another cluster answers.
+    absent_since: Option<Instant>,
 }
 
 impl Refresher {
     /// Begins with the list of a seed.
-    pub(super) fn start(servers: &Arc<Servers>, seed: &Endpoint, shards: &[Shard]) {
-        let mut refresher = Self { servers: servers.clone(), candidates: VecDeque::new() };
-        refresher.take(seed, shards);
+    pub(super) fn start(servers: &Arc<Servers>, view: &ClusterView) {
+        let mut refresher =
+            Self { servers: servers.clone(), candidates: VecDeque::new(), absent_since: None };
+        refresher.take(view);
         // Many clients must not ask the same node.
         refresher.candidates.rotate_left(time::random_u64() as usize % refresher.candidates.len());
         servers.spawn(refresher.run());
         servers.spawn(keep_clock(servers.clone()));
     }
 
-    fn take(&mut self, from: &Endpoint, shards: &[Shard]) {
+    fn take(&mut self, ClusterView { from, shards, members, .. }: &ClusterView) {
         let servers = &self.servers;
+        servers.connector.members.lock().clone_from(members);
+        self.absent_since = None;
         servers.reassign(|slots| {
             let working: BTreeSet<_> = servers
                 .nodes()
@@ -93,9 +74,9 @@ impl Refresher {
             loop {
                 pause.wait(PAUSES[usize::from(time::since(began) > FAILOVER)]).await;
                 let endpoint = self.next_to_ask();
-                match time::within(time::now() + PATIENCE, "listing the slots", self.ask(&endpoint)).await {
-                    Ok(shards) => self.take(&endpoint, &shards),
-                    Err(error) => tracing::debug!(node = %endpoint, %error, "the slots could not be read"),
+                if let Some(view) = self.ask(&endpoint).await {
+                    let is_ours = self.servers.connector.members.lock().is_same_cluster(&view.members);
+                    if is_ours { self.take(&view) } else { self.search().await }
                 }
                 if self.servers.nodes().iter().all(|node| node.works()) {
                     break;
@@ -120,8 +101,57 @@ impl Refresher {
         endpoint
     }
 
-    async fn ask(&self, endpoint: &Endpoint) -> Result<Vec<Shard>> {
-        shards(&*self.servers.any_session(endpoint).await?).await
+    #[boxed]
+    async fn ask(&self, endpoint: &Endpoint) -> Option<ClusterView> {
+        let view = async {
+            match self.servers.session_in_use(endpoint) {
+                Some(session) => ClusterView::read(&session).await,
+                None => ClusterView::read(&self.servers.connector.connect_unchecked(endpoint).await?).await,
+            }
+        };
+        let view = time::within(time::now() + PATIENCE, "listing the slots", view).await;
+        view.inspect_err(|error| tracing::debug!(node = %endpoint, %error, "the slots could not be read"))
+            .ok()
+    }
+
+    /// Asks all known addresses, because one of them has answered for another cluster.
+    #[boxed]
+    async fn search(&mut self) {
+        let answers = join_all(self.candidates.iter().map(|endpoint| self.ask(endpoint))).await;
+        let views: Vec<ClusterView> = answers.into_iter().flatten().collect();
+        let seeds = &self.servers.connector.deployment.seeds;
+        let sightings: Vec<_> = views
+            .iter()
+            .map(|view| Sighting { members: &view.members, is_seed: seeds.contains(&view.from) })
+            .collect();
+        let found = self.servers.connector.members.lock().find(&sightings, seeds.len());
+        let Some((at, kinship)) = found else {
+            self.absent_since = None;
+            return;
+        };
+        let view = &views[at];
+        let is_long_absent = time::since(*self.absent_since.get_or_insert_with(time::now)) >= ABSENCE;
+        match kinship {
+            Kinship::Same => {}
+            Kinship::Changed if is_long_absent || self.servers.session_in_use(&view.from).is_some() => {}
+            Kinship::Rebuilt if is_long_absent => tracing::warn!(
+                node = %view.from,
+                "the cluster of the url was rebuilt: the client follows the new one, and all data that was not restored is lost"
+            ),
+            Kinship::Changed | Kinship::Rebuilt => return,
+        }
+        self.take(view);
+    }
+}
+
+impl Servers {
+    /// A fresh view: the client does not follow the failovers of shards that it does not use.
+    #[boxed]
+    pub(super) async fn current_view(&self) -> Result<ClusterView> {
+        let primaries = self.slots.read().primaries();
+        let ask = async |node| ClusterView::read(&*self.any_session(node).await?).await;
+        let views: Vec<_> = primaries.iter().map(|node| Box::pin(ask(node))).collect();
+        Ok(select_ok(views).await?.0)
     }
 }
 

@@ -7,6 +7,7 @@ use parking_lot::Mutex;
 use ponos_macros::boxed;
 
 use super::barrier::Barrier;
+use super::cluster_view;
 use super::dial::Dial;
 use super::login::Login;
 use super::mux::Mux;
@@ -15,10 +16,14 @@ use super::pubsub::Router;
 use super::session::{Hello, Session};
 use crate::engine::redis::answers;
 use crate::error::{Error, Result};
-use crate::model::topology::{Endpoint, Owner};
+use crate::model::topology::members::Members;
+use crate::model::topology::{Endpoint, Owner, UNKNOWN_HOST};
 use crate::rt::Tasks;
 use crate::time;
 use crate::url::{Deployment, EngineUrl, RedisUrl};
+
+/// Marks a [process](Session::process) that is no run.
+const BY_CONNECTION: u64 = 1 << 63;
 
 /// What all connections of a client are made from.
 pub(super) struct Connector {
@@ -31,6 +36,10 @@ pub(super) struct Connector {
     pub(super) dial: Arc<dyn Dial>,
     pub(super) router: Arc<Router>,
     pub(super) tasks: Tasks,
+    /// The nodes of the client's cluster; none without a cluster.
+    pub(super) members: Mutex<Members>,
+    /// Random: tells the connections of this client from those of others.
+    pub(super) client: u32,
 }
 
 impl Connector {
@@ -55,8 +64,26 @@ impl Connector {
         EngineUrl::Redis(self.url_of(endpoint)).to_string()
     }
 
-    /// Connects to any kind of server with the client's login.
+    /// Connects to a server, unless it is a stranger to the client's cluster.
     pub(super) async fn connect(&self, endpoint: &Endpoint) -> Result<Session> {
+        let session = self.connect_unchecked(endpoint).await?;
+        if self.members.lock().0.is_empty() {
+            return Ok(session);
+        }
+        let found = cluster_view::members(&session).await?;
+        if !self.members.lock().is_same_cluster(&found) {
+            return Err(Error::unavailable(format!("{} is not in the cluster of this client", session.name)));
+        }
+        Ok(session)
+    }
+
+    /// Whether a [process](Session::process) is known only by a connection of another client.
+    pub(super) const fn is_foreign(&self, process: u64) -> bool {
+        process & BY_CONNECTION != 0 && process as u32 != self.client
+    }
+
+    /// Connects to any kind of server with the client's login.
+    pub(super) async fn connect_unchecked(&self, endpoint: &Endpoint) -> Result<Session> {
         let login = self.login.lock().clone();
         self.connect_as(endpoint, login.as_ref(), self.router.clone()).await
     }
@@ -69,10 +96,16 @@ impl Connector {
         login: Option<&Login>,
         router: Arc<Router>,
     ) -> Result<Session> {
+        if endpoint.host == UNKNOWN_HOST {
+            let message = "the cluster knows no address of this node: set its cluster-announce-hostname";
+            return Err(Error::unavailable(message));
+        }
         let (mux, task) = Mux::over(self.dial.dial(&self.url_of(endpoint)).await?, router);
         self.tasks.spawn(task);
         let (endpoint, name) = (endpoint.clone(), self.name(endpoint));
-        let mut session = Session { mux, endpoint, name, hello: Hello::default(), run: 0, barrier: None };
+        let process = BY_CONNECTION | mux.id() << 32 | u64::from(self.client);
+        let mut session =
+            Session { mux, endpoint, name, hello: Hello::default(), run: 0, process, barrier: None };
         let greeting = async {
             if let Some(login) = login {
                 session.ask(&login.command()).await?;
@@ -115,10 +148,10 @@ impl Connector {
         if self.url.database != 0 {
             session.ask(redis::cmd("SELECT").arg(self.url.database)).await.map_err(answers::greeted)?;
         }
-        let info = session.info("INFO", "server").await?;
-        // As much as a script's number holds exactly.
-        let run = info.get("run_id").and_then(|name| u64::from_str_radix(name.get(..12)?, 16).ok());
-        session.run = run.unwrap_or(0);
+        session.run = session.read_run().await?;
+        if session.run != 0 {
+            session.process = session.run;
+        }
         Ok(session)
     }
 

@@ -3,43 +3,50 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use futures_util::future::try_join_all;
+use futures_util::future::{join_all, try_join_all};
 
 use super::servers::Servers;
 use crate::engine::finding::Facts;
 use crate::engine::redis::answers::{self, unexpected_reply};
 use crate::engine::redis::codec::answer::{field, text};
-use crate::engine::{Durability, Persistence};
+use crate::engine::{Durability, Finding, Persistence};
 use crate::error::Result;
 use crate::model::topology::Endpoint;
+use crate::time;
 
 impl Servers {
     /// The weakest promises among the primaries.
     pub(in crate::engine::redis) async fn durability(self: &Arc<Self>) -> Result<Durability> {
-        self.facts()
-            .await?
-            .into_iter()
-            .map(|facts| facts.durability)
-            .reduce(weaker)
-            .ok_or_else(unexpected_reply)
+        let primaries = self.all_primaries().await?;
+        let facts = try_join_all(primaries.iter().map(|primary| self.facts_of(primary))).await?;
+        facts.into_iter().map(|facts| facts.durability).reduce(weaker).ok_or_else(unexpected_reply)
     }
 
-    /// What each primary says of itself.
-    pub(in crate::engine::redis) async fn facts(&self) -> Result<Vec<Facts>> {
-        try_join_all(self.all_primaries().await?.iter().map(|primary| self.facts_of(primary))).await
-    }
-
-    pub(super) async fn all_primaries(&self) -> Result<BTreeSet<Endpoint>> {
-        let mut primaries = self.slots.read().primaries();
-        if self.is_cluster() {
-            // The client does not follow the failovers of shards that it does not use.
-            let lists = primaries.iter().map(|node| {
-                Box::pin(async { super::cluster::shards(&*self.any_session(node).await?).await })
-            });
-            let shards = futures_util::future::select_ok(lists).await?.0;
-            primaries = shards.into_iter().map(|shard| shard.primary).collect();
+    /// Judges each primary. A shard that does not answer is a finding.
+    pub(in crate::engine::redis) async fn check(&self) -> Result<Vec<Finding>> {
+        // Before the call's own deadline, so that a silent shard is named.
+        let deadline = time::now() + self.connector.timeout * 4 / 5;
+        let primaries = self.all_primaries().await?;
+        let asked =
+            primaries.iter().map(|primary| time::within(deadline, "the answer", self.facts_of(primary)));
+        let mut findings = Vec::new();
+        for (primary, facts) in primaries.iter().zip(join_all(asked).await) {
+            match facts {
+                Ok(facts) => findings.extend(facts.findings()),
+                Err(error) if self.is_cluster() => {
+                    findings.push(Finding::unreachable(self.connector.name(primary), error.message()));
+                }
+                Err(error) => return Err(error),
+            }
         }
-        Ok(primaries)
+        Ok(findings)
+    }
+
+    async fn all_primaries(&self) -> Result<BTreeSet<Endpoint>> {
+        if !self.is_cluster() {
+            return Ok(self.slots.read().primaries());
+        }
+        Ok(self.current_view().await?.shards.into_iter().map(|shard| shard.primary).collect())
     }
 
     async fn facts_of(&self, primary: &Endpoint) -> Result<Facts> {
@@ -70,6 +77,7 @@ impl Servers {
             server: session.name.clone(),
             version: session.hello.version.clone(),
             durability,
+            write_stop: session.why_no_writes().await?,
             memory: bytes("used_memory").zip(bytes("maxmemory")),
             cannot_save: has_failed("rdb_last_bgsave_status") || has_failed("aof_last_write_status"),
         })

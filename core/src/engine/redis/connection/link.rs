@@ -9,13 +9,16 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 use redis::Cmd;
 use tokio::sync::oneshot;
 
 use super::mux::{Answered, Reading};
 use super::node::{Node, Role};
+use super::pin::Pin;
 use super::servers::{Servers, Topology};
 use super::session::Session;
+use crate::engine::paged;
 use crate::engine::redis::answers;
 use crate::engine::redis::args::Args;
 use crate::engine::redis::resp::Value;
@@ -40,6 +43,7 @@ pub(in crate::engine::redis) struct Link {
     pub(in crate::engine::redis) slot: Slot,
     /// A key of the scope that never exists.
     pub(in crate::engine::redis) spare_key: Bytes,
+    pub(super) pin: Pin,
 }
 
 /// The call of a script.
@@ -76,7 +80,34 @@ impl Retries<'_> {
 impl Link {
     /// The route to the slot of a key that never exists.
     pub(in crate::engine::redis) fn new(servers: &Arc<Servers>, spare_key: Bytes) -> Arc<Self> {
-        Arc::new(Self { slot: servers.slot(&spare_key), servers: servers.clone(), spare_key })
+        Arc::new(Self {
+            slot: servers.slot(&spare_key),
+            servers: servers.clone(),
+            spare_key,
+            pin: Pin::default(),
+        })
+    }
+
+    /// The same route for an operation of many calls. All go to the process that answers first, or are [interrupted](paged).
+    pub(in crate::engine::redis) fn pinned(&self) -> Self {
+        self.pinned_to(0)
+    }
+
+    /// Goes on with such an operation.
+    pub(in crate::engine::redis) fn pinned_to(&self, process: u64) -> Self {
+        let pin = Pin::new(if self.servers.connector.is_foreign(process) { 0 } else { process });
+        Self { servers: self.servers.clone(), slot: self.slot, spare_key: self.spare_key.clone(), pin }
+    }
+
+    /// The process that it is pinned to.
+    pub(in crate::engine::redis) fn pinned_process(&self) -> u64 {
+        self.pin.process()
+    }
+
+    /// As [`Link::read`], for one call of a longer operation.
+    #[boxed]
+    pub(in crate::engine::redis) async fn read_in_time(&self, command: Cmd) -> Result<Value> {
+        self.servers.in_time(self.read(command)).await
     }
 
     /// The engine's time, milliseconds since 1970.
@@ -89,9 +120,9 @@ impl Link {
         self.servers.node(self.slot).map(|node| node.name.clone()).unwrap_or_default()
     }
 
-    /// Names the connection that commands go over now.
-    pub(in crate::engine::redis) fn connection(&self) -> Option<u64> {
-        self.session(Role::Commands).ok().map(|(_, session)| session.mux.id())
+    /// The [process](Session::process) that commands go to now.
+    pub(in crate::engine::redis) fn process(&self) -> Option<u64> {
+        self.session(Role::Commands).ok().map(|(_, session)| session.process)
     }
 
     /// Sends a command that writes, and waits for its answer.
@@ -222,6 +253,10 @@ impl Link {
                 node.name
             ))));
         }
+        if let Err(error) = self.pin.admit(&session) {
+            return answered(Err(error));
+        }
+        let pin = self.pin.clone();
         let (mux, servers) = (session.mux.clone(), self.servers.clone());
         let barrier =
             session.barrier.as_ref().filter(|_| matches!(effect, Effect::Durable | Effect::DurableRead));
@@ -229,6 +264,9 @@ impl Link {
         let writes = matches!(effect, Effect::Volatile | Effect::Durable);
         let answered: Answered = Box::new(move |answer| match answer {
             Ok(answer) => {
+                if let Err(error) = pin.bind(&session) {
+                    return answered(Err(error.with_maybe_applied(writes)));
+                }
                 if writes {
                     node.took_write.store(true, Ordering::Relaxed);
                     if servers.is_read_only() {
@@ -312,6 +350,7 @@ impl Link {
         self.servers.topology != Topology::Single
             && error.kind() == ErrorKind::Unavailable
             && !error.maybe_applied()
+            && !paged::is_interrupted(error)
             && Unreadable::of(error).is_none()
             && answers::refusal(error).is_none_or(answers::Refusal::is_about_topology)
     }
@@ -323,18 +362,6 @@ impl Link {
         } else if count > 0 {
             time::sleep(time::jitter(Duration::from_millis(backoff::doubled(PAUSES.0, PAUSES.1, count))))
                 .await;
-        }
-    }
-
-    /// The key that a script reads the note about the clock from. With shards the note is in another slot, and is read apart.
-    pub(in crate::engine::redis) fn clock_key(&self) -> Vec<u8> {
-        if self.servers.is_sharded() { self.spare_key.to_vec() } else { self.servers.clock.key.clone() }
-    }
-
-    /// A script that was sent at `asked` has read the server's time, and the note in [`Link::clock_key`].
-    pub(in crate::engine::redis) fn learn_clock(&self, asked: u64, server: u64, note: &Value) {
-        if let (false, Ok((_, session))) = (self.servers.is_sharded(), self.session(Role::Commands)) {
-            self.servers.clock.learn(&session, asked, server, note);
         }
     }
 }

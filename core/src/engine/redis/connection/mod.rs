@@ -8,6 +8,7 @@
 mod barrier;
 mod clock;
 mod cluster;
+mod cluster_view;
 mod connector;
 pub mod dial;
 pub mod direct;
@@ -18,6 +19,7 @@ pub(super) mod mux;
 pub(super) mod node;
 pub(super) mod open;
 mod pause;
+mod pin;
 pub(super) mod probe;
 pub(super) mod pubsub;
 mod scan;

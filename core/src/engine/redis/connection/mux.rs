@@ -291,6 +291,8 @@ impl Mux {
         if let Value::Error(text) = &answer
             && let Ok(waiting) = &self.outbox.lock().waiting
             && waiting.front().is_some_and(|waiting| waiting.expects == Expects::Pong)
+            // A server that cannot save refuses only the `PING`.
+            && !text.starts_with(b"MISCONF")
         {
             // Any other refusal may belong to either command.
             let is_redirect = matches!(Refusal::new(text).code(), "MOVED" | "ASK" | "CLUSTERDOWN");

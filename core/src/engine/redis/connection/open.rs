@@ -8,18 +8,19 @@ use futures_util::stream::FuturesUnordered;
 use parking_lot::Mutex;
 use ponos_macros::boxed;
 
-use super::cluster::{self, Refresher};
+use super::cluster_view::ClusterView;
 use super::connector::Connector;
 use super::dial::Dial;
 use super::login::Login;
 use super::node::{Node, Role, State, with_announcer};
-use super::pause::Pause;
+use super::pause::{Pause, STRAGGLERS};
 use super::servers::{Servers, Topology};
-use super::session::Session;
-use super::{probe, sentinel};
+use super::session::{CLUSTER_IS_DOWN, Session};
+use super::{cluster, probe, sentinel};
 use crate::engine::redis::answers;
 use crate::engine::redis::resp::Value;
 use crate::error::{Error, ErrorKind, Result};
+use crate::model::topology::members::{self, Sighting};
 use crate::model::topology::{ALL_SLOTS, Endpoint, Owner, Shard};
 use crate::rt::Tasks;
 use crate::time::{self, Instant};
@@ -55,6 +56,8 @@ pub(in crate::engine::redis) async fn open(
         dial,
         router: Arc::default(),
         tasks,
+        members: Mutex::default(),
+        client: time::random_u64() as u32,
     };
     let own = |connector, topology| Opened(Arc::new(Servers::new(connector, topology, settings.callers)));
     let opened;
@@ -64,14 +67,14 @@ pub(in crate::engine::redis) async fn open(
         let session = announced_primary(&opened.0, 0, deadline).await?;
         time::within(deadline, "connecting", check_primary(&opened.0, &session)).await?;
     } else {
-        let (seed, shards) = first_seed(&connector, deadline).await?;
-        if shards.is_empty() {
-            opened = own(connector, Topology::Single);
-            time::within(deadline, "connecting", open_single(&opened.0, seed, deadline)).await?;
-        } else {
+        let Seed { session, view } = choose_seed(&connector, deadline).await?;
+        if let Some(view) = view {
             opened = own(connector, Topology::Cluster);
-            time::within(deadline, "connecting", check_cluster(&opened.0, &seed, &shards)).await?;
-            open_cluster(&opened.0, &seed, &shards, deadline).await?;
+            time::within(deadline, "connecting", check_cluster(&opened.0, &session, &view.shards)).await?;
+            open_cluster(&opened.0, &view, deadline).await?;
+        } else {
+            opened = own(connector, Topology::Single);
+            time::within(deadline, "connecting", open_single(&opened.0, session, deadline)).await?;
         }
     }
     warn_of_risks(&opened.0);
@@ -86,7 +89,7 @@ fn warn_of_risks(servers: &Servers) {
         );
     }
     if servers.topology != Topology::Single && deployment.confirm == 0 {
-        tracing::warn!(
+        tracing::info!(
             "a failover can lose writes that have returned; with confirm=replica they wait for a replica"
         );
     }
@@ -109,9 +112,16 @@ async fn insist<T, F: Future<Output = Result<T>>>(deadline: Instant, attempt: im
     }
 }
 
-/// The first server of the URL that answers, and the shards of its cluster if it has one.
+/// A server of the URL that has answered.
+struct Seed {
+    session: Session,
+    /// Absent if it is in no cluster.
+    view: Option<ClusterView>,
+}
+
+/// The server of the URL; of several, one of the cluster that most of them are in.
 #[boxed]
-async fn first_seed(connector: &Connector, deadline: Instant) -> Result<(Session, Vec<Shard>)> {
+async fn choose_seed(connector: &Connector, deadline: Instant) -> Result<Seed> {
     let mut attempts = FuturesUnordered::new();
     for seed in &connector.deployment.seeds {
         attempts.push(time::within(
@@ -121,20 +131,43 @@ async fn first_seed(connector: &Connector, deadline: Instant) -> Result<(Session
         ));
     }
     let mut errors = Vec::new();
-    while let Some(attempt) = attempts.next().await {
+    let mut seeds = Vec::new();
+    let mut until = deadline + STRAGGLERS;
+    while let Ok(Some(attempt)) = time::within(until, "connecting", async { Ok(attempts.next().await) }).await
+    {
         match attempt {
-            Ok(found) => return Ok(found),
+            Ok(seed) => {
+                seeds.push(seed);
+                until = until.min(time::now() + STRAGGLERS);
+            }
             Err(error) if connector.deployment.seeds.len() == 1 => return Err(error),
             Err(error) => errors.push(error),
         }
+    }
+    if !seeds.is_empty() {
+        return of_majority(seeds);
     }
     let causes = errors.iter().map(Error::message).collect::<Vec<_>>().join("; ");
     let refused = errors.into_iter().find(|error| !error.passes());
     Err(refused.unwrap_or_else(|| Error::unavailable(format!("no server of the url answers: {causes}"))))
 }
 
+fn of_majority(mut seeds: Vec<Seed>) -> Result<Seed> {
+    let views = seeds.iter().filter_map(|seed| seed.view.as_ref());
+    let sightings: Vec<_> = views.map(|view| Sighting { members: &view.members, is_seed: true }).collect();
+    let chosen = if seeds.len() == 1 { Some(0) } else { members::majority(&sightings, seeds.len()) };
+    let Some(chosen) = chosen else {
+        let names: Vec<&str> = seeds.iter().map(|seed| &*seed.session.name).collect();
+        return Err(Error::unavailable(format!(
+            "the servers of the url are in different clusters: list only those of one ({})",
+            names.join(", ")
+        )));
+    };
+    Ok(seeds.swap_remove(chosen))
+}
+
 #[boxed]
-async fn ask_seed(connector: &Connector, seed: &Endpoint) -> Result<(Session, Vec<Shard>)> {
+async fn ask_seed(connector: &Connector, seed: &Endpoint) -> Result<Seed> {
     let session = connector.connect(seed).await?;
     match session.hello.mode.as_str() {
         "sentinel" => Err(Error::invalid(format!(
@@ -143,11 +176,11 @@ async fn ask_seed(connector: &Connector, seed: &Endpoint) -> Result<(Session, Ve
         "cluster" if connector.url.database != 0 => Err(Error::invalid(
             "the database is out of range: a cluster has only database 0; use prefix to keep data apart",
         )),
-        "cluster" => cluster::shards(&session).await.map(|shards| (session, shards)),
+        "cluster" => Ok(Seed { view: Some(ClusterView::read(&session).await?), session }),
         _ if connector.deployment.seeds.len() > 1 => Err(Error::invalid(format!(
             "the url lists several servers, but {seed} is not in a cluster: name only the primary, or use redis+sentinel://"
         ))),
-        _ => Ok((connector.prepare(session, Role::Commands).await?, Vec::new())),
+        _ => Ok(Seed { session: connector.prepare(session, Role::Commands).await?, view: None }),
     }
 }
 
@@ -172,16 +205,20 @@ async fn check_primary(servers: &Servers, session: &Session) -> Result<()> {
     let wanted = servers.connector.deployment.confirm;
     match waits.ask(redis::cmd("WAIT").arg(wanted).arg(1_000)).await? {
         Value::Int(found) if found < wanted.cast_signed() => {
-            Err(too_few_replicas(wanted, &format!("{} has {found} that answer", session.name)))
+            too_few_replicas(session, wanted, &format!("{} has {found} that answer", session.name)).await
         }
         _ => Ok(()),
     }
 }
 
-fn too_few_replicas(wanted: u64, found: &str) -> Error {
-    Error::unavailable(format!(
+/// Fails, unless the server refuses writes by itself: then it is opened to be read.
+async fn too_few_replicas(session: &Session, wanted: u64, found: &str) -> Result<()> {
+    if session.why_no_writes().await?.is_some() {
+        return Ok(());
+    }
+    Err(Error::unavailable(format!(
         "confirm=replica needs {wanted} connected replica(s), and {found}: add one, or leave confirm out"
-    ))
+    )))
 }
 
 /// Waits for the connections to the primary of a slot, which may be replaced meanwhile.
@@ -207,20 +244,15 @@ async fn check_cluster(servers: &Servers, seed: &Session, shards: &[Shard]) -> R
         seed.info("INFO", "replication").await?.get("connected_slaves").and_then(|count| count.parse().ok());
     let listed = shards.iter().map(|shard| shard.replicas.len() as u64);
     if !seed.hello.is_replica && listed.chain(own).all(|replicas| replicas < wanted) {
-        return Err(too_few_replicas(wanted, "no shard has so many"));
+        too_few_replicas(seed, wanted, "no shard has so many").await?;
     }
     servers.clock.estimate(seed).await.map_err(answers::greeted)
 }
 
 /// One primary in reach is enough: a failed shard delays only its own scopes.
 #[boxed]
-async fn open_cluster(
-    servers: &Arc<Servers>,
-    seed: &Session,
-    shards: &[Shard],
-    deadline: Instant,
-) -> Result<()> {
-    Refresher::start(servers, &seed.endpoint, shards);
+async fn open_cluster(servers: &Arc<Servers>, view: &ClusterView, deadline: Instant) -> Result<()> {
+    Refresher::start(servers, view);
     // On a slow line the node with the clock takes about as long as the seed has. Without it, the time may be far off.
     if let Ok(node) = servers.node(servers.slot(&servers.clock.key)) {
         let left = deadline.saturating_duration_since(time::now());
@@ -232,13 +264,23 @@ async fn open_cluster(
     }
     let primaries = servers.slots.read().primaries();
     let attempts = primaries.into_iter().map(|endpoint| {
-        let owner = Owner { endpoint, announcer: Some(seed.endpoint.clone()) };
-        Box::pin(async move {
+        let owner = Owner { endpoint, announcer: Some(view.from.clone()) };
+        async move {
             let connecting = async { Ok(servers.connector.connect_primary(&owner, Role::Commands).await) };
             time::within(deadline, "connecting", connecting)
                 .await
                 .map_err(|error| with_announcer(error, &owner))?
-        })
+        }
     });
-    futures_util::future::select_ok(attempts).await.map(drop)
+    let mut attempts: FuturesUnordered<_> = attempts.collect();
+    let mut causes = Vec::new();
+    while let Some(attempt) = attempts.next().await {
+        match attempt {
+            Ok(_) => return Ok(()),
+            Err(error) => causes.push(error),
+        }
+    }
+    // While one shard is down, the others may only say that the cluster is.
+    let cause = causes.into_iter().min_by_key(|error| error.message().starts_with(CLUSTER_IS_DOWN));
+    Err(cause.unwrap_or_else(answers::unexpected_reply))
 }

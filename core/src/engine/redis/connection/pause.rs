@@ -4,6 +4,9 @@ use std::time::Duration;
 
 use crate::time;
 
+/// How long `open` waits for the other sentinels or cluster nodes once one has answered.
+pub(super) const STRAGGLERS: Duration = Duration::from_millis(250);
+
 const FIRST: Duration = Duration::from_millis(10);
 
 /// The pause before the next attempt.

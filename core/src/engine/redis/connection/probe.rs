@@ -24,30 +24,22 @@ use crate::error::{Error, Result};
 /// A command with its words.
 type Command<'a> = Vec<&'a [u8]>;
 
-/// Refuses a server that is too old, may evict keys, or lacks a command. Warns of what it cannot check.
+/// Refuses a server that is too old, may evict keys, or lacks a command. Logs what it cannot check.
 #[boxed]
 pub(super) async fn server(servers: &Servers, session: &Session) -> Result<()> {
     if !refuse_eviction(session).await? {
-        tracing::warn!(
+        tracing::info!(
             server = session.name,
             "the server does not tell this user its maxmemory-policy: unless that is noeviction, data may vanish when it is full. \
              Losses in a failover may go unnoticed too: grant +info"
         );
-    }
-    if session.hello.is_replica {
-        // A seed of a cluster, which runs no scripts. It checks the rights before it looks for this one.
-        let answer = session.ask(redis::cmd("EVALSHA").arg(0).arg(0)).await;
-        servers
-            .is_read_only
-            .store(answer.is_err_and(|error| answers::forbids_scripts(&error)), Ordering::Relaxed);
-        return Ok(());
     }
     let place = Place { prefix: servers.connector.url.prefix.clone(), database: 0 };
     let (scope, name, codec) = ("probe".to_owned(), "probe".to_owned(), String::new());
     let map = place.map(&MapId { scope: scope.clone(), name: name.clone(), codec: codec.clone() });
     let stream = place.stream(&StreamId { scope, name, codec });
     // Which keys this user may touch shows when objects are opened, and so does what only pools need.
-    let commands = [commands_of_map(&map), commands_of_stream(&stream, &servers.clock.key)].concat();
+    let commands = [commands_of_map(&map), commands_of_stream(&stream)].concat();
     let commands = for_topology(servers, commands);
     let run = |keys: &[Vec<u8>], args| {
         session.ask_for(&PROBE.command(false, Target::default(), keys, &args), Expects::Answer)
@@ -65,7 +57,12 @@ pub(super) async fn server(servers: &Servers, session: &Session) -> Result<()> {
     let version = &session.hello.version;
     let is_old =
         version.split('.').next().and_then(|major| major.parse::<u32>().ok()).is_some_and(|major| major < 7);
-    match answer.await {
+    let mut answer = answer.await;
+    if servers.is_cluster() && answer.is_err() {
+        // Some services refuse scripts without keys.
+        answer = run(std::slice::from_ref(&servers.clock.key), arguments(&commands)).await;
+    }
+    match answer {
         // Not by the version alone: servers of other makers report old ones.
         Err(_) if is_old => Err(Error::invalid(format!(
             "the server has version {:.20}, and ponos needs Redis 7.0 or newer, or Valkey",
@@ -75,10 +72,22 @@ pub(super) async fn server(servers: &Servers, session: &Session) -> Result<()> {
             servers.is_read_only.store(true, Ordering::Relaxed);
             Ok(())
         }
-        // A cluster may refuse scripts without keys. Each object is checked at its own primary.
-        Err(_) if servers.is_cluster() => Ok(()),
+        Err(error) if answers::refusal(&error).is_some_and(|refusal| refusal.is_of_script()) => {
+            Err(Error::invalid(format!(
+                "the server cannot run the scripts of ponos, which need the first line #!lua and the library struct: \
+                 use Redis 7.0 or newer, or Valkey ({})",
+                error.message()
+            )))
+        }
+        // Each object is checked at its own primary.
+        Err(error)
+            if servers.is_cluster()
+                && answers::refusal(&error).is_some_and(|refusal| refusal.code() != "ERR") =>
+        {
+            Ok(())
+        }
         Ok(Value::Nil) => {
-            tracing::warn!(
+            tracing::info!(
                 server = session.name,
                 "the server cannot say which commands this user may run: grant all that ponos needs"
             );
@@ -99,7 +108,7 @@ pub(in crate::engine::redis) async fn map(link: &Link, keys: &MapKeys) -> Result
 
 /// Refuses a stream on whose keys this user lacks a right.
 pub(in crate::engine::redis) async fn stream(link: &Link, keys: &StreamKeys) -> Result<()> {
-    rights(link, commands_of_stream(keys, &link.clock_key())).await
+    rights(link, commands_of_stream(keys)).await
 }
 
 /// Refuses a pool on whose keys this user lacks a right.
@@ -188,7 +197,7 @@ fn commands_of_map(keys: &MapKeys) -> Vec<Command<'_>> {
     [commands_of_log(keys.log(), &keys.channel), of_hash].concat()
 }
 
-fn commands_of_stream<'a>(keys: &'a StreamKeys, clock: &'a [u8]) -> Vec<Command<'a>> {
+fn commands_of_stream(keys: &StreamKeys) -> Vec<Command<'_>> {
     let [info, log, delayed, ids, before, marks] = &keys.publish;
     let info = &info[..];
     let of_parts = vec![
@@ -211,7 +220,6 @@ fn commands_of_stream<'a>(keys: &'a StreamKeys, clock: &'a [u8]) -> Vec<Command<
         vec![b"ZRANGEBYSCORE", delayed, b"0", b"0"],
         vec![b"ZREMRANGEBYSCORE", &keys.removed, b"0", b"0"],
         vec![b"ZSCORE", delayed, b"v"],
-        vec![b"GET", clock],
     ];
     [commands_of_log(log, &keys.channel), of_parts].concat()
 }
@@ -266,7 +274,7 @@ mod tests {
         let map = place.map(&MapId { scope: scope.clone(), name: name.clone(), codec: codec.clone() });
         let stream = place.stream(&StreamId { scope, name, codec });
         let pool = place.pool(&PoolId { scope: "s".into(), name: "n".into() });
-        let (of_map, of_stream) = (commands_of_map(&map), commands_of_stream(&stream, b"p:clock"));
+        let (of_map, of_stream) = (commands_of_map(&map), commands_of_stream(&stream));
         for (script, text) in script::all() {
             let asked = match script {
                 "WRITE" | "FREE" | "SET" | "RENEW" | "DESTROY" => of_map.clone(),

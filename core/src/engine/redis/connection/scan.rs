@@ -1,20 +1,52 @@
-//! Scan of the keys of all primaries, in small steps.
+//! Scans of key names, in small steps: those of one scope, or of all primaries.
+//!
+//! Guarantees: a key that exists throughout is found, or its primary is named as unreachable, or the scan is interrupted.
+//! Relies on: no slot moves twice during one scan.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use futures_util::future::join_all;
 use ponos_macros::boxed;
+use smol_str::SmolStr;
 
+use super::cluster_view::ClusterView;
+use super::link::Link;
+use super::node::Role;
 use super::servers::Servers;
-use crate::engine::redis::answers::{self, unexpected_reply};
-use crate::engine::redis::codec::answer::{parts, text};
+use super::session::Session;
+use crate::engine::paged;
+use crate::engine::redis::answers;
+use crate::engine::redis::codec::answer::{scanned, text};
 use crate::error::{Error, Result};
 use crate::model::topology::Endpoint;
 use crate::time;
 
 /// How many keys a server looks at in one call: well under a millisecond.
 const STEP: usize = 1_000;
+
+/// The result of a scan of all primaries.
+#[derive(Default)]
+pub(in crate::engine::redis) struct Found {
+    /// Without their prefix.
+    pub(in crate::engine::redis) keys: BTreeSet<String>,
+    pub(in crate::engine::redis) unreachable: BTreeSet<Endpoint>,
+}
+
+impl Link {
+    /// The keys of this scope that begin with `prefix`, without it. Only the scope's own primary is asked.
+    #[boxed]
+    pub(in crate::engine::redis) async fn scan(&self, prefix: &str) -> Result<BTreeSet<String>> {
+        // Only the owner of a slot that is not moving answers for a key that does not exist.
+        let ownership = redis::Cmd::exists(&self.spare_key[..]);
+        self.read_in_time(ownership.clone()).await?;
+        let (_, session) = self.session(Role::Commands)?;
+        self.pin.bind(&session)?;
+        let keys = self.servers.scan_session(&session, prefix).await?;
+        self.servers.in_time(session.ask(&ownership)).await.map_err(interruption)?;
+        Ok(keys)
+    }
+}
 
 impl Servers {
     /// Limits one round trip of a longer operation by the client's timeout.
@@ -25,52 +57,99 @@ impl Servers {
         time::within(time::now() + self.connector.timeout, "the answer", call).await
     }
 
-    /// The keys that begin with `prefix` and go on as the glob `rest` says, without that prefix; and the primaries that have
-    /// failed. It is an error if all have.
+    /// The keys of all primaries that begin with `prefix`. It is an error if none of them answers.
     #[boxed]
-    pub(in crate::engine::redis) async fn scan(
-        self: &Arc<Self>,
-        prefix: &str,
-        rest: &str,
-    ) -> Result<(BTreeSet<String>, Vec<(Endpoint, Error)>)> {
-        let escaped = |letter| "*?[]\\".contains(letter).then_some('\\').into_iter().chain([letter]);
-        let pattern: String = prefix.chars().flat_map(escaped).chain(rest.chars()).collect();
-        let primaries = self.in_time(self.all_primaries()).await?;
-        let scans = join_all(primaries.iter().map(|primary| self.scan_one(primary, &pattern))).await;
-        let (mut keys, mut failed) = (BTreeSet::new(), Vec::new());
-        for (primary, scan) in primaries.iter().zip(scans) {
-            match scan.map_err(|error| answers::greeted(error).with_maybe_applied(false)) {
-                Ok(found) => {
-                    keys.extend(found.iter().filter_map(|key| key.strip_prefix(prefix)).map(str::to_owned));
-                }
-                Err(error) if error.passes() && failed.len() + 1 < primaries.len() => {
-                    failed.push((primary.clone(), error));
-                }
-                Err(error) => return Err(error),
-            }
+    pub(in crate::engine::redis) async fn scan(self: &Arc<Self>, prefix: &str) -> Result<Found> {
+        let mut found = Found::default();
+        if !self.is_cluster() {
+            // The connection in use has selected the database.
+            let session = self.settled(&*self.node(0)?, Role::Commands).await?;
+            found.keys = self.scan_session(&session, prefix).await?;
+        } else if !self.scan_cluster(prefix, &mut found).await? {
+            // A key that has moved during one pass stays where it is during the other.
+            self.scan_cluster(prefix, &mut found).await?;
         }
-        Ok((keys, failed))
+        Ok(found)
     }
 
-    async fn scan_one(self: &Arc<Self>, primary: &Endpoint, pattern: &str) -> Result<Vec<String>> {
-        // A cursor is valid for one server only, so the whole scan uses one connection. Outside a cluster it has to be the
-        // one in use, which has selected the database.
-        let session = if self.is_cluster() {
-            self.in_time(self.any_session(primary)).await?
-        } else {
-            self.settled(&*self.node(0)?, super::node::Role::Commands).await?
-        };
-        let (mut keys, mut cursor) = (Vec::new(), "0".to_owned());
+    /// Adds the keys of each primary. Returns whether it is certain that none has moved meanwhile.
+    async fn scan_cluster(&self, prefix: &str, found: &mut Found) -> Result<bool> {
+        let before = self.in_time(self.current_view()).await?;
+        let listed = primaries(&before);
+        let scans = join_all(listed.iter().map(|(primary, _)| self.scan_node(primary, prefix))).await;
+        let mut is_calm = true;
+        for ((primary, id), scan) in listed.iter().zip(scans) {
+            let (keys, after) = match scan {
+                Ok(scan) => scan,
+                Err(error) if error.passes() && found.unreachable.len() + 1 < listed.len() => {
+                    found.unreachable.insert(primary.clone());
+                    continue;
+                }
+                Err(error) => return Err(error.with_maybe_applied(false)),
+            };
+            let is_shared = listed.iter().any(|(other, other_id)| other == primary && other_id != id);
+            if after.own.as_ref().map_or(is_shared, |own| own.id != *id) {
+                found.unreachable.insert(primary.clone()); // its address leads to another node
+            }
+            let importers = after.own.iter().flat_map(|own| &own.importers);
+            let mut holders = after.shards.iter().map(|shard| &shard.primary_id).chain(importers);
+            if !holders.all(|holder| listed.iter().any(|(_, id)| id == holder)) {
+                return Err(paged::interrupted("the cluster is getting another primary"));
+            }
+            is_calm &= after.own.as_ref().is_some_and(|own| own.importers.is_empty());
+            is_calm &= owners(&after).eq(owners(&before));
+            found.keys.extend(keys);
+        }
+        Ok(is_calm)
+    }
+
+    /// The keys of a node, and its view after the scan.
+    async fn scan_node(&self, node: &Endpoint, prefix: &str) -> Result<(BTreeSet<String>, ClusterView)> {
+        let session = self.in_time(self.any_session(node)).await?;
+        let keys = self.scan_session(&session, prefix).await?;
+        Ok((keys, self.in_time(ClusterView::read(&session)).await?))
+    }
+
+    /// `SCAN` has no key to be routed by, so all its pages use one connection.
+    async fn scan_session(&self, session: &Session, prefix: &str) -> Result<BTreeSet<String>> {
+        let escaped = |letter| "*?[]\\".contains(letter).then_some('\\').into_iter().chain([letter]);
+        let pattern: String = prefix.chars().flat_map(escaped).chain(['*']).collect();
+        let run = self.in_time(session.read_run()).await.map_err(interruption)?;
+        let mut keys = BTreeSet::new();
+        let mut cursor = 0;
         loop {
-            let asked =
-                session.ask(redis::cmd("SCAN").arg(&cursor).arg("MATCH").arg(pattern).arg("COUNT").arg(STEP));
-            let answer = self.in_time(asked).await?;
-            let [next, found] = parts(&answer) else { return Err(unexpected_reply()) };
-            keys.extend(parts(found).iter().filter_map(text).map(str::to_owned));
-            cursor = text(next).ok_or_else(unexpected_reply)?.to_owned();
-            if cursor == "0" {
-                return Ok(keys);
+            let mut command = redis::cmd("SCAN");
+            command.arg(cursor).arg("MATCH").arg(&pattern).arg("COUNT").arg(STEP);
+            let (next, page) = scanned(self.in_time(session.ask(&command)).await.map_err(interruption)?)?;
+            keys.extend(page.iter().filter_map(|key| text(key)?.strip_prefix(prefix)).map(str::to_owned));
+            cursor = next;
+            if cursor == 0 {
+                break;
             }
         }
+        if run != self.in_time(session.read_run()).await.map_err(interruption)? {
+            return Err(paged::interrupted("a proxy has switched to another server"));
+        }
+        Ok(keys)
+    }
+}
+
+/// The address and the id of each primary.
+fn primaries(view: &ClusterView) -> BTreeSet<(Endpoint, SmolStr)> {
+    view.shards.iter().map(|shard| (shard.primary.clone(), shard.primary_id.clone())).collect()
+}
+
+/// The first slot of each range, and the id of its primary.
+fn owners(view: &ClusterView) -> impl Iterator<Item = (u16, &SmolStr)> {
+    view.shards.iter().map(|shard| (*shard.slots.start(), &shard.primary_id))
+}
+
+/// A scan that has lost its connection or its slot can begin again.
+fn interruption(error: Error) -> Error {
+    let error = answers::greeted(error);
+    if error.kind() == crate::error::ErrorKind::Unavailable {
+        paged::interrupted(error.message())
+    } else {
+        error
     }
 }

@@ -1,14 +1,14 @@
 //! Follows the primary that sentinels name.
 //!
 //! Each sentinel is asked once a second, and at once when it announces a failover. All are asked, because one that is cut off
-//! with the old primary goes on naming it. `model/topology.rs` chooses among their answers.
+//! with the old primary goes on naming it. `model/topology/sentinels.rs` chooses among their answers.
 //!
 //! In a manual failover the old primary goes on taking writes, and its other replicas confirm them. A sentinel tells of the
 //! failover some tenths of a second before it detaches the successor, so writes wait from then on.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -16,7 +16,7 @@ use tokio::sync::{Notify, watch};
 
 use super::login::Login;
 use super::mux::Expects;
-use super::pause::Pause;
+use super::pause::{Pause, STRAGGLERS};
 use super::pubsub::{Router, Subscriber};
 use super::servers::Servers;
 use super::session::Session;
@@ -24,7 +24,8 @@ use crate::engine::redis::answers;
 use crate::engine::redis::codec::answer::{field, number, parts, text};
 use crate::engine::redis::resp::Value;
 use crate::error::{Error, ErrorKind, Result};
-use crate::model::topology::{ALL_SLOTS, Endpoint, Owner, Report, Reports};
+use crate::model::topology::sentinels::{Election, Report, Situation};
+use crate::model::topology::{ALL_SLOTS, Endpoint, Owner};
 use crate::time::{self, Instant};
 use crate::url::Sentinels;
 
@@ -32,10 +33,10 @@ use crate::url::Sentinels;
 const EVERY: Duration = Duration::from_secs(1);
 /// How long it may take to answer.
 const PATIENCE: Duration = Duration::from_secs(3);
-/// How long `open` waits for the other sentinels once one has answered.
-const STRAGGLERS: Duration = Duration::from_millis(250);
 /// So many working sentinels are enough: no more are learned from the others.
 const ENOUGH: usize = 3;
+/// The same while they disagree: the first three may be a minority that is cut off.
+const ENOUGH_IN_DISPUTE: usize = 9;
 /// The leader of a failover knows the new primary a second before it announces the switch.
 const CHANNELS: [&str; 3] = ["+switch-master", "+promoted-slave", "+try-failover"];
 /// For how many milliseconds writes wait at most for a failover that does not end.
@@ -47,23 +48,33 @@ type Outcomes = BTreeMap<Endpoint, Option<Result<()>>>;
 struct Watcher {
     servers: Arc<Servers>,
     settings: Sentinels,
-    reports: Mutex<Reports>,
+    election: Mutex<Election>,
+    /// Whether a second sentinel was ever heard of.
+    has_several: AtomicBool,
     outcomes: watch::Sender<Outcomes>,
 }
 
 /// Follows the sentinels from now on. Returns when they have named a primary.
 pub(super) async fn start(servers: &Arc<Servers>, settings: Sentinels, deadline: Instant) -> Result<()> {
-    let (reports, outcomes) = Default::default();
-    let watcher = Arc::new(Watcher { servers: servers.clone(), settings, reports, outcomes });
+    let watcher = Arc::new(Watcher {
+        servers: servers.clone(),
+        settings,
+        election: Mutex::default(),
+        outcomes: watch::Sender::default(),
+        has_several: AtomicBool::new(servers.connector.deployment.seeds.len() > 1),
+    });
     servers.connector.deployment.seeds.iter().for_each(|seed| watcher.add(seed.clone()));
     let all_have_answered = |outcomes: &Outcomes| outcomes.values().all(Option::is_some);
-    let is_named = || servers.slots.read().owner(0).is_some();
-    watcher.wait(deadline, |outcomes| is_named() || all_have_answered(outcomes)).await;
-    if is_named() {
-        watcher.wait(time::now() + STRAGGLERS, all_have_answered).await;
-        return Ok(());
-    }
-    Err(failure(&watcher.outcomes.borrow()))
+    watcher.wait(deadline, |outcomes| first_working(outcomes).is_some() || all_have_answered(outcomes)).await;
+    watcher.wait(time::now() + STRAGGLERS, all_have_answered).await;
+    let announcer = first_working(&watcher.outcomes.borrow());
+    announcer.iter().for_each(|sentinel| watcher.follow_choice(sentinel));
+    if watcher.primary().is_some() { Ok(()) } else { Err(failure(&watcher.outcomes.borrow())) }
+}
+
+fn first_working(outcomes: &Outcomes) -> Option<Endpoint> {
+    let working = outcomes.iter().find(|(_, outcome)| matches!(outcome, Some(Ok(()))));
+    working.map(|(sentinel, _)| sentinel.clone())
 }
 
 /// The error if no sentinel names the primary, with the cause of each.
@@ -136,20 +147,39 @@ impl Watcher {
         let session =
             time::within(deadline, self.servers.connector.activity(), self.connect(sentinel, &announced))
                 .await?;
-        let (mut before, mut was_replacing, mut next_search) = (None, false, time::now());
+        let id = session.ask(redis::cmd("SENTINEL").arg("MYID"));
+        let id = answers::if_allowed(time::within(time::now() + PATIENCE, "the answer", id).await)?;
+        let id = text(&id).map_or_else(|| sentinel.to_string(), str::to_owned);
+        let ended = self.poll(&session, &id, &announced).await;
+        self.election.lock().forget(&id);
+        ended
+    }
+
+    async fn poll(
+        self: &Arc<Self>,
+        session: &Session,
+        id: &str,
+        announced: &Notify,
+    ) -> Result<std::convert::Infallible> {
+        let sentinel = &session.endpoint;
+        let mut was_replacing = false;
+        let mut next_search = time::now();
         loop {
             let (report, is_replacing) =
-                time::within(time::now() + PATIENCE, "the answer", self.ask(&session)).await?;
-            // Before the first report lets `open` return: the sentinel of the URL may be gone a moment later.
-            if self.count_working() < ENOUGH && time::now() >= next_search {
-                next_search = time::now() + 10 * EVERY;
-                time::within(time::now() + PATIENCE, "the answer", self.learn_others(&session)).await?;
+                time::within(time::now() + PATIENCE, "the answer", self.ask(session)).await?;
+            self.election.lock().take(id, report.clone());
+            // The first choice waits for the other sentinels: see `start`.
+            if self.primary().is_some() {
+                self.follow_choice(sentinel);
             }
-            self.take(sentinel, &report, before.as_ref());
+            // Before the first report lets `open` return: the sentinel of the URL may be gone a moment later.
+            if self.wants_more() && time::now() >= next_search {
+                next_search = time::now() + 10 * EVERY;
+                time::within(time::now() + PATIENCE, "the answer", self.learn_others(session)).await?;
+            }
             if !std::mem::replace(&mut was_replacing, is_replacing) && is_replacing {
                 self.hold_writes(&report.primary);
             }
-            before = Some(report);
             self.record(sentinel, Ok(()));
             tokio::select! {
                 biased;
@@ -216,15 +246,29 @@ impl Watcher {
         Err(Error::invalid(format!("does not know the name in the url; it knows {names:?}")))
     }
 
-    fn take(&self, sentinel: &Endpoint, report: &Report, before: Option<&Report>) {
+    fn primary(&self) -> Option<Endpoint> {
+        self.servers.slots.read().owner(0).map(|owner| owner.endpoint.clone())
+    }
+
+    /// Switches to the chosen primary, after a report of `sentinel`.
+    fn follow_choice(&self, sentinel: &Endpoint) {
         // The lock keeps the order of two switches.
-        let mut reports = self.reports.lock();
-        let works = self.servers.nodes().iter().any(|node| node.works());
-        if reports.take(report, before, works, time::steady_ms()) {
-            tracing::info!(primary = %report.primary, %sentinel, "a sentinel has named the primary");
-            let owner = Owner { endpoint: report.primary.clone(), announcer: Some(sentinel.clone()) };
+        let mut election = self.election.lock();
+        let chosen = election.choose(Situation {
+            now: time::steady_ms(),
+            primary_works: self.servers.nodes().iter().any(|node| node.works()),
+            has_one_sentinel: !self.has_several.load(Ordering::Relaxed),
+        });
+        if let Some(primary) = chosen.filter(|chosen| self.primary().as_ref() != Some(chosen)) {
+            tracing::info!(%primary, %sentinel, "a sentinel has named the primary");
+            let owner = Owner { endpoint: primary.clone(), announcer: Some(sentinel.clone()) };
             self.servers.reassign(|slots| slots.assign(ALL_SLOTS, &owner));
         }
+    }
+
+    fn wants_more(&self) -> bool {
+        let enough = if self.election.lock().is_disputed() { ENOUGH_IN_DISPUTE } else { ENOUGH };
+        self.count_working() < enough
     }
 
     fn hold_writes(&self, primary: &Endpoint) {
@@ -236,9 +280,10 @@ impl Watcher {
     async fn learn_others(self: &Arc<Self>, session: &Session) -> Result<()> {
         let others = answers::if_allowed(self.query(session, "SENTINELS").await)?;
         for other in parts(&others) {
+            self.has_several.store(true, Ordering::Relaxed);
             // One that is only "disconnected" may work: this sentinel has just found it, or is connecting again.
             let is_up = field(other, "flags").and_then(text).is_some_and(|flags| !flags.contains("s_down"));
-            if let Some(found) = address_in(other).filter(|_| is_up && self.count_working() < ENOUGH) {
+            if let Some(found) = address_in(other).filter(|_| is_up && self.wants_more()) {
                 self.add(found);
             }
         }

@@ -20,7 +20,7 @@ use crate::engine::redis::answers;
 use crate::engine::redis::room::Room;
 use crate::error::{Error, Result};
 use crate::model::ring::placement;
-use crate::model::topology::{Endpoint, Owner, Redirect, Slot, SlotMap};
+use crate::model::topology::{Endpoint, Owner, Redirect, Slot, SlotMap, UNKNOWN_HOST};
 use crate::time;
 use crate::url::Callers;
 
@@ -95,6 +95,11 @@ impl Servers {
         self.is_read_only.load(Ordering::Relaxed)
     }
 
+    /// How long a call may take.
+    pub(in crate::engine::redis) const fn timeout(&self) -> Duration {
+        self.connector.timeout
+    }
+
     /// The slot of a key or a channel; without shards all have the same.
     pub(super) fn slot(&self, key: &[u8]) -> Slot {
         if self.is_sharded() { placement::slot(key) } else { 0 }
@@ -138,10 +143,19 @@ impl Servers {
         self.nodes.read().values().cloned().collect()
     }
 
+    pub(super) fn session_in_use(&self, endpoint: &Endpoint) -> Option<Arc<Session>> {
+        self.nodes.read().get(endpoint)?.session(Role::Commands).ok()
+    }
+
+    /// The ids of the connections for commands.
+    pub(in crate::engine::redis) fn connections(&self) -> Vec<u64> {
+        let sessions = self.nodes().into_iter().filter_map(|node| node.session(Role::Commands).ok());
+        sessions.map(|session| session.mux.id()).collect()
+    }
+
     /// A connection to any server: the one in use, or a new one that ends when it is dropped.
     pub(super) async fn any_session(&self, endpoint: &Endpoint) -> Result<Arc<Session>> {
-        let in_use = self.nodes.read().get(endpoint).and_then(|node| node.session(Role::Commands).ok());
-        match in_use {
+        match self.session_in_use(endpoint) {
             Some(session) => Ok(session),
             None => self.connector.connect(endpoint).await.map(Arc::new),
         }
@@ -205,11 +219,15 @@ impl Servers {
         let refusal = answers::refusal(error).filter(|_| self.is_cluster())?;
         let announced = |endpoint| Owner { endpoint, announcer: Some(session.endpoint.clone()) };
         match Redirect::parse(&refusal.to_string(), &session.endpoint)? {
+            Redirect::Ask(endpoint) if endpoint.host == UNKNOWN_HOST => {}
             Redirect::Ask(endpoint) => return Some(announced(endpoint)),
             // Many calls may get the same redirect, and a late one must not undo what was learned since.
             Redirect::Moved(slot, endpoint) => {
                 if self.slots.read().owner(slot).is_some_and(|owner| owner.endpoint == session.endpoint) {
-                    self.reassign(|slots| slots.assign(slot..=slot, &announced(endpoint)));
+                    // Of a node without a host name, only the list of slots has the address.
+                    if endpoint.host != UNKNOWN_HOST {
+                        self.reassign(|slots| slots.assign(slot..=slot, &announced(endpoint)));
+                    }
                     *self.refresh.1.lock() = Some(session.endpoint.clone());
                     self.refresh.0.notify_one();
                 }

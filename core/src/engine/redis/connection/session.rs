@@ -8,11 +8,14 @@ use tokio::sync::oneshot;
 
 use super::barrier::Barrier;
 use super::mux::{Expects, Mux};
+use crate::engine::finding::WriteStop;
 use crate::engine::redis::answers::{self, Failure};
 use crate::engine::redis::codec::answer::{field, text};
 use crate::engine::redis::resp::Value;
 use crate::error::{Error, Result};
 use crate::model::topology::Endpoint;
+
+pub(super) const CLUSTER_IS_DOWN: &str = "the cluster is down, or this node is cut off from it";
 
 /// The answer to `HELLO`, which every user may ask for.
 #[derive(Debug, Default)]
@@ -44,6 +47,8 @@ pub(super) struct Session {
     pub(super) hello: Hello,
     /// Names the run of the server's process: another run may have older data. 0 if this user may not ask.
     pub(super) run: u64,
+    /// The run, or else a number of this connection: it differs whenever the process may be another one.
+    pub(super) process: u64,
     /// With `confirm=replica`, a connection for commands has a second one to the same server, which waits for replicas.
     pub(super) barrier: Option<(Arc<Barrier>, Box<Self>)>,
 }
@@ -85,7 +90,8 @@ impl Session {
         let answer = self.ask(redis::cmd("HELLO").arg(3)).await?;
         let word = |name| field(&answer, name).and_then(text).unwrap_or_default().to_owned();
         let id = if let Some(Value::Int(id)) = field(&answer, "id") { *id } else { 0 };
-        Ok(Hello { version: word("version"), mode: word("mode"), is_replica: word("role") == "replica", id })
+        let is_replica = matches!(&*word("role"), "replica" | "slave");
+        Ok(Hello { version: word("version"), mode: word("mode"), is_replica, id })
     }
 
     /// Asks for lines of `name:value`, such as a section of `INFO`.
@@ -96,6 +102,28 @@ impl Session {
         Ok(Info(String::from_utf8_lossy(&lines).into_owned()))
     }
 
+    /// Asks for the [run](Session::run).
+    pub(super) async fn read_run(&self) -> Result<u64> {
+        let info = self.info("INFO", "server").await?;
+        // As much as a script's number holds exactly.
+        let run = info.get("run_id").and_then(|name| u64::from_str_radix(name.get(..12)?, 16).ok());
+        Ok(run.unwrap_or(0))
+    }
+
+    /// Why the server refuses writes now, if it does.
+    #[boxed]
+    pub(super) async fn why_no_writes(&self) -> Result<Option<WriteStop>> {
+        // The server takes this script for a write.
+        let tried = self.ask(redis::cmd("EVAL").arg("#!lua\nreturn 1").arg(0)).await;
+        let Err(error) = tried else { return Ok(None) };
+        // For a user who may run no scripts: a server that cannot save refuses `PING` too.
+        let pinged = self.ask(&redis::cmd("PING")).await;
+        let has_no_replica =
+            self.info("INFO", "replication").await?.get("min_slaves_good_slaves") == Some("0");
+        let refused = [error].into_iter().chain(pinged.err()).find_map(|error| answers::write_stop(&error));
+        Ok(refused.or_else(|| has_no_replica.then_some(WriteStop::Replicas)))
+    }
+
     /// Why the server that has said `hello` cannot act as a primary now, if it cannot.
     pub(super) async fn why_no_primary(&self, hello: &Hello) -> Result<Option<Error>> {
         let why = if hello.is_replica {
@@ -103,7 +131,7 @@ impl Session {
         } else if hello.mode == "cluster"
             && self.info("CLUSTER", "INFO").await?.get("cluster_state") == Some("fail")
         {
-            "the cluster is down, or this node is cut off from it"
+            CLUSTER_IS_DOWN
         } else {
             return Ok(None);
         };

@@ -3,6 +3,7 @@
 -- ARGV: for each command the number of its words, and the words.
 -- Returns the places of the commands in the list, below 0 where the server does not know the command; nil if it cannot say.
 
+assert(struct.pack)
 if not pcall(function() return assert(redis.acl_check_cmd) end) then return nil end
 local lacking, at, place = {}, 1, 0
 while at <= #ARGV do

@@ -42,9 +42,9 @@ function kinds.pool(KEYS, ARGV)
   local function apply()
 --POOL
   end
-  local reply = apply()[1]
+  local reply, history = unpack(apply())
   if reply ~= '\0' then return reply end
-  return nil, function() return reply end
+  return nil, function() return history or '' end
 end
 
 local commits, answers, key, at = {}, { 0 }, 0, 2

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
+use crate::engine::paged::{Census, Cursor, EntryPage};
 use crate::engine::redis::batcher::Batcher;
 use crate::engine::redis::codec;
 use crate::engine::redis::codec::map::{Keep, Stored};
@@ -13,13 +14,16 @@ use crate::engine::redis::connection::link::Link;
 use crate::engine::redis::connection::subscriptions::Subscription;
 use crate::engine::redis::names::MapKeys;
 use crate::engine::redis::resp::{self, Value};
-use crate::engine::redis::script::RENEW;
+use crate::engine::redis::script::{FIELDS, MOST_WORDS, RENEW};
 use crate::engine::{Log, MapEngine, Page, Reply, Request, Tip, Verdict};
 use crate::error::Result;
 use crate::model::map::change::Batch;
 use crate::model::map::value::{Entry, Key, Position};
 
-use super::answers::unexpected_reply;
+use super::answers::{unexpected_reply, write_stop};
+use super::args::Args;
+use super::losses::Receipt;
+use super::pages::hash_page;
 use super::paging::Paging;
 use writes::Writes;
 
@@ -63,25 +67,38 @@ impl RedisMap {
         &self.batcher.kind.keys
     }
 
-    async fn field(&self, field: &[u8]) -> Result<Option<Bytes>> {
-        let mut command = redis::cmd("HGET");
-        command.arg(self.keys().hash()).arg(field);
-        match self.link.read(command).await? {
+    fn receipt(&self) -> &Receipt {
+        &self.batcher.kind.receipt
+    }
+
+    async fn field(&self, link: &Link, field: &[u8]) -> Result<Option<Bytes>> {
+        match link.read(redis::Cmd::hget(self.keys().hash(), field)).await? {
             Value::Nil => Ok(None),
             Value::Text(bytes) => Ok(Some(bytes)),
             _ => Err(unexpected_reply()),
         }
     }
 
+    /// An entry and its first segments, all at one moment.
+    async fn with_segments(&self, key: &[u8], segments: u32) -> Result<Value> {
+        let segments: Vec<_> = (1..=segments).map(|number| codec::map::segment_name(key, number)).collect();
+        if segments.len() < MOST_WORDS || self.link.servers.is_read_only() {
+            let mut command = redis::cmd("HMGET");
+            command.arg(self.keys().hash()).arg(key).arg(segments);
+            return self.link.read(command).await;
+        }
+        let mut fields = Args::default();
+        fields.push(key);
+        segments.iter().for_each(|segment| fields.push(segment));
+        self.link.run(&FIELDS, &self.keys().names, &fields).await
+    }
+
     /// An entry with its segments, if it has any; `expected` is how many it had a moment ago.
     async fn whole(&self, key: &[u8], mut expected: u32) -> Result<Option<Entry>> {
         loop {
-            let mut command = redis::cmd("HMGET");
-            command.arg(self.keys().hash()).arg(key);
-            for number in 1..=expected {
-                command.arg(codec::map::segment_name(key, number));
-            }
-            let Value::Array(fields) = self.link.read(command).await? else { return Err(unexpected_reply()) };
+            let Value::Array(fields) = self.with_segments(key, expected).await? else {
+                return Err(unexpected_reply());
+            };
             let mut fields = fields.into_iter().map_while(|field| match field {
                 Value::Text(bytes) => Some(bytes),
                 _ => None,
@@ -101,18 +118,13 @@ impl RedisMap {
         }
     }
 
-    async fn scan_page(&self, cursor: u64, most: usize) -> Result<Page> {
+    async fn scan_page(&self, cursor: Cursor, most: usize) -> Result<EntryPage> {
+        let link = self.link.pinned_to(cursor.process);
         let asked = self.scan_step.ask();
-        let mut command = redis::cmd("HSCAN");
-        command.arg(self.keys().hash()).arg(cursor).arg("COUNT").arg(asked.most.min(most));
-        let Value::Array(answer) = self.link.read(command).await? else { return Err(unexpected_reply()) };
-        let mut answer = answer.into_iter();
-        let (Some(Value::Text(cursor)), Some(Value::Array(fields))) = (answer.next(), answer.next()) else {
-            return Err(unexpected_reply());
-        };
-        let cursor = std::str::from_utf8(&cursor).ok().and_then(|text| text.parse().ok());
+        let (fields, next) = hash_page(&link, self.keys().hash(), cursor.place, asked.most.min(most)).await?;
+        let count = fields.len() / 2;
         let bytes = fields.iter().map(length).sum();
-        asked.learn(fields.len() / 2, bytes);
+        asked.learn(count, bytes);
         let mut lists = Vec::new();
         for field in fields.chunks_exact(2) {
             if let [Value::Text(key), Value::Text(stored)] = field
@@ -131,10 +143,25 @@ impl RedisMap {
         let name = self.name.clone();
         let entries =
             pairs(fields).filter_map(move |(key, stored)| readable(&name, &key, entry(&key, &stored, alone)));
-        Ok(Page {
+        Ok(EntryPage {
             entries: Box::new(entries.chain(lists).map(Ok)),
-            cursor: cursor.ok_or_else(unexpected_reply)?,
+            fields: count as u64,
+            next: next.map(|place| Cursor { place, process: link.pinned_process() }),
+            census: if next.is_none() { Some(self.census(&link).await?) } else { None },
         })
+    }
+
+    /// A read-only user has no transactions, so the head is read before and after the count.
+    async fn census(&self, link: &Link) -> Result<Census> {
+        let head = async || {
+            let Some(head) = self.field(link, b"").await? else { return Ok((Position::default(), 0)) };
+            let segments = codec::message::u32_at(&head, SEGMENTS_AT).unwrap_or(0);
+            Ok((codec::map::decode_tip(&head)?.position, u64::from(segments)))
+        };
+        let ((first, segments_before), fields, (last, segments_after), run) =
+            tokio::try_join!(biased; head(), self.count(link), head(), self.field(link, RUN))?;
+        let own = 1 + u64::from(run.is_some()) + segments_before.max(segments_after);
+        Ok(Census { positions: first..=last, fields, keys: fields.saturating_sub(own) })
     }
 
     async fn log_page(&self, from: Position, keep: Keep) -> Result<Log> {
@@ -155,10 +182,10 @@ impl RedisMap {
         Ok(Log { next: last.map(|last| Position { revision: last.revision + 1, ..last }), batches })
     }
 
-    async fn count(&self) -> Result<u64> {
+    async fn count(&self, link: &Link) -> Result<u64> {
         let mut command = redis::cmd("HLEN");
         command.arg(self.keys().hash());
-        match self.link.read(command).await? {
+        match link.read(command).await? {
             Value::Int(count) => Ok(u64::try_from(count).unwrap_or(0)),
             _ => Err(unexpected_reply()),
         }
@@ -202,7 +229,7 @@ fn read_log(map: &str, answer: Value, keep: Keep) -> Result<(Vec<Batch>, usize, 
     let (count, mut bytes) = (entries.len(), 0);
     let mut batches = Vec::with_capacity(count);
     for entry in entries {
-        let message = log_message(entry)?;
+        let message = codec::answer::log_message(entry)?;
         bytes += message.len();
         match codec::map::decode_message(&message, keep) {
             Ok(batch) => batches.push(batch),
@@ -210,14 +237,6 @@ fn read_log(map: &str, answer: Value, keep: Keep) -> Result<(Vec<Batch>, usize, 
         }
     }
     Ok((batches, count, bytes))
-}
-
-/// The message in an entry of the log: `[id, ["d", message]]`.
-fn log_message(entry: Value) -> Result<Bytes> {
-    let Value::Array(mut entry) = entry else { return Err(unexpected_reply()) };
-    let Some(Value::Array(mut fields)) = entry.pop() else { return Err(unexpected_reply()) };
-    let Some(Value::Text(message)) = fields.pop() else { return Err(unexpected_reply()) };
-    Ok(message)
 }
 
 fn length(field: &Value) -> usize {
@@ -233,33 +252,45 @@ impl MapEngine for RedisMap {
     }
 
     fn tip(&self) -> Reply<'_, Option<Tip>> {
-        Box::pin(async { self.field(b"").await?.as_ref().map(codec::map::decode_tip).transpose() })
+        Box::pin(async {
+            let heard = self.batcher.kind.heard();
+            let tip = self.field(&self.link, b"").await?.as_ref().map(codec::map::decode_tip).transpose()?;
+            let found = tip.as_ref().map(|tip| tip.position).unwrap_or_default();
+            self.receipt().saw(heard.into(), found.into());
+            Ok(tip)
+        })
+    }
+
+    fn report_fork(&self, known: Position) {
+        self.receipt().forked(known.into());
     }
 
     fn renew(&self) -> Reply<'_, ()> {
         Box::pin(async {
+            // If this client cannot begin the generation, the next writer does.
             if self.link.servers.is_read_only() {
-                return Ok(()); // the next writer begins the generation
+                return Ok(());
             }
-            let args = self.batcher.kind.arguments();
-            self.link.run(&RENEW, &self.keys().names, &args).await.map(drop)
+            match self.link.run(&RENEW, &self.keys().names, &self.batcher.kind.arguments()).await {
+                Err(error) if write_stop(&error).is_none() => Err(error),
+                _ => Ok(()),
+            }
         })
     }
 
-    fn scan(&self, cursor: u64) -> Reply<'_, Page> {
-        Box::pin(self.scan_page(cursor, usize::MAX))
+    fn scan(&self, place: u64) -> Reply<'_, Page> {
+        Box::pin(async move {
+            let page = self.scan_page(Cursor { place, process: 0 }, usize::MAX).await?;
+            Ok(Page { entries: page.entries, cursor: page.next.map_or(0, |next| next.place) })
+        })
     }
 
-    fn scan_some(&self, cursor: u64, most: usize) -> Reply<'_, Page> {
-        Box::pin(self.scan_page(cursor, most))
+    fn page(&self, cursor: Cursor, most: Option<usize>) -> Reply<'_, EntryPage> {
+        Box::pin(self.scan_page(cursor, most.unwrap_or(usize::MAX)))
     }
 
     fn count_keys(&self) -> Reply<'_, u64> {
-        Box::pin(async {
-            let (fields, head, run) = tokio::try_join!(self.count(), self.field(b""), self.field(RUN))?;
-            let segments = head.and_then(|head| codec::message::u32_at(&head, SEGMENTS_AT)).unwrap_or(0);
-            Ok(fields.saturating_sub(1 + u64::from(run.is_some()) + u64::from(segments)))
-        })
+        Box::pin(async { Ok(self.census(&self.link).await?.keys) })
     }
 
     fn read(&self, key: Key) -> Reply<'_, Option<Entry>> {
@@ -278,6 +309,6 @@ impl MapEngine for RedisMap {
     }
 
     fn replayable(&self) -> Reply<'_, u64> {
-        Box::pin(async { Ok(REPLAY * self.count().await?) })
+        Box::pin(async { Ok(REPLAY * self.count(&self.link).await?) })
     }
 }

@@ -10,6 +10,7 @@ use crate::engine::redis::codec;
 use crate::engine::redis::codec::map::Keep;
 use crate::engine::redis::connection::link::Link;
 use crate::engine::redis::constants::UNKNOWN;
+use crate::engine::redis::losses::Receipt;
 use crate::engine::redis::names::MapKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{DESTROY, FREE, SET, Script, WRITE};
@@ -50,6 +51,7 @@ pub(in crate::engine::redis) struct Writes {
     link: Arc<Link>,
     sink: Weak<dyn Sink>,
     pub(in crate::engine::redis) keys: MapKeys,
+    pub(super) receipt: Arc<Receipt>,
     /// The arguments that all calls begin with.
     head: Args,
 }
@@ -59,19 +61,24 @@ impl Writes {
         link: Arc<Link>,
         sink: Weak<dyn Sink>,
         keys: MapKeys,
+        receipt: Arc<Receipt>,
         codec: &str,
         log_len: u64,
         max_value: usize,
     ) -> Self {
         let head = head(&keys, codec, log_len, max_value);
-        Self { link, sink, keys, head }
+        Self { link, sink, keys, receipt, head }
+    }
+
+    /// The last change that the local copy has.
+    pub(super) fn heard(&self) -> Position {
+        self.sink.upgrade().map_or_else(Position::default, |sink| sink.position())
     }
 
     /// The arguments that all calls begin with, and the last change that this client knows.
     pub(in crate::engine::redis) fn arguments(&self) -> Args {
         let mut args = self.head.clone();
-        let heard = self.sink.upgrade().map_or_else(Position::default, |sink| sink.position());
-        push_place(heard, self.link.now(), &mut args);
+        push_place(self.heard(), self.link.now(), &mut args);
         args
     }
 }
@@ -167,6 +174,10 @@ impl BatchKind for Writes {
                 writes_done(answer, requests.len())
             }
         }
+    }
+
+    fn acknowledged(&self, _: &Request, verdict: &Verdict) {
+        self.receipt.wrote_map(verdict);
     }
 
     fn tell(&self, news: News) {

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use super::history::LossDetector;
 use crate::engine::redis::args::Args;
 use crate::engine::redis::batcher::{BatchKind, Done};
 use crate::engine::redis::connection::link::Link;
+use crate::engine::redis::losses::Receipt;
 use crate::engine::redis::names::PoolKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{APPLY_POOL, GROW_POOL, Script};
@@ -18,7 +18,7 @@ use crate::model::pool::wire::Wire;
 pub(super) struct Commands {
     pub(super) link: Arc<Link>,
     pub(super) keys: PoolKeys,
-    pub(super) losses: Arc<LossDetector>,
+    pub(super) receipt: Arc<Receipt>,
 }
 
 /// The arguments of the script in `lua/pool`.
@@ -86,7 +86,7 @@ impl BatchKind for Commands {
 
     fn pack(&self, commands: &[&Arc<Command>]) -> ((bool, Mark), Args) {
         (
-            (commands.iter().any(|command| command.needs_room()), self.losses.last_write()),
+            (commands.iter().any(|command| command.needs_room()), self.receipt.last()),
             arguments(&self.keys, self.link.now(), commands),
         )
     }
@@ -100,7 +100,7 @@ impl BatchKind for Commands {
         let Value::Array(replies) = answer else { return None };
         let (replies, rest) = replies.split_at_checked(commands.len())?;
         if let [Value::Text(history)] = rest {
-            self.losses.wrote(before, History(history));
+            self.receipt.wrote_pool(before, History(history));
         }
         let verdicts: Vec<_> = replies.iter().map(|each| reply(each).map(Ok)).collect::<Option<_>>()?;
         Some(Ok(Done { news: None, verdicts }))

@@ -7,18 +7,24 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 
 use super::{RedisPool, bytes};
+use crate::engine::paged;
 use crate::engine::pool::{PoolEngine, opened, unreadable};
 use crate::engine::redis::answers::{self, unexpected_reply};
 use crate::engine::redis::args::Args;
 use crate::engine::redis::batcher::BatchKind;
-use crate::engine::redis::codec;
+use crate::engine::redis::codec::answer::parts;
+use crate::engine::redis::connection::link::Link;
+use crate::engine::redis::pages::{ItemCount, KeyType, Pages};
+use crate::engine::redis::paging::Paging;
 use crate::engine::redis::pool::commands::{self, Commands};
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{DESTROY_POOL, FENCE_POOL, FREEZE_SLOTS, GROW_POOL, Script};
 use crate::error::Result;
-use crate::model::pool::command::{Command, Import, Open};
+use crate::model::pool::command::{Command, Import, Open, Reply};
 use crate::model::pool::format2::{Cells, Migration};
-use crate::model::pool::records::Settings;
+use crate::model::pool::history::Mark;
+use crate::model::pool::records::{Header, Settings};
+use crate::model::pool::wire::Wire;
 use crate::model::pool::{FORMAT, SlotId, keys};
 use crate::time;
 
@@ -28,6 +34,7 @@ const STEP: (usize, usize) = (100, 1 << 20);
 /// A pool that is being opened.
 pub(super) struct Opening<'a> {
     pub(super) pool: &'a RedisPool,
+    pub(super) link: &'a Link,
     /// For each call.
     pub(super) timeout: Duration,
 }
@@ -71,7 +78,7 @@ impl Opening<'_> {
 
     #[boxed]
     async fn run(&self, script: &Script, keys: &[Vec<u8>]) -> Result<Value> {
-        self.call(self.pool.link.run(script, keys, &Args::default())).await
+        self.call(self.link.run(script, keys, &Args::default())).await
     }
 
     #[boxed]
@@ -79,13 +86,31 @@ impl Opening<'_> {
         Ok(cells(self.call(self.pool.hash(&self.pool.keys.in_format_2(part))).await?).collect())
     }
 
+    /// Applies a command over the link of this opening.
+    #[boxed]
+    async fn apply(&self, command: Command) -> Result<Reply> {
+        let keys = &self.pool.keys;
+        let script = Commands::script((command.needs_room(), Mark::default()));
+        let args = commands::arguments(keys, self.link.now(), &[&Arc::new(command)]);
+        let answer = self.call(self.link.run(script, &keys.names, &args)).await?;
+        parts(&answer).first().and_then(commands::reply).ok_or_else(unexpected_reply)
+    }
+
     async fn create(&self, migrating: bool, settings: &Settings) -> Result<Open> {
-        let open = Command::Open(Open { migrating, settings: settings.clone() });
-        opened(self.call(self.pool.apply(Arc::new(open))).await?)
+        opened(self.apply(Command::Open(Open { migrating, settings: settings.clone() })).await?)
     }
 
     pub(super) async fn open(self, wanted: Settings) -> Result<Settings> {
-        let is_stored = self.call(self.pool.get(&[keys::HEADER.to_vec()])).await?.iter().any(Option::is_some);
+        let stored = self.call(self.pool.get(&[keys::HEADER.to_vec(), keys::SETTINGS.to_vec()])).await?;
+        let [header, settings] = stored.try_into().map_err(|_| unexpected_reply())?;
+        let is_stored = header.is_some();
+        // A pool that is ready opens without a write, so also while the server takes none.
+        let is_ready = header
+            .and_then(Header::decode)
+            .is_some_and(|header| header.format == FORMAT && !header.migrating);
+        if let Some(settings) = settings.and_then(Settings::decode).filter(|_| is_ready) {
+            return Ok(settings);
+        }
         let mut has_tasks = false;
         if !is_stored {
             let board = self.hash("b").await?;
@@ -97,7 +122,10 @@ impl Opening<'_> {
         }
         let open = self.create(has_tasks, &wanted).await?;
         if open.migrating && open.settings == wanted {
-            self.migrate(wanted).await?;
+            // Another process may lack what was imported so far, and must not have the old format deleted.
+            let attempt =
+                || async { Opening { link: &self.link.pinned(), ..self }.migrate(wanted.clone()).await };
+            paged::whole(attempt).await?;
         }
         Ok(open.settings)
     }
@@ -113,6 +141,10 @@ impl Opening<'_> {
     }
 
     async fn migrate(&self, settings: Settings) -> Result<()> {
+        self.fence().await?;
+        if !self.create(true, &settings).await?.migrating {
+            return Ok(());
+        }
         let (pool, slots) = (self.pool, self.call(used_slots(self.pool)).await?);
         let name = String::from_utf8_lossy(&pool.keys.in_format_2("")).into_owned();
         tracing::info!(pool = name, "migrating the pool to format {FORMAT}");
@@ -136,21 +168,21 @@ impl Opening<'_> {
             );
         }
         self.clean_up(&slot_keys, &board).await?;
-        self.call(pool.apply(Arc::new(Command::Migrated(())))).await.map(drop)
+        self.apply(Command::Migrated(())).await.map(drop)
     }
 
     async fn scan(&self, key: &[u8]) -> Result<Cells> {
-        let (mut all, mut cursor) = (Cells::new(), Bytes::from_static(b"0"));
-        loop {
-            let scan = redis::cmd("HSCAN").arg(key).arg(&cursor[..]).arg("COUNT").arg(500).clone();
-            let page = self.call(self.pool.list(scan)).await?;
-            let [Value::Text(next), Value::Array(fields)] = &page[..] else { return Err(unexpected_reply()) };
-            all.extend(cells(codec::answer::pairs(fields)?));
-            if next == "0" {
-                return Ok(all);
-            }
-            cursor = next.clone();
+        let mut pages = Pages::new(self.link, key, KeyType::Hash, Paging::scan());
+        let mut count = ItemCount::new(KeyType::Hash);
+        let mut fields = Vec::new();
+        while let Some(page) = pages.next().await? {
+            let new = page.chunks_exact(2).filter(|cell| count.add(cell));
+            fields.extend(new.map(|cell| (cell[0].clone(), cell[1].clone())));
         }
+        if !count.matches(self.link, key).await? {
+            return Err(paged::interrupted("a slot of the pool has changed during its migration"));
+        }
+        Ok(cells(fields).collect())
     }
 
     async fn import(&self, imports: Vec<Import>) -> Result<()> {
@@ -163,7 +195,7 @@ impl Opening<'_> {
                 batch.push(import);
             }
             let args = commands::arguments(&pool.keys, pool.link.now(), &batch.iter().collect::<Vec<_>>());
-            self.call(pool.link.run(&GROW_POOL, &pool.keys.names, &args)).await?;
+            self.call(self.link.run(&GROW_POOL, &pool.keys.names, &args)).await?;
         }
         Ok(())
     }
@@ -178,7 +210,7 @@ impl Opening<'_> {
         let cells: Vec<&String> =
             board.keys().filter(|name| !["f", "v", "t"].contains(&name.as_str())).collect();
         for cells in cells.chunks(10 * STEP.0) {
-            self.call(self.pool.link.call(redis::cmd("HDEL").arg(keys.in_format_2("b")).arg(cells).clone()))
+            self.call(self.link.call(redis::cmd("HDEL").arg(keys.in_format_2("b")).arg(cells).clone()))
                 .await?;
         }
         Ok(())

@@ -10,7 +10,6 @@
 //! | `e0`, `e0-` and a worker, `e0e` | channels | notices for all workers, for one, and for callers |
 
 pub(super) mod commands;
-mod history;
 mod migration;
 
 use std::collections::BTreeMap;
@@ -20,10 +19,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use tokio::sync::oneshot;
 
 use self::commands::Commands;
-use self::history::LossDetector;
 use super::answers::{greeted, unexpected_reply};
 use super::args::Args;
 use super::batcher::Batcher;
@@ -32,6 +29,7 @@ use super::connection::link::Link;
 use super::connection::node::Role;
 use super::connection::pubsub::Subscriber;
 use super::connection::subscriptions::Subscription;
+use super::losses::Receipt;
 use super::names::PoolKeys;
 use super::resp::Value;
 use super::script::{MEND_POOL, RENEW_LEASE};
@@ -55,18 +53,20 @@ pub(super) struct RedisPool {
     listening: Mutex<BTreeMap<Topic, Subscription>>,
     /// Over which connection the next heartbeat goes.
     beats_on_pushes: AtomicBool,
-    losses: Arc<LossDetector>,
-    #[expect(dead_code, reason = "held: the detector runs as long as the pool is open")]
-    detecting: oneshot::Sender<()>,
+    receipt: Arc<Receipt>,
 }
 
 impl RedisPool {
-    pub(super) fn new(link: Arc<Link>, name: String, keys: PoolKeys, sink: Weak<dyn PoolSink>) -> Self {
-        let (losses, detecting) = LossDetector::start(link.clone(), name, keys.table(Table::Records).clone());
+    pub(super) fn new(
+        link: Arc<Link>,
+        keys: PoolKeys,
+        receipt: Arc<Receipt>,
+        sink: Weak<dyn PoolSink>,
+    ) -> Self {
         let batcher = || {
             Batcher::new(
                 link.clone(),
-                Commands { link: link.clone(), keys: keys.clone(), losses: losses.clone() },
+                Commands { link: link.clone(), keys: keys.clone(), receipt: receipt.clone() },
             )
         };
         let (growing, others) = (batcher(), batcher());
@@ -76,8 +76,7 @@ impl RedisPool {
             sink,
             growing,
             others,
-            losses,
-            detecting,
+            receipt,
             listening: Mutex::default(),
             beats_on_pushes: AtomicBool::default(),
         }
@@ -116,7 +115,7 @@ fn bytes(value: Value) -> Option<Bytes> {
 
 impl PoolEngine for RedisPool {
     fn open(&self, settings: Settings, timeout: Duration) -> Reply<'_, Settings> {
-        Box::pin(migration::Opening { pool: self, timeout }.open(settings))
+        Box::pin(migration::Opening { pool: self, link: &self.link, timeout }.open(settings))
     }
 
     fn listen(&self, topic: Topic) -> Reply<'_, ()> {
@@ -201,6 +200,7 @@ impl PoolEngine for RedisPool {
                 }
                 raised => raised?,
             };
+            self.receipt.renewed_lease();
             Ok(raised == Value::Int(1))
         })
     }
@@ -214,6 +214,9 @@ impl PoolEngine for RedisPool {
                 return Err(unexpected_reply());
             };
             let [heartbeats, routes, index] = [0, 1, 2].map(|at| lost.get(at) == Some(&Value::Int(1)));
+            if index {
+                self.receipt.report_loss();
+            }
             Ok(Lost { heartbeats, routes, index })
         })
     }
@@ -230,7 +233,7 @@ impl PoolEngine for RedisPool {
     }
 
     fn has_lost_writes(&self) -> Reply<'_, bool> {
-        Box::pin(self.losses.check())
+        Box::pin(async { self.receipt.check().await.map(|()| self.receipt.losses() > 0) })
     }
 
     fn destroy(&self) -> Reply<'_, bool> {

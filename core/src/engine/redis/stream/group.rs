@@ -4,6 +4,7 @@
 //! if they are still as they were: consumers that do not touch the same parts never wait for each other. If a part is
 //! another by now, the server says how the whole group is, and the model decides again.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 
 use tokio::sync::Mutex;
@@ -16,13 +17,13 @@ use crate::engine::redis::codec;
 use crate::engine::redis::codec::answer::{pairs, scores};
 use crate::engine::redis::codec::group::VersionedGroup;
 use crate::engine::redis::connection::link::Link;
+use crate::engine::redis::losses::{AckRecord, Receipt};
 use crate::engine::redis::names::GroupKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{GROUP, RESTORE_LEASES};
 use crate::engine::stream::{GroupEngine, StreamSink};
 use crate::error::Result;
 use crate::model::stream::group::{Answer, ConsumerId, Group, Part, Request};
-use crate::time;
 
 /// How many consumers get their counts back in one call.
 const RESTORED: usize = 250;
@@ -43,6 +44,10 @@ pub(in crate::engine::redis) struct RedisGroup {
     lease: Arc<Lease>,
     /// Knows in which history of the stream the consumer is.
     sink: Weak<dyn StreamSink>,
+    receipt: Arc<Receipt>,
+    /// The version of its next change.
+    version: AtomicU64,
+    last_ack: parking_lot::Mutex<Option<AckRecord>>,
 }
 
 /// A change of a group that the model has decided and the server has not made yet.
@@ -51,6 +56,7 @@ pub(in crate::engine::redis) struct Change {
     group: Group,
     parts: Vec<Part>,
     version: [u8; 8],
+    is_ack: bool,
     pub(in crate::engine::redis) args: Args,
 }
 
@@ -70,8 +76,7 @@ pub(in crate::engine::redis) enum Said {
 impl RedisGroup {
     #[expect(clippy::too_many_arguments, reason = "the fields, once")]
     pub(super) fn new(
-        link: Arc<Link>,
-        heartbeat: Arc<Heartbeat>,
+        stream: &super::RedisStream,
         keys: GroupKeys,
         name: String,
         consumer: ConsumerId,
@@ -80,10 +85,24 @@ impl RedisGroup {
         state: VersionedGroup,
         number: u64,
         lease: Arc<Lease>,
-        sink: Weak<dyn StreamSink>,
     ) -> Self {
         let state = Mutex::new(Some(state));
-        Self { link, heartbeat, keys, name, consumer, generation, owned, state, number, lease, sink }
+        Self {
+            link: stream.link.clone(),
+            heartbeat: stream.heartbeat.clone(),
+            keys,
+            name,
+            consumer,
+            generation,
+            owned,
+            state,
+            number,
+            lease,
+            sink: stream.sink.clone(),
+            receipt: stream.receipt.clone(),
+            version: AtomicU64::new(consumer.wrapping_add(1)),
+            last_ack: parking_lot::Mutex::default(),
+        }
     }
 
     /// Reads the group again; `None` if it is gone.
@@ -91,9 +110,21 @@ impl RedisGroup {
         self.heartbeat.check_stream_of(self.number)?;
         let reading = read_group(&self.link, &self.keys, self.owned, Some(self.generation));
         let (state, has_ended) = tokio::join!(biased; reading, self.has_life_ended());
-        let (Some((state, _)), false) = (state?, has_ended?) else { return Ok(None) };
+        if has_ended? {
+            return Ok(None);
+        }
+        let state = state?.map(|(state, _)| state);
+        self.check_acks(state.as_ref());
+        let Some(state) = state else { return Ok(None) };
         self.restore_leases(&state.group).await?;
         Ok(Some(state))
+    }
+
+    fn check_acks(&self, found: Option<&VersionedGroup>) {
+        let process = self.link.process();
+        if self.last_ack.lock().take_if(|record| record.is_lost(found, process)).is_some() {
+            self.receipt.report_loss();
+        }
     }
 
     /// Whether the stream is gone, or in another life. The group's keys outlast that if only the stream's info was lost.
@@ -132,7 +163,7 @@ impl RedisGroup {
         let parts = known.group.touches(self.consumer, request);
         let mut group = known.group.clone();
         let answer = group.apply(self.consumer, request, self.link.now());
-        let version = time::random_u64().to_be_bytes();
+        let version = self.version.fetch_add(1, Ordering::Relaxed).to_be_bytes();
         let mut args = Args::default();
         args.push(&self.keys.channel);
         args.push(&self.name);
@@ -162,7 +193,8 @@ impl RedisGroup {
         for part in &parts {
             args.push(VersionedGroup::write(&group, *part, version).unwrap_or_default());
         }
-        Change { answer, group, parts, version, args }
+        let is_ack = matches!(request, Request::Settle { .. });
+        Change { answer, group, parts, version, is_ack, args }
     }
 
     /// What the server's answer to a change means.
@@ -174,7 +206,9 @@ impl RedisGroup {
             [Value::Int(3)] => Said::Lost,
             [Value::Int(-1)] => Said::Gone,
             [Value::Int(0), Value::Array(fields), Value::Array(leases)] => {
-                Said::Other(VersionedGroup::read(&pairs(fields)?, &scores(leases)?, self.owned)?)
+                let state = VersionedGroup::read(&pairs(fields)?, &scores(leases)?, self.owned)?;
+                self.check_acks(Some(&state));
+                Said::Other(state)
             }
             _ => return Err(unexpected_reply()),
         })
@@ -186,6 +220,10 @@ impl RedisGroup {
         known: &mut Option<VersionedGroup>,
         change: Change,
     ) -> Answer {
+        if change.is_ack {
+            let record = AckRecord::new(self.consumer, change.version, &change.group, self.link.process());
+            *self.last_ack.lock() = Some(record);
+        }
         if let Some(known) = known {
             known.wrote(change.group, &change.parts, change.version);
         }

@@ -16,6 +16,7 @@ use crate::engine::redis::args::Args;
 use crate::engine::redis::codec;
 use crate::engine::redis::codec::answer::{number, scores};
 use crate::engine::redis::connection::link::Link;
+use crate::engine::redis::losses::Receipt;
 use crate::engine::redis::names::StreamKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::HEARTBEAT;
@@ -45,6 +46,7 @@ pub(in crate::engine::redis) struct Heartbeat {
 
 struct Stream {
     keys: StreamKeys,
+    receipt: Arc<Receipt>,
     sink: Weak<dyn StreamSink>,
     /// Why the last heartbeat could not read it.
     unreadable: Mutex<Option<Error>>,
@@ -125,9 +127,10 @@ impl Heartbeat {
     }
 
     /// Looks at a stream; the number is for [`Heartbeat::forget`].
-    pub(super) fn stream(&self, keys: StreamKeys, sink: Weak<dyn StreamSink>) -> u64 {
+    pub(super) fn stream(&self, keys: StreamKeys, receipt: Arc<Receipt>, sink: Weak<dyn StreamSink>) -> u64 {
         let number = self.added.fetch_add(1, Ordering::Relaxed);
-        let stream = Stream { keys, sink, unreadable: Mutex::default(), is_migrating: AtomicBool::default() };
+        let stream =
+            Stream { keys, receipt, sink, unreadable: Mutex::default(), is_migrating: AtomicBool::default() };
         self.streams.lock().insert(number, Arc::new(stream));
         self.kick.notify_one();
         number
@@ -194,18 +197,13 @@ impl Heartbeat {
             .iter()
             .flat_map(|stream| stream.keys.publish[..3].iter().cloned())
             .chain(consumers.iter().map(|consumer| consumer.leases.clone()))
-            .chain([link.clock_key()])
             .collect();
-        let (sent, asked) = (time::steady_ms(), time::now());
+        let asked = time::now();
         let Value::Array(answer) = link.run(&HEARTBEAT, &keys, &args).await? else {
             return Err(unexpected_reply());
         };
-        let [server, told, ..] = &answer[..] else { return Err(unexpected_reply()) };
-        link.learn_clock(sent, number(server).ok_or_else(unexpected_reply)?, told);
-        let (of_streams, of_consumers) = answer
-            .get(2..)
-            .and_then(|rest| rest.split_at_checked(streams.len()))
-            .ok_or_else(unexpected_reply)?;
+        let (of_streams, of_consumers) =
+            answer.split_at_checked(streams.len()).ok_or_else(unexpected_reply)?;
         for ((stream, heard), found) in streams.iter().zip(heard).zip(of_streams) {
             stream.update(link, tail(link, found), heard);
         }
@@ -253,6 +251,7 @@ impl Stream {
         match found {
             Ok(tail) => {
                 *self.unreadable.lock() = None;
+                self.receipt.saw_stream(heard, tail.as_ref());
                 tell(&*sink, tail, heard);
             }
             Err(error) if format::is_outdated(&error) => self.migrate(link),

@@ -28,6 +28,7 @@ use super::batcher::Batcher;
 use super::connection::link::Link;
 use super::connection::pubsub::Subscriber;
 use super::connection::subscriptions::Subscription;
+use super::losses::Receipt;
 use super::names::{GroupKeys, StreamKeys};
 use super::paging::Paging;
 use super::resp::Value;
@@ -36,9 +37,9 @@ use super::script::{
     SWEEP, Script,
 };
 use crate::engine::Reply;
-use crate::engine::redis::answers::{is_wrong_type, unexpected_reply};
+use crate::engine::redis::answers::{is_wrong_type, unexpected_reply, write_stop};
 use crate::engine::redis::codec;
-use crate::engine::redis::codec::answer::{number, pairs, scores};
+use crate::engine::redis::codec::answer::{number, pairs, parts, scores};
 use crate::engine::redis::codec::group::VersionedGroup;
 use crate::engine::stream::{Joined, StreamEngine, StreamSink, Tail};
 use crate::error::{Error, ErrorKind, Result};
@@ -64,6 +65,7 @@ pub(super) struct RedisStream {
     link: Arc<Link>,
     heartbeat: Arc<Heartbeat>,
     keys: StreamKeys,
+    receipt: Arc<Receipt>,
     batcher: Arc<Batcher<Publishes>>,
     sink: Weak<dyn StreamSink>,
     /// Where the client keeps its consumers, for steps.
@@ -88,18 +90,20 @@ impl RedisStream {
         link: Arc<Link>,
         heartbeat: Arc<Heartbeat>,
         keys: StreamKeys,
+        receipt: Arc<Receipt>,
         sink: Weak<dyn StreamSink>,
         groups: super::Groups,
     ) -> Self {
-        let publishes = Publishes::new(link.clone(), sink.clone(), &keys);
+        let publishes = Publishes::new(link.clone(), sink.clone(), &keys, receipt.clone());
         let batcher = Batcher::new(link.clone(), publishes);
-        let watched = heartbeat.stream(keys.clone(), sink.clone());
+        let watched = heartbeat.stream(keys.clone(), receipt.clone(), sink.clone());
         let (life, density, paging) = (AtomicU64::new(0), AtomicUsize::new(1), Paging::log());
         let (checked, subscription) = (AtomicU64::new(0), OnceCell::new());
         Self {
             link,
             heartbeat,
             keys,
+            receipt,
             batcher,
             sink,
             groups,
@@ -134,13 +138,12 @@ impl RedisStream {
             return self.read_tail().await;
         }
         let mut args = heartbeat::head(&self.link, 1);
-        heartbeat::push_heard(&self.sink, &mut args);
-        let [info, log, delayed, ..] = self.keys.publish.clone();
-        let keys = [info, log, delayed, self.link.clock_key()];
-        let Value::Array(answer) = self.run(&HEARTBEAT, &keys, &args).await? else {
-            return Err(unexpected_reply());
+        let heard = heartbeat::push_heard(&self.sink, &mut args);
+        let answer = match self.run(&HEARTBEAT, &self.keys.publish[..3], &args).await {
+            Err(error) if write_stop(&error).is_some() => return self.read_tail().await.map_err(|_| error),
+            answer => answer?,
         };
-        let found = answer.get(2).ok_or_else(unexpected_reply)?;
+        let found = parts(&answer).first().ok_or_else(unexpected_reply)?;
         if let Value::Array(found) = found {
             let life = match found.first() {
                 Some(Value::Text(meta)) => codec::message::life(meta)?,
@@ -148,13 +151,13 @@ impl RedisStream {
             };
             self.life.store(life, Ordering::Relaxed);
         }
-        heartbeat::tail(&self.link, found)
+        heartbeat::tail(&self.link, found).inspect(|tail| self.receipt.saw_stream(heard, tail.as_ref()))
     }
 
     async fn history(&self) -> Result<Lineage> {
-        let mut command = redis::cmd("HMGET");
-        command.arg(self.keys.info()).arg(b"").arg(b"\x01");
-        let Value::Array(found) = self.link.read(command).await? else { return Err(unexpected_reply()) };
+        let Value::Array(found) = self.link.read(self.keys.read_lineage()).await? else {
+            return Err(unexpected_reply());
+        };
         let [Value::Text(meta), Value::Text(begins)] = &found[..] else { return Ok(Lineage::default()) };
         self.life.store(codec::message::life(meta)?, Ordering::Relaxed);
         let last = codec::message::tail(meta, false, None)?.last.seq;
@@ -294,7 +297,7 @@ impl RedisStream {
         args.push(word);
         args.push_number(place);
         args.push_number(settings.lanes().unwrap_or(1));
-        args.push(time::random_u64().to_be_bytes());
+        args.push(consumer.to_be_bytes()); // its first version
         let names = [&self.keys.all(), &keys.names[1..]].concat();
         let asked = time::now();
         let joining = Joining { link: self.link.clone(), keys: keys.clone(), consumer, done: false };
@@ -312,6 +315,7 @@ impl RedisStream {
             ] => {
                 if *was_lost == 1 {
                     warn_of_lost_group(self.keys.name(), &name);
+                    self.receipt.report_loss();
                 }
                 (u64::try_from(*life).map_err(|_| unexpected_reply())?, fields, leases, *told > 0)
             }
@@ -342,10 +346,7 @@ impl RedisStream {
             lease.clone(),
             self.sink.clone(),
         );
-        let (link, heartbeat) = (self.link.clone(), self.heartbeat.clone());
-        let sink = self.sink.clone();
-        let group =
-            RedisGroup::new(link, heartbeat, keys, name, consumer, life, owned, state, number, lease, sink);
+        let group = RedisGroup::new(self, keys, name, consumer, life, owned, state, number, lease);
         let group = Arc::new(group);
         let mut groups = self.groups.lock();
         groups.retain(|_, group| group.strong_count() > 0);
@@ -415,10 +416,6 @@ impl StreamEngine for RedisStream {
             self.subscription.get_or_try_init(open).await?;
             Ok(news)
         })
-    }
-
-    fn connection(&self) -> Option<u64> {
-        self.link.connection()
     }
 
     fn tail(&self) -> Reply<'_, Option<Tail>> {

@@ -6,6 +6,7 @@ use crate::engine::redis::args::Args;
 use crate::engine::redis::batcher::{BatchKind, Done};
 use crate::engine::redis::connection::link::Link;
 use crate::engine::redis::constants::{EXISTS, EXPECTS, RETRIES};
+use crate::engine::redis::losses::Receipt;
 use crate::engine::redis::names::StreamKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{APPEND, PUBLISH, Script};
@@ -20,6 +21,7 @@ pub(in crate::engine::redis) struct Publishes {
     /// Knows the last event of the stream.
     sink: Weak<dyn StreamSink>,
     keys: Vec<Vec<u8>>,
+    receipt: Arc<Receipt>,
     /// The channel and the codec.
     head: Args,
 }
@@ -34,8 +36,13 @@ pub(in crate::engine::redis) enum ScriptKind {
 }
 
 impl Publishes {
-    pub(super) fn new(link: Arc<Link>, sink: Weak<dyn StreamSink>, keys: &StreamKeys) -> Self {
-        Self { link, sink, keys: keys.all(), head: names(keys) }
+    pub(super) fn new(
+        link: Arc<Link>,
+        sink: Weak<dyn StreamSink>,
+        keys: &StreamKeys,
+        receipt: Arc<Receipt>,
+    ) -> Self {
+        Self { link, sink, keys: keys.all(), receipt, head: names(keys) }
     }
 
     /// The arguments that all calls begin with.
@@ -114,6 +121,10 @@ impl BatchKind for Publishes {
             }
         };
         Some(Ok(Done { news: None, verdicts: verdicts.into_iter().map(Ok).collect() }))
+    }
+
+    fn acknowledged(&self, (request, _): &Self::Request, verdict: &Verdict) {
+        self.receipt.published(request, verdict);
     }
 
     fn tell(&self, (): ()) {}

@@ -10,6 +10,7 @@ use bytes::{Buf, Bytes};
 
 use crate::error::{Error, Result};
 use crate::model::hash;
+use crate::text;
 
 /// The first line: the kind of file, and the version of its format.
 const KIND: &[u8] = b"ponos export ";
@@ -64,13 +65,36 @@ impl<F: Write> Archive<F> {
 impl<F: Read> Archive<F> {
     pub(super) fn open(file: F) -> Result<Self> {
         let mut archive = Self::new(file);
-        if archive.up_to(KIND.len())? != KIND {
-            return Err(Error::invalid("the file is not an export of ponos"));
+        let first_line = archive.up_to(KIND.len() + VERSION.len())?;
+        if first_line == [KIND, VERSION].concat() {
+            return Ok(archive);
         }
-        if archive.exactly(VERSION.len())? != VERSION {
-            return Err(Error::invalid("the export has a newer format: upgrade ponos"));
+        let beginning = [first_line, archive.up_to(64)?].concat();
+        Err(Error::invalid(match (&beginning[..], beginning.strip_prefix(KIND)) {
+            ([], _) => "the file is empty, so it is not an export of ponos: export again",
+            (_, Some([b'2'..=b'9', b'\n', ..])) => "the export has a newer format: upgrade ponos",
+            _ if text::settings_in(&beginning).as_bytes().starts_with(KIND) => {
+                "the export is damaged, probably because it was handled as text: copy it as a binary file"
+            }
+            ([0x1f, 0x8b, ..] | [b'P', b'K', ..], _) => {
+                "the file is compressed, so it is not an export of ponos: unpack it"
+            }
+            _ => "the file is not an export of ponos, or its beginning is damaged",
+        }))
+    }
+
+    /// Fails if anything follows the last frame.
+    pub(super) fn expect_end(&mut self) -> Result<()> {
+        let end = self.bytes;
+        match &self.up_to(KIND.len())?[..] {
+            [] => Ok(()),
+            KIND => Err(Error::invalid(format!(
+                "the file has a second export after byte {end}: split it there, or write all scopes with ponos export --all"
+            ))),
+            _ => Err(Error::invalid(format!(
+                "the export is damaged: something follows its end at byte {end}; copy or export it again"
+            ))),
         }
-        Ok(archive)
     }
 
     /// The words of the next frame.
@@ -94,7 +118,10 @@ impl<F: Read> Archive<F> {
 
     fn exactly(&mut self, count: usize) -> Result<Bytes> {
         Some(self.up_to(count)?).filter(|bytes| bytes.len() == count).ok_or_else(|| {
-            Error::invalid(format!("the export is truncated at byte {}: copy or export it again", self.bytes))
+            Error::invalid(format!(
+                "the export is truncated at byte {}, or damaged: copy or export it again",
+                self.bytes
+            ))
         })
     }
 

@@ -1,21 +1,20 @@
 //! Export of a scope. It only reads, and takes no snapshot: it compares the version of each key before and after.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
 use bytes::Bytes;
 
 use super::ScopeKeys;
 use super::archive::{Archive, END};
-use crate::engine::Transfer;
+use super::contents::Contents;
 use crate::engine::redis::answers::unexpected_reply;
 use crate::engine::redis::codec::answer::{number, text};
+use crate::engine::redis::names;
+use crate::engine::redis::pages::{ItemCount, KeyType, Pages, words};
 use crate::engine::redis::paging::Paging;
-use crate::engine::redis::resp::Value;
+use crate::engine::{Transfer, paged};
 use crate::error::{Error, Result, quoted};
-
-/// The items of a page, how many they are, and where the next page begins.
-type Page = (Vec<Bytes>, usize, Option<String>);
 
 impl ScopeKeys {
     pub(in crate::engine::redis) async fn export(&self, file: impl Write) -> Result<Transfer> {
@@ -27,27 +26,48 @@ impl ScopeKeys {
             return Err(Error::not_found("the scope has no map, stream or pool"));
         }
         let mut archive = Archive::create(file)?;
+        let mut contents = Contents::default();
+        let mut whole = BTreeSet::new();
         for key in &keys {
-            self.export_key(key, &mut archive).await?;
+            if self.export_key(key, &mut archive, &mut contents).await? {
+                whole.insert(key);
+            }
         }
         let after = self.versions().await?;
-        let changed = || before.keys().chain(after.keys()).filter(|key| before.get(*key) != after.get(*key));
-        archive.write(
-            &[END.into()].into_iter().chain(changed().cloned().map(Bytes::from)).collect::<Vec<_>>(),
-        )?;
-        Ok(Transfer { objects, bytes: archive.bytes, changed: self.owners(changed()) })
+        if before.keys().any(|key| names::is_head(key) && !after.contains_key(key)) {
+            return Err(paged::interrupted("an object was deleted or lost during the export"));
+        }
+        let changed_keys: BTreeSet<&String> =
+            before.keys().chain(after.keys()).filter(|key| before.get(*key) != after.get(*key)).collect();
+        let changed = self.owners(changed_keys.iter().copied());
+        let miscounted = self.owners(after.keys().filter(|key| !whole.contains(key)));
+        if miscounted.iter().any(|object| !changed.contains(object)) {
+            return Err(paged::interrupted("the pages of a key do not add up to the server's count"));
+        }
+        let end = [END.into()].into_iter().chain(changed_keys.into_iter().cloned().map(Bytes::from));
+        archive.write(&end.collect::<Vec<_>>())?;
+        Ok(Transfer { objects, bytes: archive.bytes, changed, ..contents.transfer })
     }
 
-    /// Small values of which one changes with each write to an object. Heartbeats do not count.
+    /// The keys of all objects, with small values of which one changes with each write to an object. Heartbeats do not count.
     async fn versions(&self) -> Result<BTreeMap<String, Vec<Vec<Bytes>>>> {
         let mut versions = BTreeMap::new();
-        for key in self.list().await? {
+        let mut keys = self.list().await?;
+        let objects = self.objects(keys.iter());
+        // What a destroyed object has left may expire at any time.
+        keys.retain(|key| {
+            names::owner(&self.scope, key).is_some_and(|owner| objects.binary_search(&owner).is_ok())
+        });
+        for key in keys {
             let (command, arguments): (_, &[&str]) = match (&key[..1], key.rsplit(':').next()) {
                 ("m", Some("h")) => ("HGET", &[""]),
                 ("w", Some("t")) => ("HGET", &["#"]),
                 ("s", Some("i")) | ("g", _) | ("w", Some("n")) => ("HGETALL", &[]),
                 ("s", Some("z" | "x")) => ("ZCARD", &[]),
-                _ => continue,
+                _ => {
+                    versions.insert(key, Vec::new());
+                    continue;
+                }
             };
             let mut pairs: Vec<_> =
                 words(self.read(command, &key, arguments).await?).chunks(2).map(<[_]>::to_vec).collect();
@@ -57,66 +77,33 @@ impl ScopeKeys {
         Ok(versions)
     }
 
-    async fn export_key(&self, key: &str, archive: &mut Archive<impl Write>) -> Result<()> {
+    /// Returns whether it has copied as many items as the server counts.
+    async fn export_key(
+        &self,
+        key: &str,
+        archive: &mut Archive<impl Write>,
+        contents: &mut Contents,
+    ) -> Result<bool> {
         let (kind, ttl) = tokio::try_join!(self.read("TYPE", key, &[]), self.read("PTTL", key, &[]))?;
         let kind = text(&kind).ok_or_else(unexpected_reply)?;
-        let head = [kind.to_owned(), key.to_owned(), number(&ttl).unwrap_or(0).to_string()].map(Bytes::from);
-        let (paging, mut cursor) = (Paging::export(), Some("0".to_owned()));
-        while let Some(from) = cursor {
-            let asked = paging.ask();
-            let (items, count, next) = self.page(kind, key, &from, asked.most).await?;
-            asked.learn(count, items.iter().map(Bytes::len).sum());
-            if count > 0 {
-                archive.write(&[&head[..], &items].concat())?;
-            }
-            cursor = next;
+        if kind == "none" {
+            return Ok(false);
         }
-        Ok(())
-    }
-
-    /// Items have the order of the command that writes them.
-    async fn page(&self, kind: &str, key: &str, from: &str, most: usize) -> Result<Page> {
-        let (limit, end) = (most.to_string(), from.parse::<usize>().unwrap_or(0).saturating_add(most));
-        let last = (end - 1).to_string();
-        let string = |word: &Bytes| String::from_utf8_lossy(word).into_owned();
-        let (items, width, next) = match kind {
-            "hash" => {
-                let items = words(self.read("HSCAN", key, &[from, "COUNT", &limit]).await?);
-                let (cursor, items) = items.split_first().ok_or_else(unexpected_reply)?;
-                return Ok((items.to_vec(), items.len() / 2, (cursor != "0").then(|| string(cursor))));
+        let foreign =
+            || Error::invalid(format!("the key {} is a {kind}, which ponos did not write", quoted(key)));
+        let key_type = KeyType::named(kind.as_bytes()).ok_or_else(foreign)?;
+        let head = [kind.to_owned(), key.to_owned(), number(&ttl).unwrap_or(0).to_string()].map(Bytes::from);
+        let has_heartbeats = key.starts_with("p:") || (key.starts_with("w:") && key.ends_with(":h"));
+        let paging = if has_heartbeats { Paging::at_once() } else { Paging::export() };
+        let name = self.full_name(key);
+        let mut pages = Pages::new(&self.link, &name, key_type, paging);
+        let mut count = ItemCount::new(key_type);
+        while let Some(page) = pages.next().await? {
+            contents.add(key, &page, &mut count);
+            if !page.is_empty() {
+                archive.write(&[&head[..], &page].concat())?;
             }
-            "zset" => {
-                let mut items = words(self.read("ZRANGE", key, &[from, &last, "WITHSCORES"]).await?);
-                items.chunks_mut(2).for_each(<[_]>::reverse);
-                (items, 2, end.to_string())
-            }
-            "list" => (words(self.read("LRANGE", key, &[from, &last]).await?), 1, end.to_string()),
-            "stream" => {
-                // An entry of a log is its id, one field and its value.
-                let items = words(self.read("XRANGE", key, &[from, "+", "COUNT", &limit]).await?);
-                let id = items.iter().nth_back(2).map(string).unwrap_or_default();
-                (items, 3, format!("({id}"))
-            }
-            "none" => return Ok(Page::default()),
-            _ => {
-                return Err(Error::invalid(format!(
-                    "the key {} is a {kind}, which ponos did not write",
-                    quoted(key)
-                )));
-            }
-        };
-        let count = items.len() / width;
-        Ok((items, count, (count >= most).then_some(next)))
-    }
-}
-
-/// All strings and numbers of an answer, in order.
-fn words(answer: Value) -> Vec<Bytes> {
-    match answer {
-        Value::Array(parts) => parts.into_iter().flat_map(words).collect(),
-        Value::Text(text) => vec![text],
-        Value::Int(number) => vec![number.to_string().into()],
-        Value::Double(number) => vec![number.to_string().into()],
-        _ => Vec::new(),
+        }
+        count.matches(&self.link, &name).await
     }
 }

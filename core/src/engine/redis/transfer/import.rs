@@ -1,6 +1,6 @@
 //! Import of a scope. Pages go to staging keys, and one script renames them all: the scope appears whole or not at all.
 //!
-//! Staging keys expire, so an import that is killed leaves nothing for long.
+//! The staging keys of an import that is killed are deleted by the next one, or expire.
 
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -10,22 +10,26 @@ use ponos_macros::boxed;
 
 use super::ScopeKeys;
 use super::archive::{Archive, END};
+use super::contents::Contents;
 use crate::engine::redis::args::Args;
 use crate::engine::redis::names;
+use crate::engine::redis::pages::{ItemCount, KeyType};
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{COMMIT_IMPORT, STAGE_IMPORT, Script};
 use crate::engine::{ImportOptions, Transfer};
 use crate::error::{Error, Result, quoted};
 use crate::time;
 
+/// With what staging keys begin, behind the scope.
+const STAGING: &str = "import:";
+
 /// An import under way.
 struct Import<'a> {
     target: &'a ScopeKeys,
     id: u64,
-    /// The connection that took the first page. After a failover or a restart, pages may be missing.
-    connection: Option<u64>,
+    contents: Contents,
     /// The keys that have a staging key, each with its time to live.
-    staged: BTreeMap<String, u64>,
+    staged: BTreeMap<String, (u64, ItemCount)>,
 }
 
 impl ScopeKeys {
@@ -38,8 +42,15 @@ impl ScopeKeys {
         if !self.objects(self.list().await?.iter()).is_empty() {
             return Err(not_empty());
         }
-        let mut import =
-            Import { target: self, id: time::random_u64(), connection: None, staged: BTreeMap::new() };
+        // They take the room that this import needs. If theirs still runs, it fails.
+        let abandoned = self.link.scan(&format!("{}{STAGING}", self.prefix)).await?;
+        self.unlink(abandoned.iter().map(|key| self.full_name(&format!("{STAGING}{key}"))).collect()).await?;
+        let mut import = Import {
+            target: self,
+            id: time::random_u64(),
+            contents: Contents::default(),
+            staged: BTreeMap::new(),
+        };
         let imported = import.run(&mut archive, options).await;
         if imported.is_err()
             && let Err(error) = import.discard().await
@@ -47,6 +58,15 @@ impl ScopeKeys {
             tracing::debug!(scope = self.scope, %error, "the staging keys of a failed import are left to expire");
         }
         imported
+    }
+
+    async fn unlink(&self, keys: Vec<Vec<u8>>) -> Result<()> {
+        // After a failover the staging keys are on another process.
+        let link = self.link.pinned();
+        for keys in keys.chunks(1_000) {
+            link.servers.in_time(link.call(redis::cmd("UNLINK").arg(keys).clone())).await?;
+        }
+        Ok(())
     }
 }
 
@@ -62,7 +82,12 @@ impl Import<'_> {
             )));
         }
         self.commit().await?;
-        Ok(Transfer { objects: self.target.objects(self.staged.keys()), bytes: archive.bytes, changed })
+        Ok(Transfer {
+            objects: self.target.objects(self.staged.keys()),
+            bytes: archive.bytes,
+            changed,
+            ..self.contents.transfer
+        })
     }
 
     /// Writes all pages; returns the keys that changed during the export.
@@ -71,7 +96,9 @@ impl Import<'_> {
         loop {
             let words = archive.read()?;
             let (kind, key, ttl, items) = match &words[..] {
-                [end, changed @ ..] if end == END => return Ok(changed.iter().map(string).collect()),
+                [end, changed @ ..] if end == END => {
+                    return archive.expect_end().map(|()| changed.iter().map(string).collect());
+                }
                 [kind, key, ttl, items @ ..] => (kind, string(key), string(ttl), items),
                 _ => return Err(archive.damaged()),
             };
@@ -80,10 +107,13 @@ impl Import<'_> {
             let (Some(ttl), Some(_)) = (ttl, names::owner("", &key)) else { return Err(archive.damaged()) };
             let (staging, mut args) = (self.staging(&key), Args::default());
             args.push(kind);
-            args.push_number(u8::from(self.staged.insert(key, ttl).is_some()));
+            args.push_number(u8::from(self.staged.contains_key(&key)));
+            let key_type = KeyType::named(kind).ok_or_else(|| archive.damaged())?;
+            let (_, count) =
+                self.staged.entry(key.clone()).or_insert_with(|| (ttl, ItemCount::new(key_type)));
+            self.contents.add(&key, items, count);
             items.iter().for_each(|item| args.push(item));
             self.call(&STAGE_IMPORT, &[staging], &args).await?;
-            self.connection = self.connection.or_else(|| self.target.link.connection());
         }
     }
 
@@ -92,14 +122,16 @@ impl Import<'_> {
         if present.iter().any(|key| names::is_head(key)) {
             return Err(not_empty());
         }
-        if self.connection != self.target.link.connection() {
-            return Err(lost());
+        for (key, (_, count)) in &self.staged {
+            if !count.matches(&self.target.link, &self.staging(key)).await? {
+                return Err(lost());
+            }
         }
-        let whole = |key: &String| format!("{}{key}", self.target.prefix).into_bytes();
+        let whole = |key: &String| self.target.full_name(key);
         let pairs = self.staged.keys().flat_map(|key| [self.staging(key), whole(key)]);
         let keys: Vec<_> = pairs.chain(present.iter().map(whole)).collect();
         let mut args = Args::default();
-        self.staged.values().for_each(|ttl| args.push_number(*ttl));
+        self.staged.values().for_each(|(ttl, _)| args.push_number(*ttl));
         self.call(&COMMIT_IMPORT, &keys, &args).await
     }
 
@@ -115,21 +147,18 @@ impl Import<'_> {
     }
 
     async fn discard(&self) -> Result<()> {
-        let (link, keys): (_, Vec<_>) =
-            (&self.target.link, self.staged.keys().map(|key| self.staging(key)).collect());
-        for keys in keys.chunks(1_000) {
-            link.servers.in_time(link.call(redis::cmd("UNLINK").arg(keys).clone())).await?;
-        }
-        Ok(())
+        self.target.unlink(self.staged.keys().map(|key| self.staging(key)).collect()).await
     }
 
     fn staging(&self, key: &str) -> Vec<u8> {
-        format!("{}import:{:x}:{key}", self.target.prefix, self.id).into_bytes()
+        self.target.full_name(&format!("{STAGING}{:x}:{key}", self.id))
     }
 }
 
 fn lost() -> Error {
-    Error::unavailable("the server may have lost a part of the import: import again")
+    Error::unavailable(
+        "the server has lost a part of the import, or another import into this scope has begun: import again",
+    )
 }
 
 fn not_empty() -> Error {

@@ -4,11 +4,11 @@
 //! whole key, and an older server cannot read it.
 
 mod archive;
+mod contents;
 mod export;
 mod import;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use ponos_macros::boxed;
 use redis::Cmd;
@@ -21,7 +21,8 @@ use crate::error::Result;
 
 /// The keys of one scope.
 pub(super) struct ScopeKeys {
-    pub(super) link: Arc<Link>,
+    /// Pinned: a whole export or import has one server process.
+    pub(super) link: Link,
     pub(super) scope: String,
     /// With what they all begin.
     pub(super) prefix: String,
@@ -30,16 +31,21 @@ pub(super) struct ScopeKeys {
 impl ScopeKeys {
     /// The keys of its objects, without the prefix.
     async fn list(&self) -> Result<BTreeSet<String>> {
-        let (keys, mut failed) = self.link.servers.scan(&self.prefix, "[msgpw]:*").await?;
-        failed.pop().map_or(Ok(keys), |(_, error)| Err(error))
+        let mut keys = self.link.scan(&self.prefix).await?;
+        keys.retain(|key| names::owner(&self.scope, key).is_some() && !names::is_tombstone(key));
+        Ok(keys)
+    }
+
+    fn full_name(&self, key: &str) -> Vec<u8> {
+        format!("{}{key}", self.prefix).into_bytes()
     }
 
     /// Sends a command that reads a key.
     #[boxed]
     async fn read(&self, command: &str, key: &str, words: &[&str]) -> Result<Value> {
         let mut whole = Cmd::new();
-        whole.arg(command).arg(format!("{}{key}", self.prefix)).arg(words);
-        self.link.servers.in_time(self.link.read(whole)).await
+        whole.arg(command).arg(self.full_name(key)).arg(words);
+        self.link.read_in_time(whole).await
     }
 
     /// The objects that some keys belong to, sorted.

@@ -16,6 +16,7 @@ local generation, revision = struct.unpack('>I8I8', meta)
 if ARGV[10] and tonumber(ARGV[10]) ~= generation then return { '', generation, revision, 0 } end
 local empty = redis.call('HLEN', hash) == 1 + redis.call('HEXISTS', hash, '\255\0\0\0\0run')
 redis.call('UNLINK', hash)
+--TOMBSTONE
 --EMPTY_LOG
 if empty then return { '', generation, revision, 0 } end
 local record = struct.pack('>I4c16BI2', 20, ARGV[9], 1, 1) .. 'C'

@@ -2,15 +2,14 @@
 --
 -- ARGV: the number of streams, the engine's time, then for each the generation and number of the last
 -- event that the caller knows; then for each group a consumer and the place of its stream. KEYS: for each stream its info, its log and its
--- delayed events; for each group its consumers; the clients' note about the server's clock. Returns the wall clock
--- and that note, then for each stream its own field of info, the number of entries of its log and when the next
+-- delayed events; for each group its consumers.
+-- Returns for each stream its own field of info, the number of entries of its log and when the next
 -- event is due; for each group those of its consumers that have been silent for longest, with their counts; nothing if the
 -- caller's own is none of them any more. For a stream that cannot be read it returns the refusal, and touches nothing of it.
 
-local clock = redis.call('TIME')
 local now = tonumber(ARGV[2])
 --BEAT
-local answer, here, streams = { clock[1] * 1000 + math.floor(clock[2] / 1000), redis.call('GET', KEYS[#KEYS]) }, tonumber(server_run), tonumber(ARGV[1])
+local answer, here, streams = {}, tonumber(server_run), tonumber(ARGV[1])
 -- How many of a group's consumers are returned.
 local TOLD = 32
 
@@ -52,12 +51,12 @@ for index = 1, streams do
       found = { meta, length, due[2] or '' }
     end
   end
-  answer[index + 2] = refusal or found
+  answer[index] = refusal or found
 end
-for index = 1, #KEYS - 3 * streams - 1 do
+for index = 1, #KEYS - 3 * streams do
   local leases, at = KEYS[3 * streams + index], 1 + 2 * streams + 2 * index
   local consumer, place = ARGV[at], tonumber(ARGV[at + 1])
-  local is_readable = place == 0 or type(answer[2 + place]) == 'table'
+  local is_readable = place == 0 or type(answer[place]) == 'table'
   local told = {}
   if is_readable and try_call('ZSCORE', leases, consumer) then
     beat(leases, consumer)

@@ -1,0 +1,67 @@
+//! Counts the keys of maps, the events and the tasks in the pages of an export. An export and its import count alike.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+
+use crate::engine::Transfer;
+use crate::engine::redis::codec;
+use crate::engine::redis::codec::message::{u32_at, u64_at};
+use crate::engine::redis::pages::ItemCount;
+
+/// Where the head of a stream has its first event, and that of a batch its first event and their number: see `lua/stream/begin.lua`.
+const CUT_AT: usize = 24;
+const FIRST_AT: usize = 9;
+const COUNT_AT: usize = 33;
+
+/// With what the record of a task begins, in formats 2 and 3.
+const TASK: &[u8] = b"j";
+
+/// What has been counted so far. Keys come in the order of their names, so a stream's head comes before its events.
+#[derive(Default)]
+pub(super) struct Contents {
+    pub(super) transfer: Transfer,
+    /// By stream, the first event that is not trimmed.
+    cuts: BTreeMap<String, u64>,
+}
+
+impl Contents {
+    /// Counts the items of a page that are new to `count`.
+    pub(super) fn add(&mut self, key: &str, page: &[Bytes], count: &mut ItemCount) {
+        let (object, part) = key.rsplit_once(':').unwrap_or_default();
+        let (kind, _) = object.split_once(':').unwrap_or_default();
+        let cut = self.cuts.get(object).copied().unwrap_or(0);
+        let Transfer { keys, events, tasks, .. } = &mut self.transfer;
+        for item in page.chunks(count.key_type.width()).filter(|item| count.add(item)) {
+            match (kind, part, item) {
+                ("m", "h", [field, _]) => *keys += u64::from(codec::map::is_key(field)),
+                ("s", "i", [field, head]) if field.is_empty() => {
+                    self.cuts.insert(object.to_owned(), u64_at(head, CUT_AT).unwrap_or(0));
+                }
+                // Format 1 has the head of a batch in its value.
+                ("s", "log", [_, field, value]) => {
+                    *events += events_from(cut, field).or_else(|| events_from(cut, value)).unwrap_or(0);
+                }
+                ("s", "x", [removed, _]) if decimal(removed) >= Some(cut) => {
+                    *events = events.saturating_sub(1);
+                }
+                ("s", "z", _) => *events += 1,
+                // Format 2 has a key for each slot.
+                ("w", _, [field, _]) if part == "t" || part.starts_with('j') => {
+                    *tasks += u64::from(field.starts_with(TASK));
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+/// How many events of a batch are not trimmed.
+fn events_from(cut: u64, head: &[u8]) -> Option<u64> {
+    let trimmed = cut.saturating_sub(u64_at(head, FIRST_AT)?);
+    Some(u64::from(u32_at(head, COUNT_AT)?).saturating_sub(trimmed))
+}
+
+fn decimal(word: &[u8]) -> Option<u64> {
+    str::from_utf8(word).ok()?.parse().ok()
+}
