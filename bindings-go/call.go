@@ -38,7 +38,7 @@ type call struct {
 	number uint64
 	done   chan struct{} // of capacity 1, so that delivering never waits; nil if it was only used in bubbles
 	come   atomic.Bool   // the signal if there is no done
-	then   func() // if no goroutine waits: started when the answer is there
+	then   func()        // if no goroutine waits: started when the answer is there
 	args   *packed
 	answer answer
 	room   [256]byte // for the answer, if it fits

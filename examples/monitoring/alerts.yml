@@ -78,7 +78,7 @@ groups:
         expr: increase(ponos_losses_total[30m]) > 0 or resets(ponos_tasks_enqueued_total[30m]) > 0 or resets(ponos_stream_published_total[30m]) > 0
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.pool }}{{ $labels.stream }} has lost writes, or was deleted and created again"
+          summary: "{{ $labels.pool }}{{ $labels.stream }}{{ $labels.map }} has lost writes, or was deleted and created again"
       - alert: PonosRingStuck
         expr: ponos_ring_waiting_for > 0 or ponos_ring_serving == 0
         for: 2m
