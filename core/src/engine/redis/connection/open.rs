@@ -8,6 +8,7 @@ use futures_util::stream::FuturesUnordered;
 use parking_lot::Mutex;
 use ponos_macros::boxed;
 
+use super::cluster::{self, Refresher};
 use super::cluster_view::ClusterView;
 use super::connector::Connector;
 use super::dial::Dial;
@@ -16,7 +17,7 @@ use super::node::{Node, Role, State, with_announcer};
 use super::pause::{Pause, STRAGGLERS};
 use super::servers::{Servers, Topology};
 use super::session::{CLUSTER_IS_DOWN, Session};
-use super::{cluster, probe, sentinel};
+use super::{probe, sentinel};
 use crate::engine::redis::answers;
 use crate::engine::redis::resp::Value;
 use crate::error::{Error, ErrorKind, Result};
