@@ -64,7 +64,7 @@ func TestALossGoesToTheDefaultLogger(t *testing.T) {
 	var heard guarded
 	slog.SetDefault(slog.New(slog.NewTextHandler(&heard, nil)))
 	ok(ok(client.Map(t.Context(), "prices")).Incr(t.Context(), "n", 1))
-	same(t, heard.String(), "")
+	same(t, []byte(heard.String()), "")
 	admin := ok(net.Dial("tcp", ok(url.Parse(server.url)).Host))
 	defer admin.Close()
 	ok(admin.Write([]byte("FLUSHALL\r\n")))

@@ -127,7 +127,7 @@ async fn the_check_fails_for_dangerous_settings() {
     assert_eq!(dangers(), json!([0, []]));
     site.fails("check --strict", 1, "2 problems");
     site.server.run("CONFIG SET maxmemory 500kb");
-    assert_eq!(dangers(), json!([1, ["memory"]]));
+    assert_eq!(dangers(), json!([1, ["memory", "writes"]]));
     site.server.run("CONFIG SET maxmemory-policy allkeys-lru");
     assert_eq!(dangers(), json!([1, ["open"]]));
 }

@@ -160,7 +160,7 @@ async fn a_slow_line_carries_large_events_a_few_at_a_time() -> Result<()> {
 
 /// Compared with a call that makes a string of each item, so that the speed of the machine does not count.
 #[tokio::test]
-async fn one_item_is_removed_without_reading_the_others() -> Result<()> {
+async fn one_item_is_removed_sooner_than_many() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let map = client.map("m").await?;

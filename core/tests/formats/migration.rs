@@ -234,7 +234,10 @@ async fn a_full_server_keeps_the_old_stream_which_can_still_be_destroyed() -> Re
     assert_eq!(client.stream("s").await.unwrap_err().kind(), ErrorKind::Limited);
     assert_eq!(digest(&server, "*"), before);
     assert!(client.destroy_stream("s").await?);
-    until("only the empty log is left", async || Ok(keys(&server, "*") == ["ponos:{s}:s:s:log"])).await
+    until("only the tombstone and the empty log are left", async || {
+        Ok(keys(&server, "*") == ["ponos:{s}:s:s:i-", "ponos:{s}:s:s:log"])
+    })
+    .await
 }
 
 #[tokio::test]

@@ -76,7 +76,7 @@ async fn a_newer_stream() -> Result<()> {
     assert_eq!(digest(&server, "ponos:{s}*"), before);
 
     assert!(late.destroy_stream("s").await? && !late.destroy_stream("s").await?);
-    assert_eq!(keys(&server, "ponos:{s}*"), ["ponos:{s}:s:s:log"]);
+    assert_eq!(keys(&server, "ponos:{s}*"), ["ponos:{s}:s:s:i-", "ponos:{s}:s:s:log"]);
     late.stream("s").await?.publish("t", "x").await.map(drop)
 }
 
@@ -103,6 +103,6 @@ async fn a_newer_pool() -> Result<()> {
 
     tokio::time::timeout(Duration::from_secs(30), running.close()).await.expect("the worker can be closed");
     assert!(late.destroy_pool("p").await? && !late.destroy_pool("p").await?);
-    assert_eq!(keys(&server, "*"), [""; 0]);
+    assert_eq!(keys(&server, "*"), ["ponos:{p}:w:p:t-"], "only its tombstone");
     late.pool("p").await.map(drop)
 }
