@@ -257,6 +257,8 @@ async fn a_sloppy_write_is_kept_as_a_hint_until_its_owners_have_it() {
     let (store, mut options) = (store(&ring), with_acks(1));
     let key = (0..KEYS).find(|key| !store.owners(&key.to_string(), false).unwrap().here).unwrap();
     options.stand_in = true;
+    // A join can wait until the write has given up on its dead owners, so that has to be well within `join_timeout`.
+    options.timeout = Some(Duration::from_secs(10));
     drop((one.process, other.process));
     let kept = store.set_with(&key.to_string(), key.to_string(), options).await.unwrap();
     assert_eq!((kept.acks, kept.hinted, kept.strong), (0, 1, false));
