@@ -62,7 +62,7 @@ bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|rings|apps|cal
 	@tools/bench.sh $(ARGS)
 
 soak: ## run the long randomised tests: [ARGS=…]
-	@PONOS_POOL_SEEDS=10000 cargo test --release -p ponos-model random_commands
+	@PONOS_POOL_SEEDS=10000 cargo test --release -p ponos-pool-model random_commands
 	@PONOS_WHY_SEEDS=3000 tools/sim.sh test --profile long why::
 	@PONOS_SCRIPT_SEEDS=600 cargo test --release -p ponos --test integration pool_script::
 	@PONOS_QUIET=1 PONOS_KILLS=10 cargo test --release -p ponos --test integration soon::failover:: -- --nocapture

@@ -1636,6 +1636,15 @@ func (d Delivery[T]) Progress() error {
 	return tell(context.Background(), d.from, "sink.progress", d.ticket)
 }
 
+// StopReason returns why the work on an event should stop, if it should: its consumer closes and it may finish
+// ("draining"), its grace is over ("cancelled"), or the consumer has lost it ("fenced").
+//
+// It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect that must
+// not be repeated.
+func (d Delivery[T]) StopReason() StopReason {
+	return local(d.from, "sink.stop_reason", word[StopReason], d.ticket)
+}
+
 // Publish publishes an event. If the client has to retry, the event is still published only once. The Topic can have
 // levels, separated by dots, such as "created.eu".
 //
@@ -1734,9 +1743,9 @@ func (s *Stream[T]) Reader(ctx context.Context, options ...ReaderOption) (*Reade
 }
 
 // Sink joins a consumer group, and creates it if it does not exist. Each event goes to one consumer of the group, until
-// it is acknowledged. The options From, MaxInFlight and Prefetch are those of this consumer. All others belong to the
-// group: its first consumer sets them, and later ones leave them out or give the same. They may add Backoff, MaxDeliver
-// and DeadLetter; other changes need EditGroup.
+// it is acknowledged. The options From, Lease, MaxInFlight and Prefetch are those of this consumer. All others belong
+// to the group: its first consumer sets them, and later ones leave them out or give the same. They may add Backoff,
+// MaxDeliver and DeadLetter; other changes need EditGroup.
 //
 // Errors: [ErrInvalid] for a bad name or option, or if the group has other options; [ErrNotFound] as for Reader.
 // Consistency: a new group gets every event that is published after this returns.
@@ -2428,8 +2437,8 @@ type Serving struct{ *handling }
 // it back. Gaps and deletions, as a reader gets them, need no answer.
 //
 // The AckWait of an event begins when the program gets it, not when it is prefetched. Closing the sink gives all events
-// that are not acknowledged to other consumers at once. If the engine cannot be reached for more than five seconds, the
-// sink delivers nothing: by then other consumers may have its events.
+// that are not acknowledged to other consumers at once. If the engine cannot be reached for most of its Lease, the sink
+// delivers nothing: by then other consumers may have its events.
 //
 // Errors: [ErrFenced] if the event does not belong to this consumer any more, because it was acknowledged before, or
 // not in time; [ErrConflict] while an earlier answer to it is on its way; [ErrClosed], [ErrTimeout], [ErrUnavailable].

@@ -769,8 +769,8 @@ type MergeOption interface {
 
 func (option) isMergeOption() {}
 
-// SinkOption says how a consumer group works. From, MaxInFlight and Prefetch are those of this consumer. All others
-// belong to the group: its first consumer sets them, and later ones leave them out or give the same.
+// SinkOption says how a consumer group works. From, Lease, MaxInFlight and Prefetch are those of this consumer. All
+// others belong to the group: its first consumer sets them, and later ones leave them out or give the same.
 type SinkOption interface {
 	ServeOption
 	isSinkOption()
@@ -1094,8 +1094,11 @@ func DeadLetter(name string) SinkOption { return option{"dead_letter", name} }
 // MaxInFlight: how many events may be delivered and not acknowledged at the same time. Default: 1,000.
 func MaxInFlight(n int) SinkOption { return option{"max_in_flight", n} }
 
-// Prefetch: how many events are fetched ahead of the program. They do not count as delivered. Default: 256.
+// Prefetch: how many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
 func Prefetch(n int) SinkOption { return option{"prefetch", n} }
+
+// ConsumerLease: how long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
+func ConsumerLease(d time.Duration) SinkOption { return option{"lease", d} }
 
 // FromFirst starts with the oldest event that is still there.
 func FromFirst() Choice { return option{"from", "first"} }

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "a6cc7812e69d87af"
+var schema = "abcc4b79d456e6c7"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

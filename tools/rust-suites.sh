@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # The stages of Rust's tests that take more than one command, for tools/stages.toml. To be sourced at the root.
 
-# The tests that have PONOS_PRIMITIVE as a word in their path. The ring also has two crates of its own.
+# The tests that have PONOS_PRIMITIVE as a word in their path. The ring also has crates of its own.
 test_rust_primitive() {
     local filter="test(/(^|[:_])${PONOS_PRIMITIVE}s?([:_]|$)/)"
     if [ "$PONOS_PRIMITIVE" = ring ]; then
-        filter+=" or package(ponos-ring-model) or package(ponos-apps) or test(/^(wire|discovery)::/)"
+        filter+=" or package(ponos-ring*) or package(ponos-apps)"
     fi
     cargo nextest run --filterset "$filter"
 }

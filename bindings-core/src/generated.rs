@@ -505,6 +505,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "sink.progress" => {
             &Operation { name: "sink.progress", writes: false, local: false, begin: sink_progress }
         }
+        "sink.stop_reason" => {
+            &Operation { name: "sink.stop_reason", writes: false, local: false, begin: sink_stop_reason }
+        }
         "sink.close" => &Operation { name: "sink.close", writes: false, local: false, begin: sink_close },
         "step.commit" => &Operation { name: "step.commit", writes: true, local: false, begin: step_commit },
         "stream.publish" => {
@@ -622,6 +625,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         }
         "job.stop_reason" => {
             &Operation { name: "job.stop_reason", writes: false, local: true, begin: job_stop_reason }
+        }
+        "job.set_timed" => {
+            &Operation { name: "job.set_timed", writes: false, local: true, begin: job_set_timed }
         }
         "job.check" => &Operation { name: "job.check", writes: false, local: true, begin: job_check },
         "job.results" => &Operation { name: "job.results", writes: false, local: false, begin: job_results },
@@ -1982,6 +1988,12 @@ fn sink_progress(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.progress(event)?.into()))
 }
 
+fn sink_stop_reason(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Sink = target(on)?;
+    let event = args.take("the event")?;
+    Ok(Begun::Ready(on.stop_reason(event)?.into()))
+}
+
 fn sink_close(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Sink = target(on)?;
     Ok(waits(on.close()))
@@ -2296,6 +2308,12 @@ fn job_time_left(on: &Object, _: &mut Args) -> Result<Begun> {
 fn job_stop_reason(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     Ok(Begun::Ready(on.stop_reason()?.into()))
+}
+
+fn job_set_timed(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let timed = args.take("the timed")?;
+    Ok(Begun::Ready(on.set_timed(timed)?.into()))
 }
 
 fn job_check(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -3115,6 +3133,7 @@ impl Options for api::ServeOptions {
         ("dead_letter", None),
         ("max_in_flight", None),
         ("prefetch", None),
+        ("lease", None),
         ("concurrency", None),
         ("grace", None),
     ];
@@ -3160,6 +3179,7 @@ impl Options for api::SinkOptions {
         ("dead_letter", None),
         ("max_in_flight", None),
         ("prefetch", None),
+        ("lease", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3174,6 +3194,7 @@ impl Options for api::SinkOptions {
             dead_letter: args.option("dead_letter")?,
             max_in_flight: args.option("max_in_flight")?,
             prefetch: args.option("prefetch")?,
+            lease: args.option("lease")?,
         })
     }
 }

@@ -343,14 +343,14 @@ fn fetched(
 }
 
 impl From<Fetched> for Plain {
-    fn from(Fetched { first, events, ends }: Fetched) -> Self {
+    fn from(Fetched { first, begins: events, ends }: Fetched) -> Self {
         let events: Vec<Item<Delivery>> = events.into_iter().map(Item::Event).collect();
         fetched(first, (events.len(), events.into()), ends, &EVENT)
     }
 }
 
 impl From<FetchedJobs> for Plain {
-    fn from(FetchedJobs { first, jobs, ends }: FetchedJobs) -> Self {
+    fn from(FetchedJobs { first, begins: jobs, ends }: FetchedJobs) -> Self {
         let jobs: Vec<Self> = jobs.into_iter().map(|job| Job(job).into()).collect();
         fetched(first, (jobs.len(), Self::List(jobs)), ends, &TASK)
     }

@@ -3801,6 +3801,10 @@ impl SinkHandle {
         call::now(&self.0, "sink.progress", vec![event.lower()])
     }
 
+    pub fn stop_reason(&self, event: Bytes) -> Result<Option<CancelLevel>, CoreError> {
+        call::now(&self.0, "sink.stop_reason", vec![event.lower()])
+    }
+
     pub async fn close_object(&self) -> Result<(), CoreError> {
         call::wait(&self.0, "sink.close", vec![]).await
     }
@@ -4095,6 +4099,8 @@ pub struct StreamSinkArguments {
     max_in_flight: Option<i64>,
     #[uniffi(default)]
     prefetch: Option<i64>,
+    #[uniffi(default)]
+    lease: Option<Millis>,
 }
 
 impl Arguments for StreamSinkArguments {
@@ -4112,6 +4118,7 @@ impl Arguments for StreamSinkArguments {
                 self.dead_letter.lower(),
                 self.max_in_flight.lower(),
                 self.prefetch.lower(),
+                self.lease.lower(),
             ]),
         ]
     }
@@ -4141,6 +4148,8 @@ pub struct StreamServeArguments {
     #[uniffi(default)]
     prefetch: Option<i64>,
     #[uniffi(default)]
+    lease: Option<Millis>,
+    #[uniffi(default)]
     concurrency: Option<i64>,
     #[uniffi(default)]
     grace: Option<Millis>,
@@ -4161,6 +4170,7 @@ impl Arguments for StreamServeArguments {
                 self.dead_letter.lower(),
                 self.max_in_flight.lower(),
                 self.prefetch.lower(),
+                self.lease.lower(),
                 self.concurrency.lower(),
                 self.grace.lower(),
             ]),
@@ -4429,6 +4439,10 @@ impl JobHandle {
 
     pub fn stop_reason(&self) -> Result<Option<CancelLevel>, CoreError> {
         call::now(&self.0, "job.stop_reason", vec![])
+    }
+
+    pub fn set_timed(&self, timed: bool) -> Result<(), CoreError> {
+        call::now(&self.0, "job.set_timed", vec![timed.lower()])
     }
 
     pub fn check(&self) -> Result<(), CoreError> {

@@ -20,6 +20,7 @@ use crate::engine::pool::PoolId;
 use crate::engine::stream::StreamId;
 use crate::engine::{ClientStatus, Durability, Engine, MapId};
 use crate::error::{Error, Result};
+use crate::handler::Quarantine;
 use crate::map::{Codec, Map, MapOptions, Shared, TypedMap};
 use crate::model::name;
 use crate::pool::{self, Pool, PoolOptions};
@@ -50,6 +51,7 @@ struct Inner {
     streams: Mutex<HashMap<ObjectName, Opening<stream::Shared>>>,
     pools: Mutex<HashMap<ObjectName, Opening<pool::Shared>>>,
     gate: Arc<Gate>,
+    quarantine: Quarantine,
     closed: watch::Sender<bool>,
 }
 
@@ -137,8 +139,9 @@ impl Ponos {
     pub fn with_engine(settings: Settings, engine: Arc<dyn Engine>) -> Self {
         let (maps, streams, pools) = (Mutex::default(), Mutex::default(), Mutex::default());
         let gate = Arc::default();
+        let quarantine = Quarantine::default();
         let closed = watch::Sender::new(false);
-        Self { inner: Arc::new(Inner { settings, engine, maps, streams, pools, gate, closed }) }
+        Self { inner: Arc::new(Inner { settings, engine, maps, streams, pools, gate, quarantine, closed }) }
     }
 
     /// Lets a call in, unless the client is closed.
@@ -342,7 +345,15 @@ impl Ponos {
         let open = || {
             let (timeout, max_value) = (inner.settings.timeout, inner.settings.max_value);
             let (engine, gate) = (inner.engine.clone(), inner.gate.clone());
-            stream::Shared::open(engine, id, options.clone(), timeout, max_value, gate)
+            stream::Shared::open(
+                engine,
+                id,
+                options.clone(),
+                timeout,
+                max_value,
+                gate,
+                inner.quarantine.clone(),
+            )
         };
         if options.inspect {
             return Ok(Stream { shared: open().await? });
@@ -381,7 +392,15 @@ impl Ponos {
         let open = || {
             let (timeout, max_value) = (inner.settings.timeout, inner.settings.max_value);
             let (engine, gate) = (inner.engine.clone(), inner.gate.clone());
-            pool::Shared::open(engine, id, options.clone(), timeout, max_value, gate)
+            pool::Shared::open(
+                engine,
+                id,
+                options.clone(),
+                timeout,
+                max_value,
+                gate,
+                inner.quarantine.clone(),
+            )
         };
         let handle = |shared| Pool { shared, tenant: "".into(), middleware: Default::default() };
         if options.inspect {

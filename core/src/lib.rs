@@ -27,36 +27,27 @@
 #[doc(hidden)]
 pub mod border;
 mod client;
-#[cfg(feature = "ring")]
-mod discovery;
 #[cfg_attr(not(feature = "testkit"), doc(hidden))]
 pub mod engine;
-mod handler;
 pub mod map;
-mod metrics;
 #[cfg_attr(not(feature = "testkit"), doc(hidden))]
 pub mod model;
 #[cfg(feature = "opentelemetry")]
 pub mod otel;
 pub mod pool;
 mod retry;
-#[cfg(feature = "ring")]
-pub mod ring;
-mod rt;
 #[cfg(feature = "simulation")]
 pub mod simulation;
 mod step;
 pub mod stream;
-mod text;
-mod time;
-#[cfg(any(feature = "redis", feature = "ring"))]
-mod tls;
-mod url;
-#[cfg(feature = "ring")]
-mod wire;
 
 pub use bytes::Bytes;
+#[cfg(feature = "redis")]
+use ponos_base::tls;
+use ponos_base::{handler, lease, metrics, rt, text, time, url};
 use ponos_model::{error, limits};
+#[cfg(feature = "ring")]
+pub use ponos_ring::ring;
 
 pub use client::{MetricsOptions, Ponos, Scope};
 pub use engine::{

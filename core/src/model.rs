@@ -2,6 +2,7 @@
 
 pub(crate) use ponos_model::name;
 pub use ponos_model::{
-    backoff, call, clock, format, hash, lease, map, number, op_id, pool, stream, topology, why,
+    backoff, call, clock, format, hash, lease, map, number, op_id, stream, suspect, topology, why,
 };
+pub use ponos_pool_model::pool;
 pub use ponos_ring_model as ring;

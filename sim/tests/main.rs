@@ -2,6 +2,7 @@
 
 mod day;
 mod failover;
+mod handlers;
 mod idle;
 mod right_server;
 mod ring;

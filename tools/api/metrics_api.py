@@ -28,7 +28,7 @@ class Metrics(Enumerated):
         """A family without samples is not exposed, and would be left out silently."""
         listing = super().listing()
         declared = re.findall(
-            r"(?m)^ +[A-Z_]+: \w+ (\w+);$", (self.tree / "core/src/metrics/names.rs").read_text()
+            r"(?m)^ +[A-Z_]+: \w+ (\w+);$", next(self.tree.glob("core/**/metrics/names.rs")).read_text()
         )
         if missing := [name for name in declared if f"ponos_{name} " not in listing]:
             raise ToolError(

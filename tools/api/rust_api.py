@@ -16,7 +16,7 @@ Json = dict[str, Any]
 
 #: The crates that programs depend on, and those whose items they re-export.
 PUBLIC = ("ponos", "ponos_apps", "ponos_cli")
-MODELS = ("ponos_model", "ponos_ring_model")
+INNER = ("ponos_base", "ponos_model", "ponos_pool_model", "ponos_ring", "ponos_ring_model")
 #: Features for the tests of the crates, which add no API.
 TEST_FEATURES = ("simulation", "testkit")
 #: Modules that are no API, also in a release that has not hidden them.
@@ -77,7 +77,7 @@ class Rust(Compiled):
         crates = {
             artifact["target"]["name"]: self.described(artifact, dependencies[package])
             for package, artifact in self.artifacts.items()
-            if artifact["target"]["name"] in (*PUBLIC, *MODELS)
+            if artifact["target"]["name"] in (*PUBLIC, *INNER)
         }
         yield from Api(crates).uses()
 

@@ -16,7 +16,7 @@ SCHEMES = ("memory", "unix", "ring", *map("".join, product(SERVERS, TOPOLOGIES))
 
 class Urls(Probed):
     def candidates(self) -> Iterator[str]:
-        words = self.literals("core/src/url.rs") | self.literals("core/src/url/*.rs")
+        words = self.literals("core/**/src/url.rs") | self.literals("core/**/src/url/*.rs")
         return (f"{scheme}://?{word}" for scheme, word in product(SCHEMES, words))
 
     def offered(self, names: Iterable[str]) -> set[str]:

@@ -69,6 +69,7 @@
 //! | | `items = "ids"` | the noun for the items of a list, unless they are patterns |
 //! | | `opening_only` | does not count when sets are compared: released programs give its set to calls too |
 //! | | `go_name`, `go_option` | the name and the result of Go's function, for all options of this name |
+//! | | `go_own_name` | Go's function for this option alone |
 //! | record | `text` | a text, whose fields are also properties of the object that returns it |
 //! | | `truth = "allowed"` | the field that it stands for in a condition |
 //! | | `added_from = "host"` | the first field that a release lacked: constructors need none from there on |

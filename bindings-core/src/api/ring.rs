@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ponos::border::HostedWorker;
 use ponos::border::quoted;
 use ponos::model::map::value::Deadline;
 use ponos::ring::{Condition, Level, Owners, RingEvent, RingStatus, Version};
@@ -565,7 +566,10 @@ impl Store {
     ///
     /// *Errors*: `Invalid` without handlers, or for a bad name; `Closed`. *Cost*: none.
     pub async fn register(self, kinds: Vec<String>, options: RegisterOptions) -> Result<Worker> {
-        self.0.register_hosted(kinds, options.concurrency).await.map(|worker| Worker(Arc::new(worker)))
+        self.0
+            .register_hosted(kinds, options.concurrency)
+            .await
+            .map(|worker| Worker(Arc::new(HostedWorker::Ring(worker))))
     }
 
     /// Runs a command where a key of this store is kept, and returns the results: one, or those of all peers that have answered if

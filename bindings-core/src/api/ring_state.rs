@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ponos::Result;
-use ponos::border::HostedJob;
+use ponos::border::{HostedJob, HostedWorker};
 
 use super::{Store, Worker};
 use crate::args::{Timestamp, Value};
@@ -63,7 +63,10 @@ impl Store {
     /// *Errors*: `Invalid` without handlers, or for a bad name; `Closed`. *Cost*: none.
     pub async fn define(self, commands: Vec<String>, options: DefineOptions) -> Result<Worker> {
         let mode = options.mode.map(Into::into).unwrap_or_default();
-        self.0.define_hosted(commands, mode, options.concurrency).await.map(|worker| Worker(Arc::new(worker)))
+        self.0
+            .define_hosted(commands, mode, options.concurrency)
+            .await
+            .map(|worker| Worker(Arc::new(HostedWorker::Ring(worker))))
     }
 
     /// Runs a command of `define` on the state of a key, and returns its result; nothing if that is empty. The key need not exist.

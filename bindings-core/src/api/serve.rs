@@ -38,7 +38,7 @@ impl Serving {
     /// Takes how calls have ended; returns at most `max` events for handlers, or nothing at the end.
     #[doc(hidden)]
     pub fn turn(&self, max: Max, ended: Vec<CallEnd>) -> Result<Option<Fetched>> {
-        self.0.reply(ended.into_iter().map(|CallEnd(number, end)| (number, end.map(drop))).collect());
+        self.0.reply(ended.into_iter().map(|CallEnd(number, end)| (number, end)).collect());
         Ok(self.0.fetch(max.0))
     }
 
@@ -61,7 +61,7 @@ impl Serving {
 
     /// Takes no more events, lets handlers finish, and leaves the group. Handlers that still run after the
     /// `grace` are cancelled. Two seconds later it stops waiting for them, and their events go to other
-    /// consumers.
+    /// consumers. That uses up no delivery.
     ///
     /// *Errors*: as `ended`.
     pub async fn close(self) -> Result<()> {

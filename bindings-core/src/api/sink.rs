@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ponos::stream::{Item, Order, Start, Ticket};
+use ponos::stream::{CancelLevel, Item, Order, Start, Ticket};
 use ponos::{Delivery, Error, Result, StepBuilder};
 
 use crate::args::{Max, Tickets};
@@ -12,7 +12,7 @@ use crate::args::{Max, Tickets};
 ///
 /// The `ack_wait` of an event begins when the program gets it, not when it is prefetched. Closing the sink
 /// gives all events that are not acknowledged to other consumers at once. If the engine cannot be reached for
-/// more than five seconds, the sink delivers nothing: by then other consumers may have its events.
+/// most of its `lease`, the sink delivers nothing: by then other consumers may have its events.
 #[doc(alias = "sink")]
 #[cfg_attr(apigen, delivers = "Delivery")]
 pub struct Sink(pub ponos::Sink);
@@ -30,7 +30,7 @@ pub enum Ordering {
     Total,
 }
 
-/// How a consumer group works. `from`, `max_in_flight` and `prefetch` are those of this consumer. All others
+/// How a consumer group works. `from`, `lease`, `max_in_flight` and `prefetch` are those of this consumer. All others
 /// belong to the group: its first consumer sets them, and later ones leave them out or give the same.
 #[derive(Default)]
 #[cfg_attr(apigen, go_option = "SinkOption")]
@@ -58,8 +58,11 @@ pub struct SinkOptions {
     pub dead_letter: Option<String>,
     /// How many events may be delivered and not acknowledged at the same time. Default: 1,000.
     pub max_in_flight: Option<usize>,
-    /// How many events are fetched ahead of the program. They do not count as delivered. Default: 256.
+    /// How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
     pub prefetch: Option<usize>,
+    /// How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
+    #[cfg_attr(apigen, go_own_name = "ConsumerLease")]
+    pub lease: Option<Duration>,
 }
 
 /// When an event is delivered again.
@@ -136,6 +139,14 @@ impl Sink {
         self.0.redeem(event).progress()
     }
 
+    /// Returns why the work on an event should stop, if it should: its consumer closes and it may finish ("draining"), its grace is
+    /// over ("cancelled"), or the consumer has lost it ("fenced").
+    ///
+    /// It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect that must not be repeated.
+    pub fn stop_reason(&self, event: Ticket) -> Result<Option<CancelLevel>> {
+        Ok(self.0.redeem(event).stop_reason())
+    }
+
     /// Leaves the group. Acknowledgements that were given before are sent; events that are not acknowledged
     /// go to other consumers at once. A second call does nothing.
     ///
@@ -186,6 +197,7 @@ impl SinkOptions {
         (options.ack_wait, options.max_deliver) = (self.ack_wait, self.max_deliver);
         options.dead_letter = self.dead_letter;
         options.max_in_flight = self.max_in_flight.unwrap_or(options.max_in_flight);
+        options.lease = self.lease.unwrap_or(options.lease);
         options.prefetch = self.prefetch.unwrap_or(options.prefetch);
         Ok(options)
     }

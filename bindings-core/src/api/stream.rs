@@ -211,7 +211,7 @@ impl Stream {
     }
 
     /// Joins a consumer group, and creates it if it does not exist. Each event goes to one consumer of the
-    /// group, until it is acknowledged. The options `from`, `max_in_flight` and `prefetch` are those of this
+    /// group, until it is acknowledged. The options `from`, `lease`, `max_in_flight` and `prefetch` are those of this
     /// consumer. All others belong to the group: its first consumer sets them, and later ones leave them out
     /// or give the same. They may add `backoff`, `max_deliver` and `dead_letter`; other changes need `edit_group`.
     ///

@@ -115,6 +115,12 @@ impl Job {
         Ok(self.0.stop_reason())
     }
 
+    /// Begins its time limit again, or suspends it while its handler waits for a thread or a process.
+    #[doc(hidden)]
+    pub fn set_timed(&self, timed: bool) -> Result<()> {
+        self.0.task().map(|task| task.set_timed(timed))
+    }
+
     /// Fails with the error that a handler is cancelled with, if it has to stop.
     #[doc(hidden)]
     pub fn check(&self) -> Result<()> {
@@ -176,7 +182,7 @@ impl Job {
     /// the messages. *Cost*: one round trip, which concurrent calls share.
     #[cfg_attr(apigen, basis_of = "messages")]
     pub async fn receive(self) -> Result<bool> {
-        self.0.receive().await
+        self.0.task()?.receive().await
     }
 }
 
@@ -199,7 +205,7 @@ impl Job {
     ///
     /// *Errors*: as `done_with`. After an error, `receive` returns the messages again.
     pub async fn ack_with(self, step: Step) -> Result<()> {
-        self.0.ack_with(step.0).await
+        self.0.task()?.ack_with(step.0).await
     }
 }
 
@@ -207,27 +213,27 @@ impl Job {
 impl Job {
     /// Returns the payload of the last message to the resident.
     pub fn message(&self) -> Result<Value> {
-        self.0.letter().map(|letter| letter.payload)
+        self.0.task()?.letter().map(|letter| letter.payload)
     }
 
     /// Returns whether the last message is a request, which the resident has to `answer`.
     pub fn asks(&self) -> Result<bool> {
-        self.0.letter().map(|letter| letter.asks)
+        self.0.task()?.letter().map(|letter| letter.asks)
     }
 
     /// Answers the last message, if it was a request. The caller gets the answer when the handler receives the next message.
     pub fn answer(&self, payload: Value) -> Result<()> {
-        self.0.answer(payload)
+        self.0.task()?.answer(payload)
     }
 
     /// Keeps the state of the resident, together with the last message. Its next run gets it, on whatever worker.
     pub fn keep(&self, state: Value) -> Result<()> {
-        self.0.keep(state)
+        self.0.task()?.keep(state)
     }
 
     /// Returns the state that the resident has kept last, also in an earlier run; nothing if there is none.
     pub fn kept(&self) -> Result<Option<Value>> {
-        self.0.kept()
+        self.0.task()?.kept()
     }
 }
 
@@ -271,7 +277,7 @@ impl Worker {
     /// Says how calls have ended; gives what is for handlers now, at most so many tasks; nothing at the end.
     #[doc(hidden)]
     pub fn turn(&self, max: Max, ended: Vec<CallEnd>) -> Result<Option<FetchedJobs>> {
-        self.0.reply(ended.into_iter().map(|CallEnd(number, end)| (number, end.map(Done::Result))).collect());
+        self.0.reply(ended.into_iter().map(|CallEnd(number, end)| (number, end)).collect());
         Ok(self.0.fetch(max.0))
     }
 
@@ -287,7 +293,7 @@ impl Worker {
     }
 
     /// Closes the worker. It takes no more tasks. Running tasks may finish within the
-    /// `grace`; after that they are cancelled and run elsewhere, which does not count as a retry.
+    /// `grace`; after that they are cancelled and run elsewhere, which does not count as a retry. It waits two more seconds for them to end.
     pub async fn close(self) -> Result<()> {
         self.0.close().await;
         Ok(())

@@ -4844,7 +4844,7 @@ public class Serving internal constructor(
     /**
      * Takes no more events, lets handlers finish, and leaves the group. Handlers that still run after the
      * `grace` are cancelled. Two seconds later it stops waiting for them, and their events go to other
-     * consumers.
+     * consumers. That uses up no delivery.
      *
      * Errors: as `ended`.
      */
@@ -4864,7 +4864,7 @@ public class Serving internal constructor(
  *
  * The `ackWait` of an event begins when the program gets it, not when it is prefetched. Closing the
  * sink gives all events that are not acknowledged to other consumers at once. If the engine cannot be
- * reached for more than five seconds, the sink delivers nothing: by then other consumers may have its
+ * reached for most of its `lease`, the sink delivers nothing: by then other consumers may have its
  * events.
  *
  * Errors: [PonosException.Fenced] if the event does not belong to this consumer any more, because it
@@ -5132,9 +5132,9 @@ public class Stream<T : Any> internal constructor(
 
     /**
      * Joins a consumer group, and creates it if it does not exist. Each event goes to one consumer of the
-     * group, until it is acknowledged. The options `from`, `maxInFlight` and `prefetch` are those of this
-     * consumer. All others belong to the group: its first consumer sets them, and later ones leave them
-     * out or give the same. They may add `backoff`, `maxDeliver` and `deadLetter`; other changes need
+     * group, until it is acknowledged. The options `from`, `lease`, `maxInFlight` and `prefetch` are those
+     * of this consumer. All others belong to the group: its first consumer sets them, and later ones leave
+     * them out or give the same. They may add `backoff`, `maxDeliver` and `deadLetter`; other changes need
      * `editGroup`.
      *
      * Errors: [PonosException.Invalid] for a bad name or option, or if the group has other options;
@@ -5162,8 +5162,10 @@ public class Stream<T : Any> internal constructor(
      * they are dropped.
      * @param maxInFlight How many events may be delivered and not acknowledged at the same time. Default:
      * 1,000.
-     * @param prefetch How many events are fetched ahead of the program. They do not count as delivered.
-     * Default: 256.
+     * @param prefetch How many events are fetched ahead of the program. That uses up none of their
+     * deliveries. Default: 256.
+     * @param lease How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
+     * Default: 5 s.
      */
     public suspend fun sink(
         group: String,
@@ -5177,6 +5179,7 @@ public class Stream<T : Any> internal constructor(
         deadLetter: String? = null,
         maxInFlight: Int? = null,
         prefetch: Int? = null,
+        lease: Duration? = null,
     ): Sink<T> {
         val arguments = ponos.ffi.StreamSinkArguments(
             group = group,
@@ -5190,6 +5193,7 @@ public class Stream<T : Any> internal constructor(
             deadLetter = deadLetter,
             maxInFlight = maxInFlight?.toLong(),
             prefetch = prefetch?.toLong(),
+            lease = lease?.lower(),
         )
         val answer = call { handle.sink(arguments) }
         return Sink(answer, codec)
@@ -5231,8 +5235,10 @@ public class Stream<T : Any> internal constructor(
      * they are dropped.
      * @param maxInFlight How many events may be delivered and not acknowledged at the same time. Default:
      * 1,000.
-     * @param prefetch How many events are fetched ahead of the program. They do not count as delivered.
-     * Default: 256.
+     * @param prefetch How many events are fetched ahead of the program. That uses up none of their
+     * deliveries. Default: 256.
+     * @param lease How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
+     * Default: 5 s.
      * @param concurrency How many events may be processed at the same time. Default: 64.
      * @param grace How long handlers may continue after `close`, before they are cancelled. Default: 10 s.
      * @param context Added to the context of each handler. Default: threads of `Dispatchers.IO`, as many as are needed.
@@ -5249,6 +5255,7 @@ public class Stream<T : Any> internal constructor(
         deadLetter: String? = null,
         maxInFlight: Int? = null,
         prefetch: Int? = null,
+        lease: Duration? = null,
         concurrency: Int? = null,
         grace: Duration? = null,
         context: CoroutineContext = EmptyCoroutineContext,
@@ -5266,6 +5273,7 @@ public class Stream<T : Any> internal constructor(
             deadLetter = deadLetter,
             maxInFlight = maxInFlight?.toLong(),
             prefetch = prefetch?.toLong(),
+            lease = lease?.lower(),
             concurrency = concurrency?.toLong(),
             grace = grace?.lower(),
         )
@@ -5697,6 +5705,13 @@ public class PonosJob<T : Any> internal constructor(
     public val stopReason: CancelLevel?
         get() = now { handle.stopReason() }?.let { CancelLevel.entries[it.ordinal] }
 
+    /** Begins its time limit again, or suspends it while its handler waits for a thread or a process. */
+    internal fun setTimed(
+        timed: Boolean,
+    ) {
+        now { handle.setTimed(timed) }
+    }
+
     /** Fails with the error that a handler is cancelled with, if it has to stop. */
     internal fun check() {
         now { handle.check() }
@@ -5998,7 +6013,8 @@ public class Worker internal constructor(
 
     /**
      * Closes the worker. It takes no more tasks. Running tasks may finish within the `grace`; after that
-     * they are cancelled and run elsewhere, which does not count as a retry.
+     * they are cancelled and run elsewhere, which does not count as a retry. It waits two more seconds for
+     * them to end.
      */
     public suspend fun close() {
         closing(handle) { handle.closeObject() }
@@ -6076,6 +6092,18 @@ public class Delivery<out T : Any> internal constructor(
      */
     public fun progress() {
         now { handle.progress(ticket) }
+    }
+
+    /**
+     * Returns why the work on an event should stop, if it should: its consumer closes and it may finish
+     * ("draining"), its grace is over ("cancelled"), or the consumer has lost it ("fenced").
+     *
+     * It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an
+     * effect that must not be repeated.
+     */
+    public fun stopReason(): CancelLevel? {
+        val answer = now { handle.stopReason(ticket) }
+        return answer?.let { CancelLevel.entries[it.ordinal] }
     }
 
     /** Acknowledges the event: when this returns, it is not delivered again. */

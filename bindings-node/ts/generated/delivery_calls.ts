@@ -6,6 +6,7 @@ import { StreamEvent } from "../item.js";
 import { type CallOptions, call, read } from "../queue.js";
 import type { Step } from "../step.js";
 import type * as Options from "./options.js";
+import type { CancelLevel } from "./words.js";
 
 /**
  * The calls of a delivery.
@@ -63,5 +64,16 @@ export abstract class DeliveryCalls<T> extends StreamEvent<T> {
    */
   progress(): void {
     read(this[NATIVE], "sink.progress", [StreamEvent.ticket(this)]);
+  }
+
+  /**
+   * Returns why the work on an event should stop, if it should: its consumer closes and it may finish
+   * ("draining"), its grace is over ("cancelled"), or the consumer has lost it ("fenced").
+   *
+   * It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an
+   * effect that must not be repeated.
+   */
+  get stopReason(): CancelLevel | undefined {
+    return read(this[NATIVE], "sink.stop_reason", [StreamEvent.ticket(this)]);
   }
 }

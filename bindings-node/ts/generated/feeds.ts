@@ -69,7 +69,7 @@ export class Subscription<T> extends Feed<records.TopicEvent<T>> {
  *
  * The `ackWaitMs` of an event begins when the program gets it, not when it is prefetched. Closing the sink
  * gives all events that are not acknowledged to other consumers at once. If the engine cannot be reached for
- * more than five seconds, the sink delivers nothing: by then other consumers may have its events.
+ * most of its `leaseMs`, the sink delivers nothing: by then other consumers may have its events.
  *
  * Leaving a `for await` loop by `break`, `return` or an exception closes it, and so does its signal. While a
  * call waits for items, the process stays alive.

@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "a6cc7812e69d87af";
+export const SCHEMA = "abcc4b79d456e6c7";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;

@@ -614,8 +614,9 @@ export interface SetOptions<T> extends CallOptions {
 }
 
 /**
- * How a consumer group works. `from`, `maxInFlight` and `prefetch` are those of this consumer. All others
- * belong to the group: its first consumer sets them, and later ones leave them out or give the same.
+ * How a consumer group works. `from`, `leaseMs`, `maxInFlight` and `prefetch` are those of this consumer.
+ * All others belong to the group: its first consumer sets them, and later ones leave them out or give the
+ * same.
  */
 export interface SinkOptions extends CallOptions {
   /** Where a new group starts. Default: with events that are published from now on. */
@@ -649,8 +650,10 @@ export interface SinkOptions extends CallOptions {
   deadLetter?: string | undefined;
   /** How many events may be delivered and not acknowledged at the same time. Default: 1,000. */
   maxInFlight?: number | undefined;
-  /** How many events are fetched ahead of the program. They do not count as delivered. Default: 256. */
+  /** How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256. */
   prefetch?: number | undefined;
+  /** How many milliseconds this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s. */
+  leaseMs?: number | undefined;
 }
 
 /** Options of a store. */

@@ -29,7 +29,7 @@ export class Serving extends Handled {
   /**
    * Takes no more events, lets handlers finish, and leaves the group. Handlers that still run after the
    * `graceMs` are cancelled. Two seconds later it stops waiting for them, and their events go to other
-   * consumers.
+   * consumers. That uses up no delivery.
    *
    * *Errors*: as `ended`.
    */

@@ -166,9 +166,9 @@ export class Stream<T> extends Named<T> {
 
   /**
    * Joins a consumer group, and creates it if it does not exist. Each event goes to one consumer of the group,
-   * until it is acknowledged. The options `from`, `maxInFlight` and `prefetch` are those of this consumer. All
-   * others belong to the group: its first consumer sets them, and later ones leave them out or give the same.
-   * They may add `backoffMs`, `maxDeliver` and `deadLetter`; other changes need `editGroup`.
+   * until it is acknowledged. The options `from`, `leaseMs`, `maxInFlight` and `prefetch` are those of this
+   * consumer. All others belong to the group: its first consumer sets them, and later ones leave them out or
+   * give the same. They may add `backoffMs`, `maxDeliver` and `deadLetter`; other changes need `editGroup`.
    *
    * *Errors*: `invalid` for a bad name or option, or if the group has other options; `not_found` as for
    * `reader`.

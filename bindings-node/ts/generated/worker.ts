@@ -18,7 +18,8 @@ export class Worker extends Handled {
 
   /**
    * Closes the worker. It takes no more tasks. Running tasks may finish within the `graceMs`; after that they
-   * are cancelled and run elsewhere, which does not count as a retry.
+   * are cancelled and run elsewhere, which does not count as a retry. It waits two more seconds for them to
+   * end.
    */
   async close(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "worker.close", [], options);

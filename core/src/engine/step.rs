@@ -22,8 +22,8 @@ pub struct Settlement {
     pub group: String,
     /// The consumer that asks.
     pub consumer: ConsumerId,
-    /// For what; the step is done only if all of it is.
-    pub request: group::Request,
+    /// The event that it acknowledges; the step is done only if it holds that.
+    pub event: group::Place,
 }
 
 /// What is done to objects of one scope: all of it, or nothing.

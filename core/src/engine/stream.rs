@@ -193,17 +193,30 @@ pub trait GroupEngine: Send + Sync {
         true
     }
 
-    /// Whether nobody can have taken the consumer for dead by now: its lease still lasts.
-    fn is_sure(&self) -> bool;
+    /// Whether its consumers need a lease. Those of an embedded engine do not, because they die with it.
+    fn has_heartbeats(&self) -> bool {
+        false
+    }
 
-    /// Members that are to be evicted, because they have sent no heartbeat for so long, each with its count of heartbeats.
-    fn dead(&self) -> Vec<(ConsumerId, u64)>;
+    /// Raises its heartbeat.
+    fn renew(&self) -> Reply<'_, Beat> {
+        Box::pin(std::future::pending())
+    }
 
     /// The group as it is now; `None` if it is gone.
     fn state(&self) -> Reply<'_, Option<Arc<Group>>>;
 
     /// Does what the consumer asks for.
     fn apply(&self, request: group::Request) -> Reply<'_, Answer>;
+}
+
+/// The answer to a consumer's heartbeat.
+#[derive(Debug)]
+pub struct Beat {
+    /// The heartbeats of the group, at least the oldest ones. Absent if its own was not raised.
+    pub counts: Option<Vec<(ConsumerId, u64)>>,
+    /// Whether the consumer has to read its group again. The message about a change may be lost.
+    pub has_news: bool,
 }
 
 impl std::fmt::Debug for dyn GroupEngine {

@@ -22,9 +22,6 @@ const MAX_HEADERS: usize = 16 << 10;
 
 const DAY: Duration = Duration::from_secs(86_400);
 
-/// The shortest and the longest lease.
-const LEASES: std::ops::RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(300);
-
 /// Options of a pool: the same for all programs that open it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -91,9 +88,7 @@ impl PoolOptions {
         if !self.slots.is_power_of_two() || self.slots > 1 << 16 {
             return Err(Error::invalid(format!("slots={} must be a power of two up to 65536", self.slots)));
         }
-        if !LEASES.contains(&self.lease) {
-            return Err(Error::invalid(format!("lease={:?} must be between 1s and 300s", self.lease)));
-        }
+        crate::model::lease::check(self.lease)?;
         name::check_codec(&self.codec)
     }
 }
@@ -516,10 +511,7 @@ impl WorkOptions {
         if let Some((name, time)) = times.into_iter().find(|(_, time)| *time < Duration::from_secs(1)) {
             return Err(Error::invalid(format!("{name}={time:?} must be 1s or longer")));
         }
-        if !(1..=100_000).contains(&self.concurrency) {
-            let message = format!("concurrency={} must be between 1 and 100000", self.concurrency);
-            return Err(Error::invalid(message));
-        }
+        crate::handler::check_concurrency(self.concurrency)?;
         if self.weight == 0 { Err(Error::invalid("weight=0 must be 1 or more")) } else { Ok(()) }
     }
 }

@@ -16,6 +16,7 @@ use crate::engine::Engine;
 use crate::engine::pool::{PoolEngine, PoolId, PoolSink, unreadable};
 use crate::engine::step::Home;
 use crate::error::{Error, ErrorKind, Result};
+use crate::handler::Quarantine;
 use crate::model::pool::command::{Command, Reply};
 use crate::model::pool::records::Settings;
 use crate::model::pool::wire::Wire;
@@ -42,6 +43,7 @@ pub(crate) struct Shared {
     /// Tells all workers of this program to leave; each listens until it has left.
     leave: watch::Sender<bool>,
     client: Arc<Gate>,
+    pub(super) quarantine: Quarantine,
 }
 
 impl std::fmt::Debug for Shared {
@@ -64,6 +66,7 @@ impl Shared {
         timeout: Duration,
         max_value: usize,
         client: Arc<Gate>,
+        quarantine: Quarantine,
     ) -> Result<Arc<Self>> {
         let waiters = Arc::new(Waiters::default());
         let sink: Arc<dyn PoolSink> = waiters.clone();
@@ -88,6 +91,7 @@ impl Shared {
             gate,
             leave,
             client,
+            quarantine,
         };
         if shared.options.inspect {
             let stored = shared.get(&[keys::SETTINGS.to_vec()]).await?.pop().flatten().ok_or_else(absent)?;

@@ -4,61 +4,21 @@
 //! the task sends them on, as many as there are at once.
 
 use std::collections::{HashMap, VecDeque};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use foldhash::fast::RandomState;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot, watch};
 
+use super::acks::{AckKind, PendingAck};
 use super::event::{Event, Item};
 use super::metrics::GroupMeters;
-use crate::engine::stream::GroupEngine;
 use crate::error::{Error, ErrorKind, Result};
+use crate::lease::Lease;
+use crate::model::call::CancelLevel;
 use crate::model::stream::consumer::{Answered, BatchId, Consumer, Handed, Rules};
 use crate::model::stream::group::{ConsumerId, Place};
 use crate::time::{self, Instant};
-
-/// What is to become of an event.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum AckKind {
-    /// It is done.
-    Done,
-    /// It is to come again: after this many milliseconds, or as the group's pauses say.
-    Back(Option<u64>),
-    /// Its handler failed with this error. It is to come again, but not so soon that it keeps the group busy.
-    Failed(String),
-    /// It is given up.
-    Dead {
-        /// Why.
-        reason: String,
-        /// The error of its last handler, if that is known.
-        error: String,
-    },
-}
-
-impl AckKind {
-    pub(super) const fn comes_again(&self) -> bool {
-        matches!(self, Self::Back(_) | Self::Failed(_))
-    }
-}
-
-/// An answer to some events on its way to the group.
-#[derive(Debug)]
-pub(super) struct PendingAck {
-    /// Which ones.
-    pub(super) events: Vec<Handed>,
-    pub(super) fate: AckKind,
-    /// The caller that waits until the group has it; none if the time of the events is over.
-    pub(super) told: Option<oneshot::Sender<Result<()>>>,
-}
-
-impl PendingAck {
-    pub(super) fn tell(self, result: Result<()>) {
-        if let Some(told) = self.told {
-            drop(told.send(result)); // the caller may have stopped waiting
-        }
-    }
-}
 
 /// What the program gets.
 #[derive(Debug)]
@@ -83,8 +43,10 @@ enum Phase {
 }
 
 /// The meeting place.
-#[derive(Debug)]
 pub(super) struct DeliveryBuffer {
+    pub(super) lease: Arc<Lease>,
+    /// If its events go to handlers: cancels these.
+    cancel: OnceLock<Box<dyn Fn() + Send + Sync>>,
     state: Mutex<State>,
     /// Wakes the task.
     pub(super) kick: Notify,
@@ -104,7 +66,8 @@ struct State {
     /// Counts memberships: an event of an earlier one is not ours any more.
     membership: u64,
     /// The membership that this is.
-    member: Option<Arc<dyn GroupEngine>>,
+    member: Option<ConsumerId>,
+    lease: Arc<Lease>,
     phase: Phase,
     /// See [`DeliveryBuffer::take_doubt`].
     doubt: bool,
@@ -116,7 +79,7 @@ struct State {
 }
 
 impl DeliveryBuffer {
-    pub(super) fn new(rules: Rules, meters: Arc<GroupMeters>) -> Self {
+    pub(super) fn new(rules: Rules, lease: Arc<Lease>, meters: Arc<GroupMeters>) -> Self {
         let state = State {
             consumer: Consumer::new(rules),
             events: HashMap::default(),
@@ -125,6 +88,7 @@ impl DeliveryBuffer {
             // By chance, so that what another sink of the group has handed out is not taken for ours.
             membership: time::random_u64() >> 1,
             member: None,
+            lease: lease.clone(),
             phase: Phase::Open,
             doubt: false,
             early: None,
@@ -132,7 +96,15 @@ impl DeliveryBuffer {
             meters,
         };
         let (kick, ready, left) = (Notify::new(), Notify::new(), watch::Sender::new(false));
-        Self { state: Mutex::new(state), kick, ready, left, began: time::now() }
+        Self {
+            lease,
+            cancel: OnceLock::new(),
+            state: Mutex::new(state),
+            kick,
+            ready,
+            left,
+            began: time::now(),
+        }
     }
 
     /// Milliseconds since this sink began, of a clock that never goes back.
@@ -328,8 +300,37 @@ impl DeliveryBuffer {
         ours
     }
 
+    /// Why the work on an event should stop, as far as the sink knows.
+    pub(super) fn stop_reason(&self, membership: u64, place: Place) -> Option<CancelLevel> {
+        let state = self.state.lock();
+        if !matches!(state.phase, Phase::Open) {
+            return Some(CancelLevel::Closed);
+        }
+        let is_ours = state.membership == membership && state.consumer.is_in_time(place, self.now());
+        (!is_ours || !self.lease.holds()).then_some(CancelLevel::Fenced)
+    }
+
+    /// From now on its events go to handlers, which `cancel` stops.
+    pub(super) fn serve(&self, cancel: impl Fn() + Send + Sync + 'static) {
+        let cancel = self.cancel.get_or_init(|| Box::new(cancel));
+        if !matches!(self.state.lock().phase, Phase::Open) {
+            cancel();
+        }
+    }
+
+    /// Gives back the events of handlers that have not ended. A program that pulls events may be closing because one has failed,
+    /// so its deliveries count.
+    pub(super) fn interrupt_handlers(&self) {
+        let state = &mut *self.state.lock();
+        if self.cancel.get().is_some() && state.consumer.in_flight() > 0 {
+            let events = state.consumer.expired(u64::MAX);
+            state.acks.push(PendingAck { events, fate: AckKind::Interrupted, told: None });
+        }
+    }
+
     /// The program wants no more.
     pub(super) fn close(&self) {
+        self.cancel.get().inspect(|cancel| cancel());
         let mut state = self.state.lock();
         if matches!(state.phase, Phase::Open) {
             state.phase = Phase::Closing;
@@ -353,6 +354,7 @@ impl DeliveryBuffer {
         state.clear();
         let acks = std::mem::take(&mut state.acks);
         drop(state);
+        self.cancel.get().inspect(|cancel| cancel());
         acks.into_iter().for_each(|ack| ack.tell(Err(ended())));
         self.ready.notify_one();
         self.left.send_replace(true);
@@ -367,14 +369,9 @@ impl DeliveryBuffer {
         }
     }
 
-    /// Waits until the task has ended.
-    pub(super) async fn left(&self) {
-        crate::rt::set(&mut self.left.subscribe()).await;
-    }
-
     /// Waits until the task has ended; why, if it was not asked to or could not leave.
     pub(super) async fn ended(&self) -> Result<()> {
-        self.left().await;
+        crate::rt::set(&mut self.left.subscribe()).await;
         match &mut self.state.lock().phase {
             Phase::Ended(why) | Phase::Left(why) => why.take().map_or(Ok(()), Err),
             Phase::Open | Phase::Closing => Ok(()),
@@ -445,7 +442,7 @@ impl DeliveryBuffer {
     }
 
     /// Begins a new membership, which holds nothing; answers on their way are too late.
-    pub(super) fn begin(&self, member: Arc<dyn GroupEngine>) {
+    pub(super) fn begin(&self, member: ConsumerId) {
         let mut state = self.state.lock();
         state.membership += 1;
         state.member = Some(member);
@@ -489,7 +486,7 @@ impl State {
             Some(Item::Deleted) => return Some(Item::Deleted),
             Some(Item::Event(())) | None => {}
         }
-        let consumer = self.member.as_ref().filter(|_| sure)?.consumer();
+        let consumer = self.member.filter(|_| sure)?;
         let Handed { place, count } = self.consumer.next(now, batch)?;
         let event = self.events.get(&place)?.clone();
         self.meters.delivered.add(1);
@@ -499,7 +496,7 @@ impl State {
 
     fn is_sure(&self) -> bool {
         let in_time = self.early.is_none_or(|until| time::now() < until);
-        in_time && self.member.as_ref().is_some_and(|member| member.is_sure())
+        in_time && self.lease.holds()
     }
 
     fn clear(&mut self) {

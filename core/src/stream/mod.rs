@@ -15,6 +15,7 @@
 //! 6. **Acknowledging and writing in one atomic step**: [`Answer::ack_with`].
 //! 7. **Failover.** If a consumer dies, other consumers get its events after about five seconds.
 
+mod acks;
 mod buffer;
 mod deprecated;
 mod edit;

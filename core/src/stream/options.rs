@@ -6,6 +6,7 @@ use bytes::Bytes;
 
 use crate::error::{Error, Result, quoted};
 use crate::limits::CALL;
+use crate::model::lease;
 use crate::model::stream::group::LaneId;
 use crate::model::stream::log::{Retention, WhenBehind};
 use crate::model::stream::record::{MAX_HEADER, MAX_HEADERS, MAX_KEY};
@@ -250,7 +251,7 @@ fn topics(patterns: &[String]) -> Result<Topics> {
         .map_err(|(pattern, fault)| Error::invalid(format!("the filter {}: {fault}", quoted(&pattern))))
 }
 
-/// How a consumer group works. `from`, `max_in_flight` and `prefetch` are those of this consumer. All others
+/// How a consumer group works. `from`, `lease`, `max_in_flight` and `prefetch` are those of this consumer. All others
 /// belong to the group: its first consumer sets them, and later ones leave them out or give the same. They may add
 /// `backoff`, `max_deliver` and `dead_letter`; other changes need [`edit_group`](super::Stream::edit_group).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -277,6 +278,8 @@ pub struct SinkOptions {
     pub max_in_flight: usize,
     /// How many events are fetched ahead of the program. Default: 256.
     pub prefetch: usize,
+    /// How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
+    pub lease: Duration,
 }
 
 impl Default for SinkOptions {
@@ -291,6 +294,7 @@ impl Default for SinkOptions {
             dead_letter: None,
             max_in_flight: 1_000,
             prefetch: 256,
+            lease: Duration::from_millis(lease::LEASE),
         }
     }
 }
@@ -331,8 +335,8 @@ impl SinkOptions {
         self
     }
 
-    /// Sets how often an event is delivered at most; 0 means no limit. If a consumer dies, the events that it
-    /// had prefetched count as delivered: nobody knows whether its handler had started.
+    /// Sets how often an event is delivered at most; 0 means no limit. The death of a consumer counts only against
+    /// an event that also kills one while it runs alone.
     #[must_use]
     pub const fn max_deliver(mut self, times: u32) -> Self {
         self.max_deliver = Some(times);
@@ -351,6 +355,13 @@ impl SinkOptions {
     #[must_use]
     pub const fn max_in_flight(mut self, events: usize) -> Self {
         self.max_in_flight = events;
+        self
+    }
+
+    /// Sets how long this consumer keeps its events without a heartbeat.
+    #[must_use]
+    pub const fn lease(mut self, time: Duration) -> Self {
+        self.lease = time;
         self
     }
 
@@ -379,6 +390,7 @@ impl SinkOptions {
         let filters: usize = settings.topics.patterns().map(|pattern| pattern.len() + 1).sum();
         between("the bytes of topics", filters as u64, 0, CALL as u64)?;
         between("max_in_flight", self.max_in_flight as u64, 1, 1_000_000)?;
+        lease::check(self.lease)?;
         between("prefetch", self.prefetch as u64, 0, 100_000)?;
         between("ack_wait in ms", settings.ack_wait, 1, DAY_MS)?;
         between("the number of pauses in backoff", settings.backoff.len() as u64, 0, 100)?;

@@ -8,7 +8,7 @@ use super::{Shared, Stream};
 use crate::engine::step::{Home, Settlement};
 use crate::engine::stream::StreamId;
 use crate::error::{Error, ErrorKind, Result};
-use crate::model::stream::group::{ConsumerId, Place, Request, Settling};
+use crate::model::stream::group::{ConsumerId, Place};
 use crate::model::stream::log::{Publish, Retention};
 use crate::model::stream::record::EventId;
 use crate::rt::Pass;
@@ -114,13 +114,11 @@ impl Ack<'_> {
     }
 
     fn settlement(&self) -> Settlement {
-        let (lane, number) = self.place;
-        let part = Settling { lane, done: vec![(number, number)], ..Settling::default() };
         Settlement {
             stream: self.stream().to_owned(),
             group: self.group.to_owned(),
             consumer: self.consumer,
-            request: Request::Settle { parts: vec![part], whole: true },
+            event: self.place,
         }
     }
 }

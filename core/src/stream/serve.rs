@@ -1,24 +1,21 @@
 //! Serving a group: its events go to a handler of the program, and what that returns is their answer.
 
+mod consumer;
 mod hosted;
-mod run;
-mod work;
 
 use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use self::hosted::Handlers;
+pub use self::hosted::{Fetched, Handlers};
 use ponos_macros::boxed;
 
-use self::run::Run;
-pub use self::work::Fetched;
-use self::work::Work;
+use self::consumer::{Consumer, Life};
 use super::Stream;
 use super::options::SinkOptions;
 use super::sink::Delivery;
 use crate::error::{Error, Result};
-use crate::handler::Cancellation;
+use crate::handler::{Cancellation, Host, check_concurrency};
 use crate::rt::Tasks;
 
 /// Options of [`Stream::serve_with`].
@@ -60,16 +57,6 @@ impl ServeOptions {
         self.grace = time;
         self
     }
-}
-
-/// The most events that may be worked on at once.
-const MOST: usize = 100_000;
-
-fn check(concurrency: usize) -> Result<()> {
-    if (1..=MOST).contains(&concurrency) {
-        return Ok(());
-    }
-    Err(Error::invalid(format!("concurrency={concurrency} must be between 1 and {MOST}")))
 }
 
 impl Stream {
@@ -117,20 +104,27 @@ impl Stream {
         F: Future<Output = Result<(), E>> + Send + 'static,
         E: Display + 'static,
     {
-        let (run, serving) = self.join(group, options, false).await?;
-        serving.tasks.spawn(run.run(handler));
+        let serving = self.join(group, options, Host::Rust).await?;
+        serving.consumer.tasks.spawn(serving.consumer.clone().dispatch(handler));
         Ok(serving)
     }
 
     #[boxed]
-    async fn join(&self, group: &str, options: ServeOptions, fetched: bool) -> Result<(Run, Serving)> {
+    async fn join(&self, group: &str, options: ServeOptions, host: Host) -> Result<Serving> {
         let ServeOptions { sink, concurrency, grace } = options;
-        check(concurrency).map_err(|error| error.at("stream.serve", self.name()))?;
+        check_concurrency(concurrency).map_err(|error| error.at("stream.serve", self.name()))?;
         let sink = self.sink_with(group, sink).await?;
-        let tasks = Tasks::new().ok_or_else(|| self.shared.closed())?;
-        let work = Arc::new(Work::new(concurrency, grace, fetched, self.shared.meters.groups.get(group)));
-        let run = Run { work: work.clone(), sink, timeout: self.shared.timeout };
-        Ok((run, Serving { work, tasks }))
+        let consumer = Arc::new(Consumer {
+            runtime: sink.start_runtime(host, concurrency),
+            sink,
+            meters: self.shared.meters.groups.get(group),
+            counts: Default::default(),
+            tasks: Tasks::new().ok_or_else(|| self.shared.closed())?,
+            answers: Default::default(),
+            end: Default::default(),
+        });
+        consumer.tasks.spawn(Life(consumer.clone()).run());
+        Ok(Serving { consumer, grace })
     }
 }
 
@@ -139,18 +133,24 @@ impl Stream {
 #[derive(Debug)]
 #[must_use = "dropped, it ends at once"]
 pub struct Serving {
-    work: Arc<Work>,
-    tasks: Tasks,
+    consumer: Arc<Consumer>,
+    grace: Duration,
+}
+
+impl Drop for Serving {
+    fn drop(&mut self) {
+        self.consumer.tasks.stop();
+    }
 }
 
 impl Serving {
     /// Takes no more events, lets handlers finish, and leaves the group. Handlers that still run after the
     /// `grace` are cancelled. Two seconds later they are stopped at their next `await`, and their events go
-    /// to other consumers.
+    /// to other consumers. That uses up no delivery.
     ///
     /// *Errors*: as [`Serving::ended`]. If you cancel this call, closing continues.
     pub async fn close(&self) -> Result<()> {
-        self.work.close();
+        self.consumer.runtime.with(|calls| calls.close(self.grace));
         self.ended().await
     }
 
@@ -159,22 +159,24 @@ impl Serving {
     /// *Errors*: the error that ended it, as [`Sink::next`](super::Sink::next) returns it, or the error of
     /// leaving the group, as [`Sink::close`](super::Sink::close) returns it. Cancel safe.
     pub async fn ended(&self) -> Result<()> {
-        self.work.ended().await
+        drop(self.consumer.end.subscribe().wait_for(Option::is_some).await);
+        self.consumer.end.borrow().iter().try_for_each(|end| end.as_ref().copied().map_err(Error::again))
     }
 
     /// Changes how many events may be processed at the same time. Handlers that are already running continue.
     ///
     /// *Errors*: `Invalid` for a number out of its limits.
     pub fn set_concurrency(&self, events: usize) -> Result<()> {
-        check(events).map_err(|error| error.at("serving.set_concurrency", ""))?;
-        self.work.set_concurrency(events);
+        check_concurrency(events).map_err(|error| error.at("serving.set_concurrency", ""))?;
+        self.consumer.runtime.with(|calls| calls.limit = events);
         Ok(())
     }
 
     /// How many events are being processed, were done, and failed.
     #[must_use]
     pub fn counts(&self) -> ServeCounts {
-        self.work.counts()
+        let running = self.consumer.runtime.with(|calls| calls.admitted());
+        ServeCounts { running, ..*self.consumer.counts.lock() }
     }
 }
 

@@ -15,6 +15,7 @@ use crate::engine::Engine;
 use crate::engine::step::Home;
 use crate::engine::stream::{StreamEngine, StreamId, StreamSink, Tail};
 use crate::error::{Error, Result, quoted};
+use crate::handler::Quarantine;
 use crate::model::format;
 use crate::model::op_id::OpId;
 use crate::model::stream::lineage::Lineage;
@@ -52,6 +53,7 @@ pub(crate) struct Shared {
     desks: Mutex<Vec<Weak<DeliveryBuffer>>>,
     /// The client's: once it is closed, its streams cannot be opened again either.
     client: Arc<Gate>,
+    pub(super) quarantine: Quarantine,
     writer: u64,
     seq: AtomicU64,
 }
@@ -66,6 +68,7 @@ impl Shared {
         timeout: Duration,
         max_value: usize,
         client: Arc<Gate>,
+        quarantine: Quarantine,
     ) -> Result<Arc<Self>> {
         let deadline = time::now() + timeout;
         let tasks = Tasks::new().ok_or_else(|| Error::invalid("ponos runs inside a tokio runtime"))?;
@@ -98,6 +101,7 @@ impl Shared {
             meters: StreamMeters::default(),
             desks,
             client,
+            quarantine,
             writer,
             seq,
         };
@@ -115,7 +119,16 @@ impl Shared {
     pub(super) async fn neighbour(&self, name: &str) -> Result<Arc<Self>> {
         let (id, options) =
             (StreamId { name: name.to_owned(), ..self.id.clone() }, StreamOptions::default().inspect());
-        Self::open(self.engine.clone(), id, options, self.timeout, self.max_value, self.client.clone()).await
+        Self::open(
+            self.engine.clone(),
+            id,
+            options,
+            self.timeout,
+            self.max_value,
+            self.client.clone(),
+            self.quarantine.clone(),
+        )
+        .await
     }
 
     /// Destroys a stream without opening it; returns whether it existed.

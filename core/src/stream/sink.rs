@@ -1,14 +1,15 @@
 //! Sinks: consumers of a group, which share its events; each event is answered for.
 
 use std::ops::Deref;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use ponos_macros::boxed;
 use tokio::sync::Notify;
 
 use super::Stream;
-use super::buffer::{AckKind, Delivered, DeliveryBuffer};
+use super::acks::AckKind;
+use super::buffer::{Delivered, DeliveryBuffer};
 use super::event::{Event, Item};
 use super::inspect::Found;
 use super::options::{SinkOptions, millis};
@@ -18,6 +19,9 @@ use super::shared::Shared;
 use super::task::Task;
 use crate::engine::stream::{GroupEngine, Joined, other_settings};
 use crate::error::{Error, ErrorKind, Result};
+use crate::handler::{Host, Runtime, Work};
+use crate::lease::Lease;
+use crate::model::call::CancelLevel;
 use crate::model::name;
 use crate::model::stream::consumer::Rules;
 use crate::model::stream::group::{ConsumerId, Place};
@@ -41,6 +45,8 @@ struct Inner {
     buffer: Arc<DeliveryBuffer>,
     shared: Arc<Shared>,
     group: String,
+    /// If its events go to handlers.
+    runtime: OnceLock<Weak<Runtime<Delivery>>>,
 }
 
 impl Drop for Inner {
@@ -107,6 +113,7 @@ impl Stream {
         // Heard from before the membership on, so that nothing falls between.
         let group_changed = Arc::new(Notify::new());
         self.shared.local.watch_group(group, group_changed.clone());
+        let lease = Lease::new(Some(options.lease));
         let joining = self.join_group(group, &options, wanted, from);
         let (settings, membership) =
             match time::within(self.shared.deadline(), "joining the group", joining).await {
@@ -116,14 +123,16 @@ impl Stream {
                     return Err(error);
                 }
             };
+        lease.change(|lease, now| lease.renewed(0, now));
+        let lease = if membership.has_heartbeats() { lease } else { Lease::new(None) };
         let rules = Rules { ack_wait: settings.ack_wait, max_in_flight, prefetch };
-        let buffer = Arc::new(DeliveryBuffer::new(rules, self.shared.meters.groups.get(group)));
+        let buffer = Arc::new(DeliveryBuffer::new(rules, lease, self.shared.meters.groups.get(group)));
         let (shared, group) = (self.shared.clone(), group.to_owned());
         let task =
             Task::new(shared.clone(), buffer.clone(), group.clone(), settings, membership, group_changed);
         shared.attend(&buffer);
         shared.tasks.spawn(task.run());
-        Ok(Sink { inner: Arc::new(Inner { buffer, shared, group }) })
+        Ok(Sink { inner: Arc::new(Inner { buffer, shared, group, runtime: OnceLock::new() }) })
     }
 
     /// Becomes a member of a group, which is new, or has all that the options say; returns its settings.
@@ -163,9 +172,20 @@ impl Sink {
     }
 
     /// Reads the `ack_wait` of its group, which an edit may change. It does not keep the sink open.
-    pub(super) fn ack_wait(&self) -> impl Fn() -> Duration + use<> {
-        let buffer = self.inner.buffer.clone();
-        move || Duration::from_millis(buffer.with(|held| held.consumer.ack_wait()))
+    pub(super) fn ack_wait(&self) -> Duration {
+        Duration::from_millis(self.inner.buffer.with(|held| held.consumer.ack_wait()))
+    }
+
+    /// A runtime for the handlers of its events. They are cancelled when the sink ends, before it gives their events back.
+    pub(super) fn start_runtime(&self, host: Host, concurrency: usize) -> Arc<Runtime<Delivery>> {
+        let runtime = Runtime::new(host, concurrency, self.inner.buffer.lease.clone());
+        let weak = self.inner.runtime.get_or_init(|| Arc::downgrade(&runtime)).clone();
+        self.inner.buffer.serve(move || {
+            if let Some(runtime) = weak.upgrade() {
+                runtime.with(|calls| calls.close(Duration::ZERO));
+            }
+        });
+        runtime
     }
 
     /// The next item: an event, which you have to acknowledge or give back, a gap or a deletion; `None` when
@@ -234,11 +254,6 @@ impl Sink {
     /// Converts the sink to a [`futures_core::Stream`].
     pub fn into_stream(self) -> impl futures_core::Stream<Item = Result<Item<Delivery>>> + Send + Unpin {
         Pulled::new(self)
-    }
-
-    /// Waits until it has ended, for whatever reason.
-    pub(super) async fn left(&self) {
-        self.inner.buffer.left().await;
     }
 
     fn delivery(&self, item: Item<Delivered>) -> Item<Delivery> {
@@ -313,6 +328,12 @@ pub struct Delivery {
     inner: Arc<Inner>,
 }
 
+impl Work for Delivery {
+    fn label(&self) -> String {
+        format!("the event {} of the group {}", self.id(), self.inner.group)
+    }
+}
+
 impl Deref for Delivery {
     type Target = Event;
 
@@ -385,6 +406,13 @@ impl Delivery {
     pub fn progress(&self) -> Result<()> {
         self.answer().progress()
     }
+
+    /// Why the work on it should stop, if it should. It checks the lease by the clock, so it is right at once after a pause of the
+    /// process. Ask before an effect that must not be repeated.
+    #[must_use]
+    pub fn stop_reason(&self) -> Option<CancelLevel> {
+        self.answer().stop_reason()
+    }
 }
 
 /// Acknowledges an event, or gives it back. *Errors* of all methods: `Fenced` if the event does not belong to
@@ -416,11 +444,6 @@ impl<'a> Answer<'a> {
         self.inner.answer("sink.nack", [self.ticket], AckKind::Back(None)).await
     }
 
-    /// Its handler failed with this error.
-    pub(super) async fn failed(self, error: String) -> Result<()> {
-        self.inner.answer("sink.nack", [self.ticket], AckKind::Failed(error)).await
-    }
-
     /// As [`Answer::nack`], but delivered again after this time.
     pub async fn nack_after(self, delay: Duration) -> Result<()> {
         self.inner.answer("sink.nack", [self.ticket], AckKind::Back(Some(millis(delay)))).await
@@ -438,6 +461,21 @@ impl<'a> Answer<'a> {
         let Ticket { membership, place, .. } = self.ticket;
         let done = self.inner.buffer.progress(membership, place);
         done.map_err(|error| error.at("sink.progress", &self.inner.group))
+    }
+
+    /// See [`Delivery::stop_reason`].
+    #[must_use]
+    pub fn stop_reason(self) -> Option<CancelLevel> {
+        let is_this = |event: &Delivery| event.ticket == self.ticket;
+        let call = self.inner.runtime.get().and_then(Weak::upgrade).and_then(|runtime| {
+            runtime.with(|calls| {
+                Some(calls.iter().find(|(_, call)| call.data.work.as_ref().is_some_and(is_this))?.1.status())
+            })
+        });
+        call.map_or_else(
+            || self.inner.buffer.stop_reason(self.ticket.membership, self.ticket.place),
+            |call| call.level,
+        )
     }
 
     /// The event, as the part of a step.

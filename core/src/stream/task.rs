@@ -18,15 +18,20 @@ use super::local::Known;
 use super::shared::Shared;
 use crate::engine::stream::{GroupEngine, Joined};
 use crate::error::Result;
+use crate::handler::Admission;
+use crate::model::stream::crashes::Crashes;
 use crate::model::stream::cursor::{self as history, Cursor};
 use crate::model::stream::group::{Answer, LaneId, Place, Request, Taking, Waiting};
 use crate::model::stream::settings::{Settings, Start};
+use crate::rt::Tasks;
 use crate::time::{self, Instant};
 
 mod ack;
 mod assignment;
 mod claim;
+mod membership;
 mod speculative;
+mod suspects;
 
 use claim::Scan;
 
@@ -70,6 +75,12 @@ pub(super) struct Task {
     handing_on: bool,
     /// How many events were handed out when it looked last, and since when it is so many.
     pace: (u64, Instant),
+    /// Renews the lease of this membership.
+    heartbeats: Option<Tasks>,
+    /// While it holds suspects.
+    admission: Option<Admission>,
+    /// Whether the quarantine has refused one.
+    is_refused: bool,
 }
 
 /// What the task believes of a lane.
@@ -77,6 +88,7 @@ pub(super) struct Task {
 struct Lane {
     cursor: u64,
     waiting: BTreeMap<u64, Waiting>,
+    crashes: BTreeMap<u64, Crashes>,
 }
 
 /// What a part of a turn came to.
@@ -131,6 +143,9 @@ impl Task {
             alone: false,
             handing_on: false,
             pace: (0, time::now()),
+            heartbeats: None,
+            admission: None,
+            is_refused: false,
         }
     }
 
@@ -145,7 +160,7 @@ impl Task {
     }
 
     async fn work(&mut self) -> Result<()> {
-        self.buffer.begin(self.membership.clone());
+        self.begin_membership();
         loop {
             if self.buffer.is_closing() {
                 return self.leave().await;
@@ -225,7 +240,7 @@ impl Task {
         let due = waiting.filter(|due| *due > self.gathered).min().map(|due| due.saturating_sub(now));
         let soonest = expiry.into_iter().chain(due).min().map(Duration::from_millis);
         let hoard = self.idle_for().map(|idle| HOARD.saturating_sub(idle).max(Duration::from_millis(1)));
-        let soonest = soonest.into_iter().chain(hoard).min();
+        let soonest = soonest.into_iter().chain(hoard).chain(self.is_refused.then_some(AGAIN)).min();
         tokio::select! {
             () = self.buffer.kick.notified() => self.look |= self.handing_on,
             () = self.group_changed.notified() => self.look = true,
@@ -238,6 +253,8 @@ impl Task {
     #[boxed]
     async fn rejoin(&mut self) -> Result<()> {
         let before = self.membership.generation();
+        self.heartbeats = None;
+        self.buffer.lease.change(|lease, _| lease.revoke());
         self.lanes.clear();
         self.confirmed();
         self.scan = Scan::default();
@@ -245,6 +262,7 @@ impl Task {
             if self.buffer.is_closing() {
                 return Ok(());
             }
+            let sent = self.buffer.lease.clock();
             let joining = self.shared.link.join(self.group.clone(), self.settings.clone(), Start::First);
             match time::within(self.shared.deadline(), "joining the group", joining).await {
                 // The group was edited meanwhile.
@@ -261,9 +279,11 @@ impl Task {
                 }
                 Err(error) => return Err(error),
             }
+            // Only when the events of the old membership are forgotten.
+            self.begin_membership();
+            self.buffer.lease.change(|lease, now| lease.renewed(sent, now));
             break;
         }
-        self.buffer.begin(self.membership.clone());
         if self.membership.generation() != before {
             self.buffer.with(|held| held.news.push_back(Item::Deleted));
         }
@@ -279,6 +299,7 @@ impl Task {
     /// Gives everything back and leaves the group.
     #[boxed]
     async fn leave(&mut self) -> Result<()> {
+        self.buffer.interrupt_handlers();
         if self.settle().await? != Turn::Fenced {
             self.give_back_unread().await?;
             let leaving = self.membership.apply(Request::Leave);

@@ -99,7 +99,7 @@ async fn a_hosted_handler_that_gives_up_and_then_fails_is_not_retried() -> Resul
     let task = pool.enqueue("k", "").await?;
     let job = loop {
         worker.ready().await;
-        if let Some(job) = worker.fetch(1).and_then(|mut fetched| fetched.jobs.pop()) {
+        if let Some(job) = worker.fetch(1).and_then(|mut fetched| fetched.begins.pop()) {
             break job;
         }
     };

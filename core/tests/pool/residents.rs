@@ -183,10 +183,11 @@ async fn a_message_comes_once_though_its_reader_stops_waiting() -> Result<()> {
     pool.dispatch("hosted", "k", "").await?;
     let job = loop {
         soon("a job", worker.ready()).await;
-        if let Some(job) = worker.fetch(1).and_then(|fetched| fetched.jobs.into_iter().next()) {
+        if let Some(job) = worker.fetch(1).and_then(|fetched| fetched.begins.into_iter().next()) {
             break job;
         }
     };
+    let job = job.task()?;
     let mut seen = Vec::new();
     for number in 0..5 {
         pool.notify("k", number.to_string()).await?;
@@ -201,7 +202,7 @@ async fn a_message_comes_once_though_its_reader_stops_waiting() -> Result<()> {
         server.resume();
     }
     assert_eq!(seen, ["0", "1", "2", "3", "4"]);
-    worker.reply(vec![(0, Ok(().into()))]);
+    worker.reply(vec![(0, Ok("".into()))]);
     client.close().await;
     Ok(())
 }

@@ -104,7 +104,7 @@ async fn others_take_over_from_an_event_loop_that_stays_blocked_and_it_joins_aga
         (options.max_blocked, options.grace) = (Duration::from_secs(1), Duration::from_secs(3_600));
         let blocked = pool.work_hosted(vec![("work".into(), 0..=0, KindOptions::default())], options).await?;
         let task = pool.enqueue("work", "").await?;
-        while blocked.fetch(1).is_some_and(|fetched| fetched.jobs.is_empty()) {
+        while blocked.fetch(1).is_some_and(|fetched| fetched.begins.is_empty()) {
             blocked.ready().await;
         }
         let _other =

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use ponos::border::Handlers;
 use ponos::stream::{CancelLevel, Message, ServeOptions, SinkOptions, Start};
-use ponos::{Delivery, Error, Ponos, Result, Stream};
+use ponos::{Bytes, Delivery, Error, Ponos, Result, Stream};
 use ponos_test_support::{soon, until};
 use tokio::time::Instant;
 
@@ -39,8 +39,8 @@ async fn calls(handlers: &Handlers) -> Vec<(u64, Delivery)> {
     loop {
         soon("something to fetch", handlers.ready()).await;
         let fetched = handlers.fetch(usize::MAX).expect("it is not over");
-        if !fetched.events.is_empty() {
-            return (fetched.first..).zip(fetched.events).collect();
+        if !fetched.begins.is_empty() {
+            return (fetched.first..).zip(fetched.begins).collect();
         }
     }
 }
@@ -64,7 +64,7 @@ async fn what_is_fetched_and_done_is_acknowledged_once() -> Result<()> {
         assert_eq!(handlers.serving().counts().running, calls.len());
         calls.iter().for_each(|(_, event)| *seen.entry(event.id()).or_insert(0) += 1);
         let numbers: Vec<u64> = calls.iter().map(|(number, _)| *number).collect();
-        handlers.reply(numbers.iter().map(|number| (*number, Ok(()))).collect());
+        handlers.reply(numbers.iter().map(|number| (*number, Ok(Bytes::new()))).collect());
         // Too late: it changes nothing.
         handlers.reply(numbers.iter().map(|number| (*number, Err("late".to_owned()))).collect());
     }
@@ -90,7 +90,7 @@ async fn events_of_one_key_are_worked_on_one_after_the_other() -> Result<()> {
         assert_eq!(keys.len(), calls.len(), "two of one key");
         for (number, event) in calls {
             order.entry(event.key().unwrap().to_owned()).or_default().push(event.id().seq);
-            handlers.reply(vec![(number, Ok(()))]);
+            handlers.reply(vec![(number, Ok(Bytes::new()))]);
         }
     }
     assert!(order.values().all(|seqs| seqs.is_sorted()), "{order:?}");
@@ -111,7 +111,7 @@ async fn failed_events_come_again_and_unfetched_ones_count_as_not_delivered() ->
         let (number, event) = calls(&handlers).await.remove(0);
         counts.insert(event.id().seq, event.count());
         if counts.len() < 3 {
-            handlers.reply(vec![(number, Ok(()))]);
+            handlers.reply(vec![(number, Ok(Bytes::new()))]);
         }
     }
     assert_eq!(counts[&1], 2);
@@ -139,7 +139,7 @@ async fn closing_tells_handlers_to_stop_and_does_not_wait_for_ever() -> Result<(
         loop {
             handlers.ready().await;
             let Some(fetched) = handlers.fetch(9) else { return told };
-            assert!(fetched.events.is_empty(), "one more");
+            assert!(fetched.begins.is_empty(), "one more");
             for (number, level) in fetched.ends {
                 told.push((number, level));
                 if level == CancelLevel::Cancelled && number == calls[0].0 {
@@ -183,7 +183,7 @@ async fn who_does_not_fetch_loses_no_event_and_is_told() -> Result<()> {
     until("it is told", blocked).await?;
     let more = tokio::time::timeout(Duration::from_millis(500), other.next()).await;
     assert!(more.is_err(), "another consumer got {more:?}");
-    handlers.reply(vec![(number, Ok(()))]);
+    handlers.reply(vec![(number, Ok(Bytes::new()))]);
     settled(&stream).await;
     assert_eq!(handlers.serving().counts().blocked, 1, "told once");
     client.close().await;

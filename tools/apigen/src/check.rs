@@ -56,7 +56,7 @@ fn of_type<'a>(surface: &'a Surface, name: &str) -> Allowed<'a> {
     } else if surface.choices.contains_key(name) {
         allowed = simple("numbered", "go_name go_prefix");
     } else if name.contains('.') {
-        allowed = simple("zero_matters bound lifetime opening_only", "items go_name go_option");
+        allowed = simple("zero_matters bound lifetime opening_only", "items go_name go_option go_own_name");
     }
     allowed
 }

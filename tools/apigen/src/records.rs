@@ -42,8 +42,12 @@ pub(crate) fn names(tree: &UseTree, path: &str) -> Vec<(String, String)> {
 pub(crate) fn read(root: &Path, named: &[Named], surface: &mut Surface) -> Result<(), Vec<String>> {
     let mut found = Found::new();
     if !named.is_empty() {
-        for sources in ["core/crates", "core/src"] {
-            folder(&root.join(sources), named, surface, &mut found).map_err(|error| vec![error])?;
+        // Of two that are equally near, the first one counts.
+        for sources in
+            ["crates/model", "crates/pool-model", "crates/ring-model", "src", "crates/base", "crates/ring"]
+        {
+            folder(&root.join("core").join(sources), named, surface, &mut found)
+                .map_err(|error| vec![error])?;
         }
     }
     surface.merged = surface.records.remove("Merged").unwrap_or_default();
@@ -70,7 +74,7 @@ fn is_meant(path: &Path, of: &Named, found: &mut Found) -> bool {
         |parent: &str| path.ancestors().any(|folder| folder.ends_with(Path::new(parent).join(module)));
     let is_in_model = is_in("core/crates/model/src")
         || path.ancestors().any(|folder| folder.ends_with(format!("core/crates/{module}-model")));
-    let nearness = 2 * u8::from(is_in("core/src")) + u8::from(is_in_model);
+    let nearness = 2 * u8::from(is_in("core/src") || is_in("core/crates/ring/src")) + u8::from(is_in_model);
     let is_meant = found.get(&of.name).is_none_or(|known| nearness > *known);
     if is_meant {
         found.insert(of.name.clone(), nearness);

@@ -7,11 +7,14 @@ use crate::scrub::{is_word, scrub, without_tests};
 use crate::tree::{self, Source};
 
 /// The crates whose modules are looked at.
-const CRATES: [&str; 9] = [
+const CRATES: [&str; 12] = [
     "apps/src/",
     "cli/src/",
     "core/src/",
+    "core/crates/base/src/",
     "core/crates/model/src/",
+    "core/crates/pool-model/src/",
+    "core/crates/ring/src/",
     "core/crates/ring-model/src/",
     "bindings-core/src/",
     "bindings-python/src/",

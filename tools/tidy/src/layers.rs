@@ -8,8 +8,8 @@ use crate::tree::{self, Source};
 const LAYERS: &[&[&str]] = &[
     &["error", "limits", "text", "url"],
     &["model"],
-    &["time", "rt", "retry", "metrics", "handler", "tls"],
-    &["engine", "wire", "discovery"],
+    &["time", "rt", "retry", "metrics", "handler", "lease", "tls"],
+    &["engine"],
     &["map", "stream"],
     &["step"],
     &["pool", "ring"],
@@ -23,7 +23,7 @@ const IMPURE: &[&str] =
 const IMPURE_STD: &[&str] = &["env", "fs", "io", "net", "process", "thread"];
 
 const CORE: &str = "core/src/";
-const MODELS: &str = "core/crates/";
+const MODELS: &str = "model/src/";
 
 #[test]
 fn a_module_uses_its_own_layer_and_those_below_it() {
@@ -37,7 +37,7 @@ fn a_module_uses_its_own_layer_and_those_below_it() {
 #[test]
 fn the_model_is_pure() {
     let mut offenders = Vec::new();
-    for source in tree::rust().filter(|source| source.path.starts_with(MODELS) && !source.is_test()) {
+    for source in tree::rust().filter(|source| source.path.contains(MODELS) && !source.is_test()) {
         let code = without_tests(&scrub(&source.text));
         for word in IMPURE {
             for at in words(&code, word) {

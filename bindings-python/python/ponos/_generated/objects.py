@@ -3574,7 +3574,8 @@ class Serving(Handled[V]):
 
     async def close(self) -> None:
         """Takes no more events, lets handlers finish, and leaves the group. Handlers that still run after the `grace`
-        are cancelled. Two seconds later it stops waiting for them, and their events go to other consumers.
+        are cancelled. Two seconds later it stops waiting for them, and their events go to other consumers. That uses
+        up no delivery.
 
         Errors: as `ended`.
         """
@@ -3641,6 +3642,15 @@ class DeliveryCalls:
         Cost: no round trip.
         """
         self._ask("sink.progress")
+
+    def stop_reason(self) -> None:
+        """Returns why the work on an event should stop, if it should: its consumer closes and it may finish
+        ("draining"), its grace is over ("cancelled"), or the consumer has lost it ("fenced").
+
+        It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect
+        that must not be repeated.
+        """
+        self._ask("sink.stop_reason")
 
 
 class Stream(Held[V]):
@@ -3837,12 +3847,13 @@ class Stream(Held[V]):
         dead_letter: str | None = None,
         max_in_flight: int | None = None,
         prefetch: int | None = None,
+        lease: float | timedelta | None = None,
     ) -> Opening[Sink[V]]:
         """Joins a consumer group, and creates it if it does not exist. Each event goes to one consumer of the group,
-        until it is acknowledged. The options `from_`, `max_in_flight` and `prefetch` are those of this consumer. All
-        others belong to the group: its first consumer sets them, and later ones leave them out or give the same. They
-        may add `backoff`, `max_deliver` and `dead_letter`; other changes need `edit_group`. Use it with `async with`
-        or `async for`, or `await` it.
+        until it is acknowledged. The options `from_`, `lease`, `max_in_flight` and `prefetch` are those of this
+        consumer. All others belong to the group: its first consumer sets them, and later ones leave them out or give
+        the same. They may add `backoff`, `max_deliver` and `dead_letter`; other changes need `edit_group`. Use it
+        with `async with` or `async for`, or `await` it.
 
         - `from_`: Where a new group starts. Default: with events that are published from now on. `"first"`, `"end"`,
           a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
@@ -3860,7 +3871,10 @@ class Stream(Held[V]):
           "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if
           this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
         - `max_in_flight`: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
-        - `prefetch`: How many events are fetched ahead of the program. They do not count as delivered. Default: 256.
+        - `prefetch`: How many events are fetched ahead of the program. That uses up none of their deliveries.
+          Default: 256.
+        - `lease`, in seconds: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
+          Default: 5 s.
 
         Errors: `InvalidError` for a bad name or option, or if the group has other options; `NotFoundError` as for
         `reader`.
@@ -3894,6 +3908,7 @@ class Stream(Held[V]):
                     dead_letter,
                     max_in_flight,
                     prefetch,
+                    lease,
                 ],
             )
         )
@@ -3913,6 +3928,7 @@ class Stream(Held[V]):
         dead_letter: str | None = None,
         max_in_flight: int | None = None,
         prefetch: int | None = None,
+        lease: float | timedelta | None = None,
         concurrency: int | None = None,
         grace: float | timedelta | None = None,
     ) -> Opening[Serving[V]]:
@@ -3944,7 +3960,10 @@ class Stream(Held[V]):
           "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if
           this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
         - `max_in_flight`: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
-        - `prefetch`: How many events are fetched ahead of the program. They do not count as delivered. Default: 256.
+        - `prefetch`: How many events are fetched ahead of the program. That uses up none of their deliveries.
+          Default: 256.
+        - `lease`, in seconds: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
+          Default: 5 s.
         - `concurrency`: How many events may be processed at the same time. Default: 64.
         - `grace`, in seconds: How long handlers may continue after `close`, before they are cancelled. Default: 10 s.
 
@@ -3982,6 +4001,7 @@ class Stream(Held[V]):
                     dead_letter,
                     max_in_flight,
                     prefetch,
+                    lease,
                     concurrency,
                     grace,
                 ],
@@ -4686,7 +4706,7 @@ class Worker(Handled[V]):
 
     async def close(self) -> None:
         """Closes the worker. It takes no more tasks. Running tasks may finish within the `grace`; after that they are
-        cancelled and run elsewhere, which does not count as a retry.
+        cancelled and run elsewhere, which does not count as a retry. It waits two more seconds for them to end.
         """
         await self._until("worker.close")
 
@@ -4752,8 +4772,8 @@ class Sink(Feed[Delivery[V] | Gap | Deleted]):
     it back. Gaps and deletions, as a reader gets them, need no answer.
 
     The `ack_wait` of an event begins when the program gets it, not when it is prefetched. Closing the sink gives
-    all events that are not acknowledged to other consumers at once. If the engine cannot be reached for more than
-    five seconds, the sink delivers nothing: by then other consumers may have its events.
+    all events that are not acknowledged to other consumers at once. If the engine cannot be reached for most of
+    its `lease`, the sink delivers nothing: by then other consumers may have its events.
 
     Use it with `async for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (a
     time-out, a cancelled task): the next loop goes on where this one was.

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "a6cc7812e69d87af"
+SCHEMA = "abcc4b79d456e6c7"
 
 
 class Announcement(Data, Generic[V]):

@@ -1,33 +1,21 @@
-//! Calls to the handlers of a program: how many run at once, how each is asked to stop, and how each ends.
+//! Calls of handlers, for events, tasks, residents and ring commands: permits, time limits, cancellation, draining and closing.
 //!
-//! Guarantees: a call begins only with a permit, and no permit is given while as many are out as the limit allows. Each
-//! call ends once: answered, abandoned or returned. The levels of cancellation only rise, and a handler gets each
-//! of them unless the call ended first. A call whose lease is over is not delivered and its reply does not count. A
-//! reply that comes too late changes nothing, and its sender learns that. Closing ends in time, whatever handlers do.
-//! Relies on: `now` never goes back; its driver asks for a [`turn`](Calls::turn) when
-//! [`next_turn`](Calls::next_turn) says so, and after each change. Jobs and results are the driver's: it keeps them by
-//! the call's token, and settles what was [returned](Action::Return) or [abandoned](Action::Abandon).
-
-mod entry;
+//! Guarantees: no call starts above the limit, or after it was interrupted. A level of cancellation only rises. A call is fenced as
+//! soon as the lease that it began under has ended, also if that is renewed later. Closing ends in time, whatever handlers do.
+//! Relies on: the driver calls [`Calls::pass`] before each use, and at [`Calls::next_turn`].
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
-use self::entry::{Call, State};
-pub use self::entry::{PATIENCE, Terms, Wait};
+/// How long a handler or its language may take to react, before that is reported.
+pub const PATIENCE: Duration = Duration::from_secs(1);
+/// How long closing waits for cancelled handlers.
+pub const CLEAN_UP: Duration = Duration::from_secs(2);
+/// Longer times are cut to this, so that no clock overflows.
+const CENTURY: Duration = Duration::from_secs(100 * 365 * 86_400);
 
-/// Names a call; a reply carries it back.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Token {
-    /// Which table of calls: one of a former process is another's.
-    pub epoch: u64,
-    /// The call's number in it.
-    pub call: u64,
-}
-
-/// The right to begin one call: for [`Calls::take`], or back by [`Calls::give_back`].
-#[derive(Debug, PartialEq, Eq)]
-#[must_use = "it counts until it is used or given back"]
-pub struct Permit(());
+/// Names a call.
+pub type CallId = u64;
 
 /// Why a handler should stop, mildest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -58,388 +46,359 @@ impl CancelLevel {
     }
 }
 
-/// What a handler, or the loop that runs it, gets.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Message {
-    /// The call is to end, and why.
-    Cancel(Token, CancelLevel),
-    /// The handler is to be called.
-    Invoke(Token),
+/// The moment at which something happens.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Now {
+    /// By a clock that never goes back.
+    pub time: Duration,
+    /// The [term](crate::lease::Lease::term) of the lease, unless that has ended.
+    pub term: Option<u64>,
 }
 
-/// What the driver has to do.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
-    /// The job goes back, and does not count as tried: no handler has seen it.
-    Return(Token, CancelLevel),
-    /// The call has ended without a reply that counts.
-    Abandon(Token),
-    /// To be reported: something for this handler waits, because nobody fetches messages.
-    Undelivered(Token),
-    /// To be reported: this handler was to stop and has not done so.
-    Unheeded(Token),
+/// How a call is run.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Terms {
+    /// Whether it runs beside the limit of concurrency, as a resident does.
+    pub is_unlimited: bool,
+    /// Whether its handler is only told of a lost lease and of the end of its grace, and is interrupted when closing ends.
+    pub is_cooperative: bool,
+    /// Counted from the start of its handler.
+    pub time_limit: Option<Duration>,
 }
 
-/// Why a reply does not count.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Refused {
-    /// The job is not this call's (any more).
-    Fenced,
-    /// All calls have ended.
-    Closed,
-    /// The call has ended before.
-    Conflict,
+/// How far a call is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Stage {
+    /// No handler has seen it.
+    #[default]
+    Waiting,
+    /// Its handler has it.
+    Running,
+    /// Its handler has ended.
+    Returned,
 }
 
-/// How many calls there are and were.
+/// Why the result of a call is no longer waited for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Interrupt {
+    /// Its time limit has ended.
+    TimeLimit,
+    /// Its grace has ended.
+    Grace,
+    /// Its work is lost, or closing has ended.
+    Lost,
+    /// Its language was too busy to start it.
+    Unfetched,
+}
+
+/// What a handler and the owner of its call can see.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Counts {
-    /// Begun and not ended.
-    pub open: usize,
-    /// Ended by a reply that counted.
-    pub answered: u64,
-    /// Delivered, and ended without such a reply.
-    pub abandoned: u64,
-    /// Ended before they were delivered.
-    pub returned: u64,
+pub struct Status {
+    /// How far it is.
+    pub stage: Stage,
+    /// Why its handler should stop.
+    pub level: Option<CancelLevel>,
+    /// The first interrupt.
+    pub interrupt: Option<Interrupt>,
+    /// When its time limit ends.
+    pub deadline: Option<Duration>,
 }
 
-/// How far closing is.
-#[derive(Clone, Copy, Debug)]
-struct Closing {
-    /// When handlers that still run are to stop.
-    cancel: u64,
-    /// When nobody waits for them any more.
-    end: u64,
-    level: CancelLevel,
+/// One call, with the driver's data.
+#[derive(Debug)]
+pub struct Call<T> {
+    /// The driver's.
+    pub data: T,
+    status: Status,
+    terms: Terms,
+    grace_ends: Option<Duration>,
+    /// When it is reported that its handler has not stopped.
+    overdue: Option<Duration>,
+}
+
+impl<T> Call<T> {
+    /// How it is now.
+    pub const fn status(&self) -> Status {
+        self.status
+    }
+
+    fn timer(&self) -> Option<Duration> {
+        let deadline = self.status.deadline.filter(|_| self.status.interrupt.is_none());
+        [deadline, self.grace_ends, self.overdue].into_iter().flatten().min()
+    }
+
+    fn tell(&mut self, now: Duration, level: CancelLevel) {
+        if must_stop(Some(level)) && !must_stop(self.status.level) {
+            self.overdue = Some(now + PATIENCE);
+        }
+        self.status.level = self.status.level.max(Some(level));
+    }
+
+    fn stop(&mut self, now: Duration, level: CancelLevel, interrupt: Interrupt) {
+        self.tell(now, level);
+        if !self.terms.is_cooperative || level == CancelLevel::Closed {
+            self.status.interrupt.get_or_insert(interrupt);
+        }
+    }
 }
 
 /// The calls of one set of handlers.
 #[derive(Debug)]
-pub struct Calls {
-    epoch: u64,
-    limit: usize,
-    reserved: usize,
-    next: u64,
-    calls: BTreeMap<u64, Call>,
-    /// The agenda: when each call is to be looked at.
-    due: BTreeSet<(u64, u64)>,
-    /// Calls that wait to be delivered, oldest first.
-    queue: BTreeSet<u64>,
-    /// Ends that are not reported yet.
-    cancels: Vec<(Token, CancelLevel)>,
-    actions: Vec<Action>,
-    closing: Option<Closing>,
-    counts: Counts,
+pub struct Calls<T> {
+    /// How many handlers may run at once. Lowering it stops none.
+    pub limit: usize,
+    /// For the driver to take: the calls whose status has changed,
+    pub changed: Vec<CallId>,
+    /// and those whose handlers have run on for [`PATIENCE`] after they had to stop.
+    pub overdue: Vec<CallId>,
+    now: Now,
+    calls: BTreeMap<CallId, Call<T>>,
+    last: CallId,
+    /// How many of the calls are limited, and how many of those have started.
+    admitted: usize,
+    started: usize,
+    queue: BTreeSet<CallId>,
+    timers: BTreeSet<(Duration, CallId)>,
+    /// When the grace of closing ends.
+    closing: Option<Duration>,
+    has_ended: bool,
 }
 
-impl Calls {
-    /// No calls yet, and at most `limit` at once. `epoch` is to be another for each table.
+impl<T> Calls<T> {
+    /// No calls yet.
     #[must_use]
-    pub fn new(epoch: u64, limit: usize) -> Self {
+    pub fn new(limit: usize) -> Self {
         Self {
-            epoch,
             limit,
-            reserved: 0,
-            next: 0,
+            changed: Vec::new(),
+            overdue: Vec::new(),
+            now: Now::default(),
             calls: BTreeMap::new(),
-            due: BTreeSet::new(),
+            last: 0,
+            admitted: 0,
+            started: 0,
             queue: BTreeSet::new(),
-            cancels: Vec::new(),
-            actions: Vec::new(),
+            timers: BTreeSet::new(),
             closing: None,
-            counts: Counts::default(),
+            has_ended: false,
         }
     }
 
-    /// How many calls there are and were.
-    #[must_use]
-    pub fn counts(&self) -> Counts {
-        Counts { open: self.calls.len(), ..self.counts }
-    }
-
-    /// From now on so many at once. What is out above that stays until it ends.
-    pub const fn set_limit(&mut self, limit: usize) {
-        self.limit = limit;
-    }
-
-    /// The right to begin a call, if there is one free; it never waits.
-    pub fn try_reserve(&mut self) -> Option<Permit> {
-        let free = self.closing.is_none() && self.calls.len() + self.reserved < self.limit;
-        free.then(|| {
-            self.reserved += 1;
-            Permit(())
-        })
-    }
-
-    /// There was nothing to begin.
-    pub const fn give_back(&mut self, permit: Permit) {
-        let Permit(()) = permit;
-        self.reserved -= 1;
-    }
-
-    /// A job is ours: a call begins, which has the permit until it ends.
-    pub fn take(&mut self, now: u64, permit: Permit, terms: Terms) -> Token {
-        self.give_back(permit);
-        let token = Token { epoch: self.epoch, call: self.next };
-        self.next += 1;
-        self.calls.insert(token.call, Call::new(now, terms));
-        self.schedule(token.call);
-        if let Some(closing) = self.closing {
-            self.raise(now, token.call, closing.level);
+    /// Does what time and the lease have brought. All other methods act at the last such moment.
+    pub fn pass(&mut self, now: Now) {
+        if std::mem::replace(&mut self.now, now).term != now.term {
+            self.stop_all(CancelLevel::Fenced);
         }
-        token
-    }
-
-    /// A job is ours, and its handler is called now: a call begins, unless it is closing; then the permit is free again.
-    pub fn begin(&mut self, now: u64, permit: Permit, terms: Terms) -> Option<Token> {
-        self.give_back(permit);
-        self.pass(now);
-        if self.closing.is_some() || terms.lease <= now {
-            return None;
-        }
-        let token = self.token(self.next);
-        self.next += 1;
-        self.calls.insert(token.call, Call::delivered(terms));
-        if terms != Terms::ENDLESS {
-            self.schedule(token.call);
-        }
-        Some(token)
-    }
-
-    /// All that its handler needs is here: it is delivered when its turn comes.
-    pub fn queue(&mut self, token: Token) {
-        if let Some(call) = self.open(token).filter(|call| call.state == State::Taken) {
-            call.state = State::Queued;
-            self.queue.insert(token.call);
-        }
-    }
-
-    /// The token of the call of this number.
-    #[must_use]
-    pub const fn token(&self, call: u64) -> Token {
-        Token { epoch: self.epoch, call }
-    }
-
-    /// Why a call is to end, if it is.
-    #[must_use]
-    pub fn level(&self, token: Token) -> Option<CancelLevel> {
-        self.calls.get(&token.call).and_then(|call| call.level)
-    }
-
-    /// Whether the end of a call is to be delivered.
-    #[must_use]
-    pub const fn has_cancels(&self) -> bool {
-        !self.cancels.is_empty()
-    }
-
-    /// What is there for handlers: all that are to end, then at most so many that are to be called.
-    pub fn deliver(&mut self, now: u64, most: usize) -> Vec<Message> {
-        self.pass(now);
-        let mut messages = Vec::new();
-        for (token, level) in std::mem::take(&mut self.cancels) {
-            messages.push(Message::Cancel(token, level));
-            if let Some(call) = self.calls.get_mut(&token.call) {
-                call.undelivered.end();
-                if level > CancelLevel::Draining {
-                    call.unheeded.begin(now);
+        while let Some((due, id)) = self.timers.first().copied().filter(|(due, _)| *due <= now.time) {
+            let mut is_overdue = false;
+            self.change(id, |call, now| {
+                if call.overdue.take_if(|at| *at == due).is_some() {
+                    is_overdue = call.status.stage == Stage::Running;
+                } else if call.grace_ends.take_if(|at| *at == due).is_some() {
+                    call.stop(now, CancelLevel::Cancelled, Interrupt::Grace);
+                } else {
+                    call.tell(now, CancelLevel::Deadline);
+                    call.status.interrupt = Some(Interrupt::TimeLimit);
                 }
-                self.schedule(token.call);
-            }
+            });
+            self.overdue.extend(is_overdue.then_some(id));
         }
-        for _ in 0..most {
-            let Some(number) = self.queue.pop_first() else { break };
-            if let Some(call) = self.calls.get_mut(&number) {
-                call.state = State::Delivered;
-                call.undelivered.end();
-                messages.push(Message::Invoke(Token { epoch: self.epoch, call: number }));
-                self.schedule(number);
-            }
-        }
-        messages
-    }
-
-    /// A handler has finished: whether its result counts. If so, the driver settles the job by it.
-    ///
-    /// # Errors
-    /// Why it does not; nothing else has changed then, but a call that was [`CancelLevel::Fenced`] has ended.
-    pub fn reply(&mut self, now: u64, token: Token) -> Result<(), Refused> {
-        self.pass(now);
-        let refused = self.refusal(token);
-        let Some(call) = self.open(token) else { return Err(refused) };
-        let fenced = call.level >= Some(CancelLevel::Fenced);
-        if call.state != State::Delivered {
-            return Err(Refused::Fenced);
-        }
-        if call.level.is_some() {
-            self.cancels.retain(|(other, _)| *other != token);
-        }
-        self.forget(token.call);
-        if fenced {
-            self.abandoned(token);
-            return Err(Refused::Fenced);
-        }
-        self.counts.answered += 1;
-        Ok(())
-    }
-
-    /// The engine has confirmed that the job is ours until `lease`.
-    pub fn renew(&mut self, now: u64, token: Token, lease: u64) {
-        self.pass(now);
-        if let Some(call) = self.open(token) {
-            call.terms.lease = lease;
-            self.schedule(token.call);
+        if self.closing_ends().is_some_and(|end| end <= now.time) {
+            self.end();
         }
     }
 
-    /// The call is to end. Milder reasons than one that was given before change nothing.
-    pub fn cancel(&mut self, now: u64, token: Token, level: CancelLevel) {
-        if self.open(token).is_some() {
-            self.raise(now, token.call, level);
-        }
-    }
-
-    /// Begins no more calls. Those that run may go on for `grace`, and have `limit` after that to stop. A second call may
-    /// only shorten that.
-    pub fn close(&mut self, now: u64, grace: u64, limit: u64) {
-        let cancel = now.saturating_add(grace);
-        let mut closing = Closing { cancel, end: cancel.saturating_add(limit), level: CancelLevel::Draining };
-        if let Some(before) = self.closing {
-            closing.cancel = closing.cancel.min(before.cancel);
-            closing.end = closing.end.min(before.end);
-            closing.level = before.level;
-        }
-        self.closing = Some(closing);
-        self.raise_all(now, closing.level);
-    }
-
-    /// Whether it was closed and nothing is waited for any more.
-    #[must_use]
-    pub fn is_closed(&self) -> bool {
-        let idle = self.calls.is_empty() && self.reserved == 0;
-        self.closing.is_some_and(|closing| idle || closing.level == CancelLevel::Closed)
-    }
-
-    /// What is to be done by now.
-    pub fn turn(&mut self, now: u64) -> Vec<Action> {
-        self.pass(now);
-        std::mem::take(&mut self.actions)
+    /// The last moment that has passed.
+    pub const fn now(&self) -> Now {
+        self.now
     }
 
     /// When time alone changes something next.
-    #[must_use]
-    pub fn next_turn(&self) -> Option<u64> {
-        let closing = self.closing.and_then(|closing| match closing.level {
-            CancelLevel::Draining => Some(closing.cancel),
-            CancelLevel::Closed => None,
-            _ => Some(closing.end),
+    pub fn next_turn(&self) -> Option<Duration> {
+        self.timers.first().map(|(due, _)| *due).into_iter().chain(self.closing_ends()).min()
+    }
+
+    fn closing_ends(&self) -> Option<Duration> {
+        self.closing.filter(|_| !self.has_ended).map(|grace_ends| grace_ends + CLEAN_UP)
+    }
+
+    /// How many more calls could start at once.
+    pub const fn room(&self) -> usize {
+        if self.is_closing() { 0 } else { self.limit.saturating_sub(self.admitted) }
+    }
+
+    /// How many limited calls there are.
+    pub const fn admitted(&self) -> usize {
+        self.admitted
+    }
+
+    /// All calls, the oldest first.
+    pub fn iter(&self) -> impl ExactSizeIterator<Item = (CallId, &Call<T>)> {
+        self.calls.iter().map(|(id, call)| (*id, call))
+    }
+
+    /// One call, unless it was released.
+    pub fn get(&mut self, id: CallId) -> Option<&mut Call<T>> {
+        self.calls.get_mut(&id)
+    }
+
+    /// Adds a call. It takes its room until it is [released](Self::release).
+    pub fn admit(&mut self, terms: Terms, data: T) -> CallId {
+        self.last += 1;
+        let id = self.last;
+        self.admitted += usize::from(!terms.is_unlimited);
+        self.calls
+            .insert(id, Call { data, status: Status::default(), terms, grace_ends: None, overdue: None });
+        if self.has_ended {
+            self.stop(id, CancelLevel::Closed, Interrupt::Lost);
+        } else if self.now.term.is_none() {
+            self.stop(id, CancelLevel::Fenced, Interrupt::Lost);
+        } else if let Some(grace_ends) = self.closing {
+            self.drain(id, grace_ends.saturating_sub(self.now.time));
+        }
+        id
+    }
+
+    /// All that its handler needs is here.
+    pub fn queue(&mut self, id: CallId) {
+        let may_start =
+            |call: &Call<T>| call.status.stage == Stage::Waiting && call.status.interrupt.is_none();
+        if self.calls.get(&id).is_some_and(may_start) {
+            self.queue.insert(id);
+        }
+    }
+
+    /// The oldest call of the queue, if the limit lets it start.
+    pub fn next(&self) -> Option<CallId> {
+        self.queue
+            .first()
+            .copied()
+            .filter(|id| self.started < self.limit || self.calls[id].terms.is_unlimited)
+    }
+
+    /// Starts the [next](Self::next) call.
+    pub fn start_next(&mut self) -> Option<CallId> {
+        let id = self.next()?;
+        self.queue.remove(&id);
+        self.started += usize::from(!self.calls[&id].terms.is_unlimited);
+        self.change(id, |call, now| {
+            call.status.stage = Stage::Running;
+            call.status.deadline = call.terms.time_limit.map(|limit| after(now, limit));
         });
-        self.due.first().map(|(when, _)| *when).into_iter().chain(closing).min()
+        Some(id)
     }
 
-    fn open(&mut self, token: Token) -> Option<&mut Call> {
-        self.calls.get_mut(&token.call).filter(|_| token.epoch == self.epoch)
+    /// Interrupts the calls of the queue. Returns whether there were any.
+    pub fn return_queued(&mut self) -> bool {
+        let queued = std::mem::take(&mut self.queue);
+        queued.iter().for_each(|id| self.stop(*id, CancelLevel::Cancelled, Interrupt::Unfetched));
+        !queued.is_empty()
     }
 
-    /// Why a reply to a call that is not open does not count.
-    fn refusal(&self, token: Token) -> Refused {
-        if token.epoch != self.epoch || token.call >= self.next {
-            Refused::Fenced
-        } else if self.is_closed() {
-            Refused::Closed
-        } else {
-            Refused::Conflict
-        }
+    /// Begins its time limit again, or suspends it while its handler waits for a thread or a process.
+    pub fn set_timed(&mut self, id: CallId, is_timed: bool) {
+        self.change(id, |call, now| {
+            call.status.deadline = call.terms.time_limit.filter(|_| is_timed).map(|limit| after(now, limit));
+        });
     }
 
-    /// Does what time alone brings.
-    fn pass(&mut self, now: u64) {
-        if let Some(closing) = &mut self.closing {
-            let level = match now {
-                _ if now >= closing.end => CancelLevel::Closed,
-                _ if now >= closing.cancel => CancelLevel::Cancelled,
-                _ => CancelLevel::Draining,
-            };
-            if level > closing.level {
-                closing.level = level;
-                self.raise_all(now, level);
-            }
-        }
-        while let Some((_, number)) = self.due.first().copied().filter(|(when, _)| *when <= now) {
-            self.look(now, number);
-        }
+    /// Its handler has ended.
+    pub fn returned(&mut self, id: CallId) {
+        self.change(id, |call, _| call.status.stage = Stage::Returned);
     }
 
-    /// Does what time alone brings to one call.
-    fn look(&mut self, now: u64, number: u64) {
-        let Some(terms) = self.calls.get(&number).map(|call| call.terms) else { return };
-        if terms.lease <= now {
-            self.raise(now, number, CancelLevel::Fenced);
-        } else if terms.deadline <= now {
-            self.raise(now, number, CancelLevel::Deadline);
+    /// Removes a call, and frees its room.
+    pub fn release(&mut self, id: CallId) -> Option<Call<T>> {
+        let call = self.calls.remove(&id)?;
+        self.queue.remove(&id);
+        call.timer().map(|due| self.timers.remove(&(due, id)));
+        if !call.terms.is_unlimited {
+            self.admitted -= 1;
+            self.started -= usize::from(call.status.stage > Stage::Waiting);
         }
-        let token = Token { epoch: self.epoch, call: number };
-        if let Some(call) = self.calls.get_mut(&number) {
-            if call.undelivered.is_due(now) {
-                self.actions.push(Action::Undelivered(token));
-            }
-            if call.unheeded.is_due(now) {
-                self.actions.push(Action::Unheeded(token));
-            }
-            self.schedule(number);
-        }
+        Some(call)
     }
 
-    fn raise_all(&mut self, now: u64, level: CancelLevel) {
-        for number in self.calls.keys().copied().collect::<Vec<_>>() {
-            self.raise(now, number, level);
-        }
+    /// Tells a handler to end. Its result still counts.
+    pub fn tell(&mut self, id: CallId, level: CancelLevel) {
+        self.change(id, |call, now| call.tell(now, level));
     }
 
-    fn raise(&mut self, now: u64, number: u64, level: CancelLevel) {
-        let Some(call) = self.calls.get_mut(&number).filter(|call| call.level < Some(level)) else { return };
-        let token = Token { epoch: self.epoch, call: number };
-        call.level = Some(level);
-        if call.state != State::Delivered {
-            self.forget(number);
-            self.counts.returned += 1;
-            self.actions.push(Action::Return(token, level));
-            return;
-        }
-        call.undelivered.begin(now);
-        self.cancels.push((token, level));
-        self.schedule(number);
-        if level == CancelLevel::Closed {
-            self.forget(number);
-            self.abandoned(token);
-        }
+    /// Tells a handler to end, and interrupts its call.
+    pub fn stop(&mut self, id: CallId, level: CancelLevel, interrupt: Interrupt) {
+        self.change(id, |call, now| call.stop(now, level, interrupt));
     }
 
-    fn abandoned(&mut self, token: Token) {
-        self.counts.abandoned += 1;
-        self.actions.push(Action::Abandon(token));
+    /// Stops a call after this time, unless it is given another one before. Closing is never put off by that.
+    pub fn set_grace(&mut self, id: CallId, grace: Duration) {
+        let latest = self.closing.unwrap_or(Duration::MAX);
+        self.change(id, |call, now| call.grace_ends = Some(latest.min(after(now, grace))));
     }
 
-    fn forget(&mut self, number: u64) {
-        let Some(call) = self.calls.remove(&number) else { return };
-        if call.look < u64::MAX {
-            self.due.remove(&(call.look, number));
-        }
-        if call.state == State::Queued {
-            self.queue.remove(&number);
-        }
+    /// Lets a handler finish within `grace`, or within an earlier one.
+    pub fn drain(&mut self, id: CallId, grace: Duration) {
+        self.change(id, |call, now| {
+            call.tell(now, CancelLevel::Draining);
+            call.grace_ends = Some(call.grace_ends.unwrap_or(Duration::MAX).min(after(now, grace)));
+        });
     }
 
-    fn schedule(&mut self, number: u64) {
-        let Some(call) = self.calls.get_mut(&number) else { return };
-        if call.look < u64::MAX {
-            self.due.remove(&(call.look, number));
+    /// Drains all calls. After the grace they have [`CLEAN_UP`] to end. A second call may only shorten that.
+    pub fn close(&mut self, grace: Duration) {
+        self.closing = Some(self.closing.unwrap_or(Duration::MAX).min(after(self.now.time, grace)));
+        self.ids().into_iter().for_each(|id| self.drain(id, grace));
+        self.pass(self.now);
+    }
+
+    /// Waits for no handler any more.
+    pub fn end(&mut self) {
+        self.has_ended = true;
+        self.stop_all(CancelLevel::Closed);
+    }
+
+    /// Whether closing has begun.
+    pub const fn is_closing(&self) -> bool {
+        self.closing.is_some() || self.has_ended
+    }
+
+    /// Whether it was closed, and no handler is waited for.
+    pub fn is_closed(&self) -> bool {
+        self.has_ended || (self.is_closing() && self.calls.is_empty())
+    }
+
+    /// The ids of all calls.
+    pub fn ids(&self) -> Vec<CallId> {
+        self.calls.keys().copied().collect()
+    }
+
+    fn stop_all(&mut self, level: CancelLevel) {
+        self.ids().into_iter().for_each(|id| self.stop(id, level, Interrupt::Lost));
+    }
+
+    /// Changes a call, and keeps the timers and the queue in line with it.
+    fn change(&mut self, id: CallId, change: impl FnOnce(&mut Call<T>, Duration)) {
+        let Some(call) = self.calls.get_mut(&id) else { return };
+        let before = call.status;
+        call.timer().map(|due| self.timers.remove(&(due, id)));
+        change(call, self.now.time);
+        self.timers.extend(call.timer().map(|due| (due, id)));
+        if call.status.interrupt.is_some() {
+            self.queue.remove(&id);
         }
-        call.look = call.next();
-        if call.look < u64::MAX {
-            self.due.insert((call.look, number));
+        if call.status != before {
+            self.changed.push(id);
         }
     }
+}
+
+/// Whether a handler has to stop at this level.
+#[must_use]
+pub fn must_stop(level: Option<CancelLevel>) -> bool {
+    level > Some(CancelLevel::Draining)
+}
+
+fn after(now: Duration, time: Duration) -> Duration {
+    now + time.min(CENTURY)
 }
 
 #[cfg(test)]

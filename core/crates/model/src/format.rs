@@ -104,7 +104,15 @@ pub fn is_outdated(error: &Error) -> bool {
 ///
 /// # Errors
 /// If one is required, or the bytes are no fields. A format marker counts before other required fields.
-pub fn skip_fields(mut fields: &[u8]) -> Result<(), Unreadable> {
+pub fn skip_fields(fields: &[u8]) -> Result<(), Unreadable> {
+    read_fields(fields, |_, _| {})
+}
+
+/// The same, and gives each tag with its value to `visit`.
+///
+/// # Errors
+/// The same.
+pub fn read_fields<'a>(mut fields: &'a [u8], mut visit: impl FnMut(u8, &'a [u8])) -> Result<(), Unreadable> {
     let mut required = None;
     while let Some((&tag, rest)) = fields.split_first() {
         let (length, rest) = rest.split_first_chunk().ok_or(Unreadable::Damaged)?;
@@ -116,6 +124,7 @@ pub fn skip_fields(mut fields: &[u8]) -> Result<(), Unreadable> {
         if tag >= REQUIRED {
             required.get_or_insert(tag);
         }
+        visit(tag, value);
         fields = rest;
     }
     required.map_or(Ok(()), |tag| Err(Unreadable::Required(tag)))

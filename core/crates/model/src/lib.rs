@@ -3,8 +3,8 @@
 //! Nothing here is async, reads a clock, draws a random number or does I/O. Time and chance come in as
 //! arguments and what has to be done goes out as data, so every rule can be tested in microseconds.
 //!
-//! Each primitive has a folder: [`map`], [`stream`] and [`pool`]. The other modules are what several of them use.
-//! The ring has the crate `ponos-ring-model`.
+//! The primitives here are [`map`] and [`stream`]. The other modules are what several primitives use.
+//! The pool and the ring have the crates `ponos-pool-model` and `ponos-ring-model`.
 
 pub mod backoff;
 pub mod call;
@@ -18,7 +18,7 @@ pub mod map;
 pub mod name;
 pub mod number;
 pub mod op_id;
-pub mod pool;
 pub mod stream;
+pub mod suspect;
 pub mod topology;
 pub mod why;

@@ -4,6 +4,7 @@
 //! which consumer holds which events, [`consumer`] what one of them may deliver, and [`merge`] in which order several streams are read.
 
 pub mod consumer;
+pub mod crashes;
 pub mod cursor;
 pub mod group;
 pub mod lineage;

@@ -88,6 +88,27 @@ impl Why {
         let (reason, remedy) = (reason.into(), remedy.into());
         Self { cause, reason, remedy, subject: None, count: None, limit: None, until: None }
     }
+
+    /// Adds its subject.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn about(self, subject: String) -> Self {
+        Self { subject: Some(subject), ..self }
+    }
+
+    /// Adds its count and its limit.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn counting(self, count: Option<usize>, limit: Option<usize>) -> Self {
+        Self { count, limit, ..self }
+    }
+
+    /// Adds its end.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn ending(self, until: Option<Deadline>) -> Self {
+        Self { until, ..self }
+    }
 }
 
 /// A length of time in milliseconds, rounded as people say it.

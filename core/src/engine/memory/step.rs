@@ -12,7 +12,7 @@ use crate::engine::step::{Outcome, Step};
 use crate::error::Result;
 use crate::model::map::op::Context;
 use crate::model::pool::command::Reply;
-use crate::model::stream::group::Answer;
+use crate::model::stream::group::{Answer, Request};
 use crate::model::stream::log;
 
 /// The objects of a step by their names, locked.
@@ -65,7 +65,7 @@ impl Locked<'_> {
         if let Some(settle) = &step.settle
             && let Some(state) = self.streams.get(settle.stream.as_str())
         {
-            match state.would(&settle.group, settle.consumer, &settle.request, context.now) {
+            match state.would(&settle.group, settle.consumer, &Request::ack(settle.event), context.now) {
                 Answer::Done => {}
                 refusal => return Ok(Err(Outcome::GroupRefuses(refusal))),
             }
@@ -96,7 +96,7 @@ impl Locked<'_> {
         if let Some(settle) = &step.settle
             && let Some(state) = self.streams.get_mut(settle.stream.as_str())
         {
-            state.apply(&settle.group, settle.consumer, &settle.request, now);
+            state.apply(&settle.group, settle.consumer, &Request::ack(settle.event), now);
         }
         let (mut maps, mut publishes) = (Vec::new(), Vec::new());
         for ((id, request), prepared) in step.maps.iter().zip(plan) {

@@ -317,14 +317,6 @@ impl GroupEngine for Membership {
         self.generation
     }
 
-    fn is_sure(&self) -> bool {
-        true // a consumer in the same process dies with it
-    }
-
-    fn dead(&self) -> Vec<(ConsumerId, u64)> {
-        Vec::new()
-    }
-
     fn state(&self) -> Reply<'_, Option<Arc<Group>>> {
         let group = self.same_life().and_then(|state| Some(state.groups.get(&self.name)?.group.clone()));
         Box::pin(ready(Ok(group)))

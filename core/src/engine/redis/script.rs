@@ -195,6 +195,8 @@ const STREAM_PARTS: &[(&str, &str)] = &[
     ("--PUBLISH\n", include_str!("lua/stream/publish.lua")),
     ("--COMMIT\n", include_str!("lua/stream/commit.lua")),
     ("--GROUP\n", include_str!("lua/stream/group.lua")),
+    ("--ACK\n", include_str!("lua/stream/ack.lua")),
+    ("--LIFE_OF_GROUP\n", include_str!("lua/stream/group_life.lua")),
     ("--BEAT\n", include_str!("lua/stream/beat.lua")),
     ("--CHANGE\n", include_str!("lua/stream/change.lua")),
     ("--BEGIN\n", include_str!("lua/stream/begin.lua")),

@@ -1,8 +1,6 @@
 //! Steps over several objects of a scope: one script call, all of it or nothing.
 
-use std::sync::Arc;
-
-use super::stream::group::{RedisGroup, Said};
+use super::stream::group::RedisGroup;
 use super::stream::{migration, publishes};
 use crate::engine::pool::PoolId;
 use crate::engine::redis::Redis;
@@ -16,7 +14,7 @@ use crate::engine::step::{Outcome, Step};
 use crate::error::Result;
 use crate::model::format::{self, Unreadable};
 use crate::model::pool::history::{History, Mark};
-use crate::model::stream::group::{Answer, Request};
+use crate::model::stream::group::{Answer, Place};
 use crate::model::stream::log::{Refusal, Verdict};
 use crate::model::stream::record::EventId;
 
@@ -68,52 +66,21 @@ impl Redis {
         };
         let group = self.groups.lock().get(&settle.consumer).and_then(std::sync::Weak::upgrade);
         match group {
-            Some(group) => self.settle(step, &group, &settle.request).await,
+            Some(group) => self.settle(step, &group, settle.event).await,
             None => Ok(Outcome::GroupRefuses(Answer::Fenced)),
         }
     }
 
-    async fn settle(&self, step: &Step, group: &Arc<RedisGroup>, request: &Request) -> Result<Outcome> {
-        let mut known = group.state.lock().await;
-        let mut fresh = false;
-        loop {
-            if known.is_none() {
-                *known = group.read().await?;
-                fresh = true;
-            }
-            let Some(state) = &*known else { return Ok(Outcome::GroupRefuses(Answer::Fenced)) };
-            let change = group.decide(state, request);
-            if change.answer != Answer::Done {
-                if fresh {
-                    return Ok(Outcome::GroupRefuses(change.answer));
-                }
-                *known = None;
-                continue;
-            }
+    async fn settle(&self, step: &Step, group: &RedisGroup, event: Place) -> Result<Outcome> {
+        let send = |args| async move {
             let mut parts = Parts::default();
-            parts.add("group", &group.keys.names, &change.args);
+            parts.add("ack", &group.keys.names, &args);
             self.add_objects(step, &mut parts);
-            let before = known.take();
-            let answer = self.run_step(step, &parts).await?;
-            match &answer[..] {
-                // The first part is the group's.
-                [Value::Int(1), said] => match group.said(said)? {
-                    Said::Other(state) => {
-                        *known = Some(state);
-                        fresh = true;
-                    }
-                    _ => return Ok(Outcome::GroupRefuses(Answer::Fenced)),
-                },
-                [Value::Int(0), ..] => {
-                    *known = before;
-                    group.made(&mut known, change);
-                    return self.outcome(step, answer, 1);
-                }
-                _ => {
-                    *known = before;
-                    return self.outcome(step, answer, 1);
-                }
-            }
+            self.run_step(step, &parts).await
+        };
+        match group.ack_in_step(event, send).await? {
+            Ok(answer) => self.outcome(step, answer, 1),
+            Err(refusal) => Ok(Outcome::GroupRefuses(refusal)),
         }
     }
 

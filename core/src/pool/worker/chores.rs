@@ -45,7 +45,7 @@ impl Runner {
             );
         }
         let runner = self.clone();
-        if synced.draining && !self.is_closing() {
+        if synced.draining && !state.is_closing {
             tracing::info!(
                 pool = self.pool.name(),
                 "the worker closes: it was drained, or the pool was shut down"
@@ -142,7 +142,7 @@ impl Runner {
         for task in shared.tasks(&ids).await? {
             let why = shared.explain(&task).await?;
             let (id, kind, reason) =
-                (task.id.as_str(), task.spec.kind.as_str(), super::run::first_line(&why));
+                (task.id.as_str(), task.spec.kind.as_str(), crate::handler::first_line(&why));
             let what = if task.spec.parks && !task.head.state.has_ended() {
                 "is parked"
             } else {

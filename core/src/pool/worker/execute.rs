@@ -1,19 +1,20 @@
 //! How a claimed task is run: its handler is called, and its end is queued for the next sync.
 
-use std::future::{pending, poll_fn};
+use std::future::pending;
 use std::pin::pin;
 use std::sync::Arc;
-use std::task::Poll;
 use std::time::Duration;
 
+use futures_util::FutureExt;
 use tracing::Instrument;
 
-use super::job::{Done, Job};
-use super::run::{Run, first_line};
+use super::done::Done;
+use super::job::Job;
+use super::run::{Run, SharedRun};
 use super::runner::{Runner, State};
 use crate::error::{ErrorKind, Result};
-use crate::handler::caught;
-use crate::model::call::CancelLevel;
+use crate::handler::{Admission, Host, Permit, first_line};
+use crate::model::call::{CancelLevel, Interrupt, Stage, Terms};
 use crate::model::pool::command::{Claim, Claimed, End};
 use crate::model::pool::keys::{self, Fields, part};
 use crate::model::pool::records::Task;
@@ -26,64 +27,87 @@ use crate::time::settable::Busy;
 /// How much the timers of two languages may differ.
 const EARLY: Duration = Duration::from_millis(3);
 
+/// After how many milliseconds a suspect is tried again that the quarantine has refused.
+const REFUSED: u64 = 1_000;
+/// How long a suspect waits before it starts, so that those which were refused beside it are given back first.
+const SETTLE: Duration = Duration::from_millis(200);
+/// How long a resident counts as a suspect.
+const PROBATION: Duration = Duration::from_secs(5);
+
 impl Runner {
     /// Begins the run of a task that the engine has handed over.
     pub(super) fn start(self: &Arc<Self>, state: &mut State, Claimed { id, head, body }: Claimed) {
         let Some(task) = Task::decode(id, head) else { return };
-        let mut refuse = |outcome| {
-            state.ends.push(task.end(&Options::default(), outcome, self.pool.shared.engine.now(), 0));
-        };
+        let now = || self.pool.shared.engine.now();
+        let refusal = |outcome| task.end(&Options::default(), outcome, now(), 0);
         let Some((options, payload)) = Options::of_body(&body) else {
-            return refuse(Outcome::GiveUp(unreadable(&task.id).message().to_owned()));
+            return state.ends.push(refusal(Outcome::GiveUp(unreadable(&task.id).message().to_owned())));
         };
-        if !self.has_lease() || self.is_closing() {
-            return refuse(Outcome::Unstarted);
+        if !self.has_lease() || state.is_closing {
+            return state.ends.push(refusal(Outcome::Unstarted));
         }
+        let suspicion = task.suspicion();
+        let Some(admission) = self.pool.shared.quarantine.admit(suspicion) else {
+            return state.ends.push(End { at: now() + REFUSED, ..refusal(Outcome::Unstarted) });
+        };
+        state.suspects.add(task.head.fence, suspicion);
+        // The engine ends a claim at a task that takes the whole room for suspects.
+        state.must_sync |= suspicion.share > 0;
+        state.open += 1;
         let options = options.or(&self.handlers.defaults_of(&task.spec.kind));
-        let run = Arc::new(Run::new(task, options, payload));
-        state.tasks += usize::from(!run.task.is_resident());
-        (state.suspects, state.open) = (state.suspects.saturating_add(run.task.suspicion()), state.open + 1);
+        let time_limit = options.time_limit.map(Duration::from_millis);
+        let permit =
+            self.runtime.admit(Terms { is_unlimited: task.is_resident(), is_cooperative: false, time_limit });
+        let run = Arc::new(Run::new(task, options, payload, permit.call.clone()));
         state.runs.insert((run.task.id.clone(), run.task.head.fence), run.clone());
-        self.tasks.spawn(self.clone().run(run, Busy::handler()));
+        self.tasks.spawn(self.clone().run(run, permit, Some(admission), Busy::handler()));
     }
 
-    async fn run(self: Arc<Self>, run: Arc<Run>, _busy: Busy) {
-        let outcome = tokio::select! {
-            biased;
-            outcome = run.interruption() => outcome,
-            outcome = self.call(&run) => outcome,
-        };
-        let mut ending = (outcome, false);
+    async fn run(
+        self: Arc<Self>,
+        run: Arc<Run>,
+        permit: Permit<SharedRun>,
+        mut admission: Option<Admission>,
+        _busy: Busy,
+    ) {
+        if let Some(admission) =
+            admission.take_if(|_| run.task.is_resident() && run.task.suspicion().is_repeated)
+        {
+            self.tasks.spawn(time::sleep(PROBATION).map(|()| drop(admission)));
+        }
+        let ended = run.call.unless_interrupted(pin!(self.call(&run))).await;
+        let mut decided = None;
         run.control.send_modify(|control| {
             control.is_over = true;
-            ending = (control.outcome.take().unwrap_or_else(|| ending.0.clone()), control.is_foreign);
+            decided = control.outcome.take();
         });
-        let (outcome, lingers) = ending;
+        let outcome =
+            decided.unwrap_or_else(|| ended.unwrap_or_else(|interrupt| interrupted(&run, interrupt)));
         let chance = if matches!(outcome, Outcome::Failed(_)) { time::random_u64() } else { 0 };
         let now = self.pool.shared.engine.now();
         if let Some(meters) = self.meters.get(&run.task.spec.kind) {
             meters.record(&run.task, &outcome, now);
         }
-        let end = run.task.end(&run.options, outcome, now, chance);
-        self.report_end(&run, End { lingers, ..end }, (true, !lingers));
+        // Nobody here can end a handler of another language. It keeps its room until it has returned.
+        let lingers = self.runtime.host == Host::Foreign && run.call.status().stage == Stage::Running;
+        let fence = run.task.head.fence;
+        let mut end = End { lingers, ..run.task.end(&run.options, outcome, now, chance) };
         if lingers {
-            run.until(|control| !control.is_foreign).await;
-            let claim = Claim { id: shadow(run.task.head.fence), fence: run.task.head.fence };
-            self.report_end(&run, End { claim, ..End::default() }, (false, true));
+            self.report_end(&mut self.state.lock(), end, true);
+            run.call.until(|status| status.stage == Stage::Returned).await;
+            end = End { claim: Claim { id: shadow(fence), fence }, ..End::default() };
         }
+        let state = &mut *self.state.lock();
+        state.runs.remove(&(run.task.id.clone(), fence));
+        state.suspects.remove(|other| *other == fence);
+        drop((permit, admission));
+        self.report_end(state, end, !lingers);
     }
 
-    /// Queues an end for the next sync. A run is first closed, and its room is free when its handler has returned.
-    fn report_end(&self, run: &Run, end: End, (is_closed, has_returned): (bool, bool)) {
-        let state = &mut *self.state.lock();
+    /// Queues an end for the next sync: that of a task, or of its shadow.
+    fn report_end(&self, state: &mut State, end: End, is_of_task: bool) {
         state.ends.push(end);
-        state.open -= usize::from(is_closed);
-        if has_returned {
-            state.runs.remove(&(run.task.id.clone(), run.task.head.fence));
-            state.tasks -= usize::from(!run.task.is_resident());
-            state.suspects = state.suspects.saturating_sub(run.task.suspicion());
-            run.control.send_modify(|control| control.has_returned = true);
-        }
+        state.open -= usize::from(is_of_task);
         self.wake_scheduler();
     }
 
@@ -98,24 +122,21 @@ impl Runner {
                 Err(_) => return Outcome::Unstarted,
             }
         }
-        run.start_time_limit();
-        let job = Job::new(self.clone(), run.clone());
-        let mut handler = pin!(
-            caught(async { self.handlers.call(job).await }).instrument(span("pool.work", self.pool.name()))
-        );
-        // After a pause of the process, the handler must not run before the loop of the lease has noticed it.
-        let guarded = poll_fn(|context| {
-            if self.has_lease() {
-                return handler.as_mut().poll(context);
+        if run.task.suspicion().is_repeated {
+            Box::pin(time::sleep(SETTLE)).await;
+        }
+        let call = |SharedRun(run)| self.handlers.call(Job::new(self.clone(), run));
+        let handler = async {
+            match self.runtime.host {
+                Host::Rust => run.call.run(SharedRun(run.clone()), call).await,
+                Host::Foreign => Ok(run.host().await),
             }
-            run.stop(CancelLevel::Fenced);
-            Poll::Pending
-        });
+        };
         let mail =
             async { if run.task.is_resident() { self.fetch_mail(run).await } else { pending().await } };
         let ended = tokio::select! {
             biased;
-            ended = guarded => ended,
+            ended = handler.instrument(span("pool.work", self.pool.name())) => ended,
             never = mail => match never {},
         };
         if run.control.borrow().writes > 0 {
@@ -148,11 +169,11 @@ impl Runner {
             },
             Ok(Ok(done)) => done.outcome(),
             // A handler that keeps the time itself, as a context of Go does, may fail just before the timer here.
-            Ok(Err(_)) if run.deadline().is_some_and(|deadline| deadline <= time::now() + EARLY) => {
-                run.time_out()
+            Ok(Err(_)) if run.call.deadline().is_some_and(|deadline| deadline <= time::now() + EARLY) => {
+                time_out(run)
             }
             // Its error is the answer to its cancellation.
-            Ok(Err(error)) if run.cancellation().level() == Some(CancelLevel::Cancelled) => {
+            Ok(Err(error)) if run.call.status().level == Some(CancelLevel::Cancelled) => {
                 Outcome::Failed(error)
             }
             Ok(Err(error)) => {
@@ -165,4 +186,26 @@ impl Runner {
             }
         }
     }
+}
+
+fn interrupted(run: &Run, interrupt: Interrupt) -> Outcome {
+    match interrupt {
+        Interrupt::TimeLimit => time_out(run),
+        Interrupt::Unfetched => Outcome::Unstarted,
+        Interrupt::Grace if run.control.borrow().ends_with_grace => Done::from(()).outcome(),
+        Interrupt::Grace if !run.task.is_resident() => {
+            let Task { id, spec, .. } = &run.task;
+            tracing::warn!(?id, kind = ?spec.kind, "the handler is stopped at the end of its grace; unless cancelled, the task runs again");
+            Outcome::Postponed(0)
+        }
+        Interrupt::Grace | Interrupt::Lost => Outcome::Postponed(0),
+    }
+}
+
+fn time_out(run: &Run) -> Outcome {
+    run.call.tell(CancelLevel::Deadline);
+    let limit = Duration::from_millis(run.options.time_limit.unwrap_or_default());
+    let Task { id, spec, .. } = &run.task;
+    tracing::warn!(?id, kind = ?spec.kind, ?limit, "the handler is stopped at its time limit");
+    Outcome::Failed(format!("the handler ran for longer than its time limit of {limit:?}"))
 }

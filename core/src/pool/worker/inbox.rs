@@ -10,11 +10,10 @@ use ponos_macros::boxed;
 use super::run::Run;
 use super::runner::Runner;
 use crate::error::{Error, Result};
-use crate::model::call::CancelLevel;
+use crate::model::call::{CancelLevel, Interrupt};
 use crate::model::pool::command::{Command, Receive, Received, Reply};
 use crate::model::pool::task::Message;
 use crate::model::pool::wire::Wire;
-use crate::time;
 
 impl Runner {
     #[boxed]
@@ -22,7 +21,7 @@ impl Runner {
         loop {
             run.until(|control| control.mail.has_news).await;
             if self.receive(run, false).await.is_err() {
-                run.stop(CancelLevel::Fenced);
+                run.call.with(|calls, id| calls.stop(id, CancelLevel::Fenced, Interrupt::Lost));
                 return pending().await;
             }
         }
@@ -39,7 +38,7 @@ impl Runner {
             return Err(Error::internal("the engine has sent no messages"));
         };
         if cancelled {
-            run.tell(CancelLevel::Cancelled);
+            run.call.tell(CancelLevel::Cancelled);
         }
         run.control.send_modify(|control| {
             let mail = &mut control.mail;
@@ -68,14 +67,14 @@ impl Runner {
         run.control.send_if_modified(|control| {
             let is_pressed = control.mail.stops && !control.mail.drains;
             if is_pressed {
-                control.grace_ends = time::now().checked_add(self.options.grace);
+                run.call.with(|calls, id| calls.set_grace(id, self.options.grace));
                 control.ends_with_grace = true;
                 has_messages = !control.mail.messages.is_empty();
             }
             is_pressed
         });
         if !has_messages {
-            run.tell(CancelLevel::Draining);
+            run.call.tell(CancelLevel::Draining);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What a handler gets: a task that it works on, and how it can end.
+//! What a handler gets: a task that it works on.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,51 +19,6 @@ use crate::pool::shared::fenced;
 use crate::pool::{BatchCounts, Task, TaskOptions};
 use crate::step::StepBuilder;
 use crate::time;
-
-/// How a handler ends without an error.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Done {
-    /// The task is done, with this result. If it is larger than `max_value`, the task is given up instead.
-    Result(Bytes),
-    /// The task goes back to the queue for this time, for any worker. This uses up no retry.
-    Back(Duration),
-    /// The task continues elsewhere. Another program ends it by its [token](Job::token), within this time:
-    /// see [`Pool::complete`](crate::pool::Pool::complete).
-    Later(Duration),
-    /// A retry makes no sense: the task is given up, for this reason.
-    GiveUp(String),
-}
-
-impl From<()> for Done {
-    fn from((): ()) -> Self {
-        Self::Result(Bytes::new())
-    }
-}
-
-/// Results that are bytes already.
-macro_rules! results {
-    ($($type:ty),*) => {
-        $(impl From<$type> for Done {
-            fn from(result: $type) -> Self {
-                Self::Result(Bytes::from(result))
-            }
-        })*
-    };
-}
-
-results!(Bytes, Vec<u8>, String, &'static str);
-
-impl Done {
-    pub(super) fn outcome(self) -> Outcome {
-        match self {
-            Self::Later(time) => Outcome::Open(time::whole_ms(time)),
-            Self::Result(result) => Outcome::Done(result),
-            Self::Back(time) => Outcome::Postponed(time::whole_ms(time)),
-            Self::GiveUp(error) => Outcome::GiveUp(error),
-        }
-    }
-}
 
 /// A run of a task in a handler. If another worker owns the task by then, its writes are refused.
 #[derive(Clone)]
@@ -88,7 +43,7 @@ impl Job {
             .spec
             .ends_batch()
             .then(|| BatchCounts { succeeded: tasks.saturating_sub(failed), failed });
-        Self { batch, cancellation: run.cancellation(), runner, run }
+        Self { batch, cancellation: run.call.cancellation.clone(), runner, run }
     }
 
     /// The id of its task: see [`Task::id`].
@@ -142,7 +97,7 @@ impl Job {
     /// The time until its [time limit](TaskOptions::time_limit) ends, if it has one.
     #[must_use]
     pub fn time_left(&self) -> Option<Duration> {
-        self.run.deadline().map(|deadline| deadline.saturating_duration_since(time::now()))
+        self.run.call.deadline().map(|deadline| deadline.saturating_duration_since(time::now()))
     }
 
     /// The number of this attempt, from 1: one more than it has failed.
@@ -201,9 +156,6 @@ impl Job {
     /// at once after a pause of the process.
     #[must_use]
     pub fn stop_reason(&self) -> Option<CancelLevel> {
-        if !self.runner.has_lease() {
-            self.run.stop(CancelLevel::Fenced);
-        }
         self.cancellation.level()
     }
 

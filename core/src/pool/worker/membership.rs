@@ -2,7 +2,6 @@
 
 use std::convert::Infallible;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use ponos_macros::boxed;
 
@@ -10,10 +9,10 @@ use super::runner::Runner;
 use super::session::Session;
 use crate::engine::pool::Topic;
 use crate::error::{Error, Result};
+use crate::lease::Duty;
 use crate::model::pool::assign::{Candidate, balanced_id};
 use crate::model::pool::command::{Command, Leave};
 use crate::model::pool::format2::OLD_WORKERS;
-use crate::model::pool::lease::Lease;
 use crate::model::pool::records::{self, Header, Member};
 use crate::model::pool::wire::Wire;
 use crate::model::pool::{NEVER, WorkerId, keys};
@@ -41,7 +40,8 @@ impl Runner {
         let me = balanced_id(0..shared.options.slots, &others, options.weight, time::random_u64());
         let before = {
             let state = &mut *self.state.lock();
-            (state.lease, state.must_sync) = (Lease::new(time::whole_ms(shared.options.lease)), true);
+            self.runtime.lease.change(|lease, _| lease.revoke());
+            state.must_sync = true;
             std::mem::replace(&mut state.session, Session::new(me)).me
         };
         self.link.ignore(Topic::Worker(before));
@@ -53,7 +53,6 @@ impl Runner {
         // The loop of the lease and other workers repeat these if they fail.
         self.clone().renew(me).await;
         self.update_routes().await;
-        self.renewed.notify_one();
         // Others may have died before their heartbeats were lost.
         self.tasks.spawn(self.clone().restore_heartbeats(me));
         Ok(())
@@ -67,50 +66,49 @@ impl Runner {
 
     #[boxed]
     pub(super) async fn keep_lease(self: &Arc<Self>) -> Infallible {
-        let mut had_lease = true;
-        loop {
-            let (next, has_lease) = (self.tend_lease(), self.has_lease());
-            if !has_lease {
-                self.fence_runs();
+        let lease = &self.runtime.lease;
+        let report = |holds| {
+            if holds {
+                tracing::info!(pool = self.pool.name(), "the worker has its lease again");
+                return self.sync_now();
             }
-            match (std::mem::replace(&mut had_lease, has_lease), has_lease) {
-                (true, false) => tracing::warn!(
-                    pool = self.pool.name(),
-                    running = self.running(),
-                    "the worker cannot renew its lease: it stops its handlers, and starts no tasks until the server answers"
-                ),
-                (false, true) => tracing::info!(pool = self.pool.name(), "the worker has its lease again"),
-                _ => {}
+            tracing::warn!(
+                pool = self.pool.name(),
+                running = self.running(),
+                "the worker cannot renew its lease: it stops its handlers, and starts no tasks until the server answers"
+            );
+        };
+        let duties = async {
+            loop {
+                self.do_duty(lease.next_duty(|| self.pool.shared.engine.now()).await);
             }
-            let next = if has_lease { next.min(self.lease_end.load(Ordering::SeqCst)) } else { next };
-            tokio::select! {
-                biased;
-                () = self.renewed.notified() => {}
-                () = time::sleep_awake(self.instant(next)) => {}
-            }
+        };
+        tokio::select! {
+            biased;
+            never = lease.watch(report) => never,
+            never = duties => never,
         }
     }
 
-    /// Sends a heartbeat and looks at those of others, if it is time to. Returns when to come back.
-    fn tend_lease(self: &Arc<Self>) -> u64 {
-        let (state, now) = (&mut *self.state.lock(), self.clock());
-        let (me, is_member) = (state.session.me, state.session.has_joined);
-        if state.lease.looks(now) && is_member {
-            self.tasks.spawn(self.clone().watch_others(me));
-        }
-        let beat = state.lease.renew(now, self.pool.shared.engine.now());
-        if let Some(beat) = beat.filter(|_| is_member && !state.is_stuck) {
-            self.tasks.spawn(self.clone().renew(me));
-            if beat.is_multiple_of(CHECK) {
-                self.tasks.spawn(self.clone().check_for_news(me));
+    fn do_duty(self: &Arc<Self>, duty: Duty) {
+        let state = self.state.lock();
+        let me = state.session.me;
+        match duty {
+            _ if !state.session.has_joined => {}
+            Duty::Look => self.tasks.spawn(self.clone().watch_others(me)),
+            Duty::Renew(_) if state.is_stuck => {}
+            Duty::Renew(beat) => {
+                self.tasks.spawn(self.clone().renew(me));
+                if beat.is_multiple_of(CHECK) {
+                    self.tasks.spawn(self.clone().check_for_news(me));
+                }
             }
         }
-        state.lease.next_turn()
     }
 
     /// A heartbeat is the engine's time, so that a program that only looks can tell which workers live.
     async fn renew(self: Arc<Self>, me: WorkerId) {
-        let (shared, sent) = (&self.pool.shared, self.clock());
+        let (shared, sent) = (&self.pool.shared, self.runtime.lease.clock());
         let beat = {
             let session = &mut self.state.lock().session;
             session.beat = session.beat.max(shared.engine.now()) + 1;
@@ -129,31 +127,19 @@ impl Runner {
     }
 
     fn extend_lease(&self, me: WorkerId, sent: u64) {
-        // A lease that has ended stays so for its handlers, also if no loop has noticed it yet.
-        let has_ended = !self.has_lease();
-        if has_ended {
-            self.fence_runs();
-        }
-        let state = &mut *self.state.lock();
-        if state.session.me == me && state.session.has_joined {
-            state.lease.renewed(sent);
-            self.lease_end.store(state.lease.until(), Ordering::SeqCst);
-            if has_ended {
-                state.must_sync = true;
-                self.wake_scheduler();
-                self.renewed.notify_one();
-            }
+        let session = &self.state.lock().session;
+        if session.me == me && session.has_joined {
+            self.runtime.lease.change(|lease, now| lease.renewed(sent, now));
         }
     }
 
     async fn watch_others(self: Arc<Self>, me: WorkerId) {
         let shared = &self.pool.shared;
         let Ok(beats) = shared.read(|| self.link.heartbeats()).await else { return };
-        let dead = {
-            let state = &mut *self.state.lock();
-            if state.session.me == me { state.lease.see(&beats, self.clock()) } else { Vec::new() }
-        };
-        self.renewed.notify_one();
+        if self.state.lock().session.me != me {
+            return;
+        }
+        let dead = self.runtime.lease.change(|lease, now| lease.see(&beats, now)).unwrap_or_default();
         let mut has_evicted = false;
         for (worker, beat) in dead.into_iter().filter(|(worker, _)| *worker != me) {
             let leave = Leave { worker, beat, crashed: worker != OLD_WORKERS };
@@ -193,8 +179,7 @@ impl Runner {
             "others have taken this worker for dead, or the server has lost data: it stops what runs and joins again"
         );
         self.state.lock().session.has_joined = false;
-        self.lease_end.store(0, Ordering::SeqCst);
-        self.fence_runs();
+        self.runtime.lease.change(|lease, _| lease.revoke());
     }
 
     /// Lets the lease end while the handlers are stuck, so that other workers take over.

@@ -1,6 +1,7 @@
 //! Workers: handlers of a program that run tasks of a pool.
 
 mod chores;
+mod done;
 mod execute;
 mod hosted;
 mod inbox;
@@ -15,18 +16,15 @@ mod scheduler;
 mod session;
 mod writes;
 
-pub(super) use run::first_line;
-
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::ops::RangeInclusive;
 use std::pin::Pin;
 use std::sync::Arc;
 
-#[cfg(feature = "ring")]
-pub(crate) use self::hosted::{Calls, Given, Source};
-pub use self::hosted::{FetchedJobs, HostedJob, HostedWorker};
-pub use self::job::{Done, Job};
+pub use self::done::Done;
+pub use self::hosted::HostedTask;
+pub use self::job::Job;
 pub use self::resident::{Letter, Resident, Turn};
 use ponos_macros::boxed;
 
@@ -34,6 +32,7 @@ use self::runner::Runner;
 use super::Pool;
 use super::options::{KindOptions, WorkOptions, check_name};
 use crate::error::{Error, Result};
+use crate::handler::Host;
 use crate::model::pool::records::Served;
 use crate::model::pool::task::Options;
 
@@ -44,7 +43,8 @@ type Ending = Pin<Box<dyn Future<Output = Result<Done, String>> + Send>>;
 #[derive(Clone)]
 struct Handler {
     versions: (u32, u32),
-    call: Call,
+    /// Absent if another language runs it.
+    call: Option<Call>,
 }
 
 type Call = Arc<dyn Fn(Job) -> Ending + Send + Sync>;
@@ -124,7 +124,7 @@ impl Handlers {
             Box::pin(async move { ending.await.map(Into::into).map_err(|error| error.to_string()) })
         };
         let versions = (*versions.start(), *versions.end());
-        self.kinds.insert(kind.to_owned(), Handler { versions, call: Arc::new(call) });
+        self.kinds.insert(kind.to_owned(), Handler { versions, call: Some(Arc::new(call)) });
         self
     }
 
@@ -182,8 +182,8 @@ impl Handlers {
     }
 
     async fn call(&self, job: Job) -> Result<Done, String> {
-        let handler =
-            self.kinds.get(job.kind()).ok_or("this worker has no handler for the kind")?.call.clone();
+        let handler = self.kinds.get(job.kind()).and_then(|handler| handler.call.clone());
+        let handler = handler.ok_or("this worker has no handler for the kind")?;
         Next { middleware: self.middleware.clone(), at: 0, handler }.run(job).await
     }
 
@@ -228,8 +228,12 @@ impl Pool {
     /// As [`Pool::work`], with another concurrency, weight or grace.
     ///
     /// *Errors*: `Invalid` for an option out of its limits.
-    #[boxed]
     pub async fn work_with(&self, handlers: Handlers, options: WorkOptions) -> Result<Worker> {
+        self.start_worker(handlers, options, Host::Rust).await
+    }
+
+    #[boxed]
+    async fn start_worker(&self, handlers: Handlers, options: WorkOptions, host: Host) -> Result<Worker> {
         let begun = async {
             let _pass = self.shared.enter()?;
             if self.shared.options.inspect {
@@ -239,7 +243,7 @@ impl Pool {
             }
             options.check()?;
             handlers.check()?;
-            Ok(Worker { runner: Runner::begin(self, handlers, options).await? })
+            Ok(Worker { runner: Runner::begin(self, handlers, options, host).await? })
         };
         begun.await.map_err(|error: Error| error.at("pool.work", self.name()))
     }

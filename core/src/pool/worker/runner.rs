@@ -4,7 +4,7 @@
 //! lease. Each claimed task has a [`Run`]. A worker holds nothing of the tasks that wait.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
@@ -14,14 +14,15 @@ use smol_str::SmolStr;
 use tokio::sync::{Notify, watch};
 
 use super::Handlers;
-use super::run::Run;
+use super::run::{Run, SharedRun};
 use super::session::Session;
 use crate::engine::pool::{PoolEngine, PoolSink};
 use crate::error::Result;
-use crate::model::call::CancelLevel;
+use crate::handler::{Condition, Host, Runtime, Silence};
+use crate::lease::Lease;
 use crate::model::pool::command::{End, Notice};
-use crate::model::pool::lease::Lease;
 use crate::model::pool::{NEVER, TaskId};
+use crate::model::suspect::Suspects;
 use crate::pool::Pool;
 use crate::pool::meters::KindMeters;
 use crate::pool::options::WorkOptions;
@@ -31,6 +32,9 @@ use crate::time::{self, Instant};
 
 /// How long a worker on standby waits for the one that was woken.
 const STANDBY: Duration = Duration::from_millis(25);
+
+/// How long a task may wait for a language that is busy, before it goes back to the queue for another worker.
+const UNFETCHED: Duration = Duration::from_millis(100);
 
 /// A worker in its pool.
 pub(crate) struct Runner {
@@ -48,28 +52,21 @@ pub(crate) struct Runner {
     pub(super) wake: Notify,
     /// Keeps a test's clock from skipping what the scheduler has to do.
     pub(super) busy: Busy,
-    /// Wakes the loop of the lease.
-    pub(super) renewed: Notify,
-    /// Until when it may act, by [`Runner::clock`]. Each poll of a handler reads it.
-    pub(super) lease_end: AtomicU64,
+    pub(super) runtime: Arc<Runtime<SharedRun>>,
     /// Whether it is about to check the routes.
     pub(super) is_routing: AtomicBool,
-    closing: watch::Sender<bool>,
     ended: watch::Sender<bool>,
-    began: Instant,
 }
 
 /// What a worker knows and does.
 pub(super) struct State {
     pub(super) session: Session,
-    pub(super) lease: Lease,
+    pub(super) is_closing: bool,
     /// The handlers that have not returned, by task and fence.
     pub(super) runs: BTreeMap<(TaskId, u64), Arc<Run>>,
-    /// How many of them are tasks and not residents,
-    pub(super) tasks: usize,
-    /// how much of the room for suspects they take,
-    pub(super) suspects: u8,
-    /// and how many of all have no end yet.
+    /// By their fences.
+    pub(super) suspects: Suspects<u64>,
+    /// How many runs have no end yet.
     pub(super) open: usize,
     /// Ends that the engine has not confirmed.
     pub(super) ends: Vec<End>,
@@ -118,7 +115,8 @@ struct Ending(Arc<Runner>);
 
 impl Drop for Ending {
     fn drop(&mut self) {
-        self.0.lease_end.store(0, Ordering::SeqCst);
+        self.0.runtime.end();
+        self.0.runtime.lease.change(|lease, _| lease.revoke());
         self.0.busy.rest(None);
         self.0.ended.send_replace(true);
     }
@@ -127,16 +125,20 @@ impl Drop for Ending {
 impl Runner {
     /// Joins the pool and begins to work.
     #[boxed]
-    pub(super) async fn begin(pool: &Pool, handlers: Handlers, options: WorkOptions) -> Result<Arc<Self>> {
+    pub(super) async fn begin(
+        pool: &Pool,
+        handlers: Handlers,
+        options: WorkOptions,
+        host: Host,
+    ) -> Result<Arc<Self>> {
         let (shared, subscriber) = (&pool.shared, Arc::new(Subscriber::default()));
         let sink: Arc<dyn PoolSink> = subscriber.clone();
         let link = shared.read(|| shared.engine.pool(shared.id.clone(), Arc::downgrade(&sink))).await?;
         let state = State {
             session: Session::default(),
-            lease: Lease::new(time::whole_ms(shared.options.lease)),
+            is_closing: false,
             runs: BTreeMap::new(),
-            tasks: 0,
-            suspects: 0,
+            suspects: Suspects::default(),
             open: 0,
             ends: Vec::new(),
             must_sync: true,
@@ -154,18 +156,15 @@ impl Runner {
                 .into_iter()
                 .map(|served| (served.kind.clone(), shared.meters.kinds.get(&served.kind)))
                 .collect(),
+            runtime: Runtime::new(host, options.concurrency, Lease::new(Some(shared.options.lease))),
             handlers,
             options,
             tasks: Tasks::new().ok_or_else(|| shared.closed())?,
             state: Mutex::new(state),
             wake: Notify::new(),
             busy: Busy::library(),
-            renewed: Notify::new(),
-            lease_end: AtomicU64::new(0),
             is_routing: AtomicBool::new(false),
-            closing: watch::Sender::new(false),
             ended: watch::Sender::new(false),
-            began: time::awake(),
         });
         drop(subscriber.0.set(Arc::downgrade(&runner)));
         runner.join().await?;
@@ -179,6 +178,7 @@ impl Runner {
         tokio::select! {
             biased;
             never = self.keep_lease() => match never {},
+            never = self.runtime.drive(|silence| self.follow_silence(silence)) => match never {},
             () = self.work() => {}
             () = self.limit_closing(&mut leaves) => {}
         }
@@ -186,37 +186,32 @@ impl Runner {
 
     /// Returns when a worker that closes has had its grace, and a lease to tell the engine. After that others evict it anyway.
     async fn limit_closing(&self, leaves: &mut watch::Receiver<bool>) {
-        let mut closing = self.closing.subscribe();
         tokio::select! {
             biased;
-            () = set(&mut closing) => {}
+            () = self.runtime.until(Condition::IsClosing) => {}
             () = set(leaves) => self.close(),
         }
-        let runs: Vec<_> = self.state.lock().runs.values().cloned().collect();
-        for run in runs {
-            run.returned(self.options.grace).await;
-        }
+        self.runtime.until(Condition::IsClosed).await;
         self.state.lock().session.is_past_grace = true;
         self.wake_scheduler();
         time::sleep(self.pool.shared.options.lease).await;
     }
 
-    /// Milliseconds by its own clock.
-    pub(super) fn clock(&self) -> u64 {
-        time::whole_ms(time::awake() - self.began)
-    }
-
-    pub(super) fn instant(&self, clock: u64) -> Instant {
-        self.began + Duration::from_millis(clock)
-    }
-
     pub(super) fn has_lease(&self) -> bool {
-        self.clock() < self.lease_end.load(Ordering::SeqCst)
+        self.runtime.lease.holds()
     }
 
-    /// Stops all handlers, because their tasks may be another worker's.
-    pub(super) fn fence_runs(&self) {
-        self.state.lock().runs.values().for_each(|run| run.stop(CancelLevel::Fenced));
+    /// Returns the tasks that a busy language does not fetch. The lease is safe meanwhile, but only for `max_blocked`.
+    fn follow_silence(&self, Silence { length, .. }: Silence) {
+        let mut state = self.state.lock();
+        let is_stalled =
+            length >= UNFETCHED && (self.runtime.with(|calls| calls.return_queued()) || state.is_stalled);
+        if std::mem::replace(&mut state.is_stalled, is_stalled) != is_stalled {
+            state.must_sync = true;
+            self.wake_scheduler();
+        }
+        drop(state);
+        self.set_stuck(length >= self.options.max_blocked);
     }
 
     /// Has the scheduler look at the state, after that was changed.
@@ -238,8 +233,9 @@ impl Runner {
 
     /// Begins to close.
     pub(super) fn close(&self) {
-        let state = self.state.lock();
-        if !self.closing.send_replace(true) {
+        let mut state = self.state.lock();
+        if !std::mem::replace(&mut state.is_closing, true) {
+            self.runtime.with(|calls| calls.close(self.options.grace));
             state.runs.values().for_each(|run| run.drain(self.options.grace));
         }
         drop(state);
@@ -247,7 +243,7 @@ impl Runner {
     }
 
     pub(super) fn is_closing(&self) -> bool {
-        *self.closing.borrow()
+        self.state.lock().is_closing
     }
 
     pub(super) fn has_ended(&self) -> bool {

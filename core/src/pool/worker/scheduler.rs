@@ -11,7 +11,6 @@ use super::runner::{Runner, State};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::backoff::doubled;
 use crate::model::pool::command::{Command, Reply, Sync, Synced};
-use crate::model::pool::records::SUSPECTS;
 use crate::model::pool::{NEVER, keys};
 use crate::pool::shared::accepted;
 use crate::time::{self, Instant};
@@ -72,7 +71,7 @@ impl Runner {
     /// Leaves, and joins under a new id. Returns false if it is closing instead.
     async fn rejoin(self: &Arc<Self>) -> Result<bool> {
         self.leave().await?;
-        while self.state.lock().is_stuck && !self.is_closing() {
+        while !self.is_closing() && self.state.lock().is_stuck {
             self.wake.notified().await;
         }
         if self.is_closing() {
@@ -152,7 +151,7 @@ impl Runner {
         if state.must_sync || !state.ends.is_empty() || session.number != session.confirmed {
             return Next::Sync(self.request(state, now));
         }
-        if self.is_closing() {
+        if state.is_closing {
             let has_drained = state.runs.is_empty() || (session.is_past_grace && state.open == 0);
             return if has_drained { Next::Leave } else { self.rest(None) };
         }
@@ -178,11 +177,9 @@ impl Runner {
 
     fn request(&self, state: &mut State, now: u64) -> Sync {
         (state.must_sync, state.standby, state.due) = (false, None, NEVER);
-        let takes_work = self.has_lease() && !self.is_closing() && !state.is_stalled;
-        let runs_alone =
-            state.suspects >= SUSPECTS && state.runs.values().any(|run| run.task.suspicion() == SUSPECTS);
-        let room =
-            if takes_work && !runs_alone { self.options.concurrency.saturating_sub(state.tasks) } else { 0 };
+        let takes_work = self.has_lease() && !state.is_closing && !state.is_stalled;
+        let (room, running) = self.runtime.with(|calls| (calls.room(), calls.admitted()));
+        let room = if takes_work && state.suspects.alone().is_none() { room } else { 0 };
         let (keep_done, keep_dead) = self.options.retention(self.pool.shared.options.slots);
         let mut bytes = 0;
         let ends = state.ends.iter().take(ENDS.0).take_while(|end| {
@@ -200,9 +197,9 @@ impl Runner {
             signalled: session.signalled,
             recovers: session.number > session.confirmed + 1,
             room: room as u32,
-            suspects: SUSPECTS.saturating_sub(state.suspects),
+            suspects: state.suspects.room(),
             residents: takes_work,
-            running: state.tasks as u32,
+            running: running as u32,
             weight: self.options.weight,
             sweeps: session.sweep <= now,
             keep_done,

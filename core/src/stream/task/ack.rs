@@ -14,7 +14,8 @@ use crate::model::stream::group::{Answer, ERROR_SLOTS, Edit, LaneId, Request, Ru
 use crate::model::stream::log::{Item, Publish, Retention};
 use crate::model::stream::record::{Draft, Record};
 use crate::model::stream::settings::Order;
-use crate::stream::buffer::{AckKind, PendingAck, too_late};
+use crate::stream::acks::{AckKind, PendingAck};
+use crate::stream::buffer::too_late;
 use crate::stream::event::Event;
 use crate::stream::options::OURS;
 use crate::time;
@@ -72,8 +73,10 @@ impl Task {
             return acks;
         }
         let exhausted = |ack: &mut PendingAck| {
-            let comes_again = ack.fate.comes_again();
-            let worn = ack.events.extract_if(.., |event| comes_again && event.count >= most);
+            let counts = matches!(ack.fate, AckKind::Back(_) | AckKind::Failed(_));
+            let is_worn =
+                |event: &Handed| event.count.saturating_sub(self.crashes(event.place).count) >= most;
+            let worn = ack.events.extract_if(.., |event| counts && is_worn(event));
             let error = if let AckKind::Failed(error) = &ack.fate { error.as_str() } else { "" };
             let fate = AckKind::Dead { reason: EXHAUSTED.to_owned(), error: error.to_owned() };
             let events: Vec<Handed> = worn.collect();
@@ -98,6 +101,10 @@ impl Task {
                 let pause = match ack.fate {
                     AckKind::Back(after) => after.unwrap_or_else(|| consumer::pause(backoff, count)),
                     AckKind::Failed(_) => consumer::pause_after_failure(backoff, count),
+                    AckKind::Interrupted => {
+                        part.unread.push(seq);
+                        continue;
+                    }
                     AckKind::Done | AckKind::Dead { .. } => {
                         part.done.push(seq);
                         continue;
@@ -196,12 +203,11 @@ impl Task {
 
     fn burial(&self, handed: &Handed, event: &Event, why: [(&str, &String); 2]) -> Step {
         let Handed { place, count } = *handed;
-        let part = Settling { lane: place.0, done: vec![(place.1, place.1)], ..Settling::default() };
         let settle = Settlement {
             stream: self.shared.id.name.clone(),
             group: self.group.clone(),
             consumer: self.membership.consumer(),
-            request: Request::Settle { parts: vec![part], whole: true },
+            event: place,
         };
         let mut publishes = Vec::new();
         if !self.settings.dead_letter.is_empty() {
@@ -284,11 +290,12 @@ impl Task {
 struct Parts {
     done: Vec<u64>,
     back: Vec<(u64, u64)>,
+    unread: Vec<u64>,
 }
 
 impl Parts {
     fn settling(self, lane: LaneId) -> Settling {
-        Settling { lane, done: runs(self.done), back: self.back, unread: Vec::new() }
+        Settling { lane, done: runs(self.done), back: self.back, unread: runs(self.unread) }
     }
 }
 

@@ -27,13 +27,7 @@ impl Task {
         if !group.members().contains_key(&me) {
             return Ok(Turn::Fenced);
         }
-        for (other, beat) in self.membership.dead().into_iter().filter(|(other, _)| *other != me) {
-            if group.members().get(&other).is_some_and(|member| member.beat == beat) {
-                tracing::info!(group = self.group, consumer = other, "a consumer is taken for dead");
-                self.apply(Request::Evict(other, beat)).await?;
-                self.look = true;
-            }
-        }
+        self.judge_members(&group).await?;
         self.follow_edits(group.control());
         self.alone = group.members().len() == 1;
         if std::mem::take(&mut self.is_new) && !self.alone {
@@ -48,6 +42,7 @@ impl Task {
                 let state = &group.lanes()[0];
                 lane.cursor = state.cursor;
                 lane.waiting.clone_from(&state.waiting);
+                lane.crashes.clone_from(&state.crashes);
             }
             Some(_) => self.share_out(&group).await?,
         }
@@ -108,6 +103,7 @@ impl Task {
                         self.own(id, group).await?;
                     } else if let Some(held) = self.lanes.get_mut(&id) {
                         held.waiting.clone_from(&lane.waiting);
+                        held.crashes.clone_from(&lane.crashes);
                     }
                     if mine {
                         self.buffer.with(|held| held.consumer.keep(id));
@@ -135,7 +131,8 @@ impl Task {
                 held.consumer.returned((id, *seq), Some(key(event, order)));
             }
         });
-        let lane = Lane { cursor: state.cursor, waiting: state.waiting.clone() };
+        let lane =
+            Lane { cursor: state.cursor, waiting: state.waiting.clone(), crashes: state.crashes.clone() };
         self.lanes.insert(id, lane);
         Ok(())
     }

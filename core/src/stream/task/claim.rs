@@ -10,7 +10,7 @@ use crate::model::stream::consumer::Handed;
 use crate::model::stream::cursor::{Cursor, Gap, Step};
 use crate::model::stream::group::{Answer, LaneId, Place, Request, Run, Settling, Taking};
 use crate::model::stream::record::{Batch, EventId, Record};
-use crate::stream::buffer::{AckKind, PendingAck};
+use crate::stream::acks::{AckKind, PendingAck};
 use crate::stream::event::{Event, Item};
 use crate::time;
 
@@ -48,7 +48,9 @@ impl Claim {
 impl Task {
     /// Takes as many events as there is room for.
     pub(super) async fn take(&mut self) -> Result<Turn> {
-        if self.is_paused {
+        self.is_refused = false;
+        let suspects = self.choose_suspects(self.shared.engine.now());
+        if self.is_paused || self.buffer.with(|held| held.consumer.suspects.alone().is_some()) {
             self.gathered = u64::MAX; // no timer for events that become due
             return Ok(Turn::Idle);
         }
@@ -56,9 +58,12 @@ impl Task {
         // With order, what lies ready may all wait for one that came back: that one must always find room.
         let room_again = if self.settings.lanes().is_some() { PAGE } else { room };
         let mut claim = Claim::default();
-        self.gather_waiting(room_again, &mut claim).await?;
-        let left = room.saturating_sub(claim.events.len());
-        self.gather_fresh(left, &mut claim).await?;
+        if suspects.iter().any(|(place, count)| self.suspicion(*place, *count).runs_alone()) {
+            self.gather_waiting(suspects, room_again.min(1), &mut claim).await?;
+        } else {
+            self.gather_waiting(suspects, room_again, &mut claim).await?;
+            self.gather_fresh(room.saturating_sub(claim.events.len()), &mut claim).await?;
+        }
         let lanes: Vec<Taking> = claim.lanes.values().filter(|taking| taking.is_some()).cloned().collect();
         if lanes.is_empty() {
             return Ok(Turn::Idle);
@@ -108,10 +113,11 @@ impl Task {
             for (place, count, event) in claim.events {
                 let key = ordered.then(|| key(&event, order));
                 held.events.insert(place, event);
-                if most == 0 || count <= most {
+                if !self.crashes(place).is_exhausted(count - 1, most) {
+                    held.consumer.suspects.add(place, self.suspicion(place, count - 1));
                     held.consumer.taken(place, count, key);
                 } else if held.consumer.is_behind(place, key) {
-                    // The consumers that died had only prefetched it, so it still gets its last delivery.
+                    // It was only prefetched, by consumers that recorded no crashes, so it still gets its last delivery.
                     held.consumer.taken(place, most, key);
                 } else {
                     // Its last consumer died with it: it was delivered as often as it may be.
@@ -139,7 +145,12 @@ impl Task {
         Ok(Turn::Worked)
     }
 
-    async fn gather_waiting(&mut self, room: usize, claim: &mut Claim) -> Result<()> {
+    async fn gather_waiting(
+        &mut self,
+        suspects: Vec<(Place, u32)>,
+        room: usize,
+        claim: &mut Claim,
+    ) -> Result<()> {
         // A server that was set back may have a group that is ahead of the stream: those events are yet to come.
         let (now, end) = (self.shared.engine.now(), self.seen.at.seq);
         self.gathered = now;
@@ -147,7 +158,8 @@ impl Task {
             let due = state.waiting.range(..=end).filter(move |(_, waiting)| waiting.due <= now);
             due.map(|(seq, waiting)| ((*lane, *seq), waiting.count))
         });
-        let due: Vec<(Place, u32)> = due.take(room).collect();
+        let due = due.filter(|(place, count)| self.suspicion(*place, *count).share == 0);
+        let due: Vec<(Place, u32)> = suspects.into_iter().chain(due).take(room).collect();
         if due.is_empty() {
             return Ok(());
         }

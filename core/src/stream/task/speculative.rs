@@ -31,7 +31,8 @@ impl Task {
     /// Takes nothing for a while, because it has joined others. If they were not told, it waits until each has renewed its lease:
     /// without that they hand out nothing early.
     pub(super) async fn hold_back(&self) {
-        let lease = Duration::from_millis(LEASE);
+        let longest = self.buffer.lease.read(|lease, _| lease.lengths.values().copied().max()).flatten();
+        let lease = Duration::from_millis(longest.unwrap_or(LEASE).min(LEASE));
         let until = time::now() + if self.membership.is_known() { NEWCOMER } else { lease + NEWCOMER };
         while time::now() < until && !self.buffer.is_closing() {
             time::sleep(NEWCOMER).await;
@@ -53,7 +54,10 @@ impl Task {
         let mut group_changed = pin!(self.group_changed.notified());
         let heard = group_changed.as_mut().enable();
         self.look |= heard;
-        self.alone && !self.look && self.shared.local.hears() && self.membership.is_sure()
+        // A newcomer does not wait for a longer lease than the default.
+        let is_sure =
+            self.buffer.lease.read(|lease, now| lease.is_on(now) && lease.is_renewed_within(LEASE, now));
+        self.alone && !self.look && self.shared.local.hears() && is_sure.unwrap_or(true)
     }
 
     /// Takes a claim, and hands it out as soon as the request has left, if that is before `until`.

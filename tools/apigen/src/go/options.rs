@@ -74,7 +74,7 @@ pub(crate) fn options(surface: &Surface) -> Result<String, String> {
     sets.iter().for_each(|set| kind(&mut out, set, &sets));
     let mut made = BTreeSet::new();
     for field in sets.iter().flat_map(|set| &set.fields) {
-        if made.insert(&field.name) && !COMPOUND.iter().any(|kind| field.kind.is_one(kind)) {
+        if made.insert(own_name(surface, field)) && !COMPOUND.iter().any(|kind| field.kind.is_one(kind)) {
             function(&mut out, surface, field, &sets)?;
         }
     }
@@ -134,6 +134,13 @@ pub(super) fn function_name(surface: &Surface, option: &str) -> String {
     mark(surface, option, "go_name").map_or_else(|| pascal(option), str::to_owned)
 }
 
+/// The same, for a field that may have a function of its own: the result type of a released function cannot change.
+fn own_name(surface: &Surface, field: &Field) -> String {
+    let set = surface.options.iter().find(|(_, set)| set.fields.iter().any(|own| std::ptr::eq(own, field)));
+    let own = set.and_then(|(set, _)| surface.marks(&format!("{set}.{}", field.name)).get("go_own_name"));
+    own.map_or_else(|| function_name(surface, &field.name), str::to_owned)
+}
+
 /// Whether the function of an option is generic over the type of a sum.
 pub(super) fn is_bound(surface: &Surface, option: &str) -> bool {
     mark(surface, option, "bound").is_some()
@@ -141,8 +148,9 @@ pub(super) fn is_bound(surface: &Surface, option: &str) -> bool {
 
 /// The function that makes an option.
 fn function(out: &mut String, surface: &Surface, field: &Field, sets: &[Set<'_>]) -> Result<(), String> {
-    let name = function_name(surface, &field.name);
-    let of: Vec<&Set<'_>> = sets.iter().filter(|set| set.has(&field.name)).collect();
+    let name = own_name(surface, field);
+    let has_it = |set: &&Set<'_>| set.fields.iter().any(|other| own_name(surface, other) == name);
+    let of: Vec<&Set<'_>> = sets.iter().filter(has_it).collect();
     let narrowest =
         of.iter().find(|set| of.iter().all(|other| set.name == other.name || set.is_within(other)));
     let result =

@@ -13,9 +13,13 @@ use foldhash::fast::RandomState;
 
 use super::group::{LaneId, Place};
 use crate::backoff;
+use crate::suspect::Suspects;
 
 /// What belongs together in a group with order: the hash of a key.
 pub type KeyHash = u64;
+
+/// How many times its `prefetch` a consumer holds at most, to get past the events of busy keys.
+const LOOK_AHEAD: usize = 4;
 
 /// How a consumer works.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -94,6 +98,8 @@ pub struct Consumer {
     is_paused: bool,
     /// Events that were out when an older one of their key came back from the dead letters: it waits for them.
     overtaken: Vec<Place>,
+    /// Those of its events that have been in crashes.
+    pub suspects: Suspects<Place>,
 }
 
 impl Consumer {
@@ -114,6 +120,7 @@ impl Consumer {
             handed: 0,
             is_paused: false,
             overtaken: Vec::new(),
+            suspects: Suspects::default(),
         }
     }
 
@@ -143,7 +150,13 @@ impl Consumer {
     /// How many more events it wants to take.
     #[must_use]
     pub fn wants(&self) -> usize {
-        self.target().saturating_sub(self.ready.len())
+        if self.is_starved() { self.target() } else { self.target().saturating_sub(self.ready.len()) }
+    }
+
+    /// Whether the program waits while all that lies ready is behind busy keys. Then it looks further ahead for other keys.
+    fn is_starved(&self) -> bool {
+        let may_grow = !self.keys.is_empty() && self.ready.len() < LOOK_AHEAD * self.rules.prefetch;
+        may_grow && self.waiting > 0 && self.out.len() < self.rules.max_in_flight && !self.has_next()
     }
 
     /// Whether it is worth its while to take more: half of what is to lie ready has gone.
@@ -210,7 +223,7 @@ impl Consumer {
         if too_few {
             self.ahead = (self.ahead * 2).max(1).min(self.rules.prefetch);
         }
-        too_few
+        too_few || self.is_starved()
     }
 
     /// A caller that has waited has got an event, or has given up.
@@ -235,8 +248,11 @@ impl Consumer {
         Some(Handed { place, count })
     }
 
-    fn may_go(&self, place: Place) -> bool {
-        if self.is_paused || self.draining.contains(&place.0) {
+    /// Whether nothing but the lack of a free handler would hold an event back.
+    #[must_use]
+    pub fn may_go(&self, place: Place) -> bool {
+        let is_excluded = self.suspects.alone().is_some_and(|alone| *alone != place);
+        if is_excluded || self.is_paused || self.draining.contains(&place.0) {
             return false;
         }
         let Some(key) = self.keys.get(&place) else { return true };
@@ -265,6 +281,7 @@ impl Consumer {
     }
 
     fn forget_out(&mut self, place: Place) -> bool {
+        self.suspects.remove(|suspect| *suspect == place);
         let Some(out) = self.out.remove(&place) else { return false };
         self.overtaken.retain(|other| *other != place);
         if !out.answered {
@@ -328,6 +345,12 @@ impl Consumer {
         self.progress(place, now) || self.out.contains_key(&place)
     }
 
+    /// Whether an event is handed out, and its time is not over.
+    #[must_use]
+    pub fn is_in_time(&self, place: Place, now: u64) -> bool {
+        self.out.get(&place).is_some_and(|out| now < out.deadline || self.batches.contains_key(&out.batch))
+    }
+
     /// The events whose time is over at `now`: as if the program had answered that they are to come again. The time of a
     /// batch begins again with each answer to one of its events.
     pub fn expired(&mut self, now: u64) -> Vec<Handed> {
@@ -374,6 +397,7 @@ impl Consumer {
 
     /// Forgets all about a lane.
     pub fn drop_lane(&mut self, lane: LaneId) {
+        self.suspects.remove(|place| place.0 == lane);
         self.ready.retain(|place, _| place.0 != lane);
         let out: Vec<Place> = self.out.range((lane, 0)..=(lane, u64::MAX)).map(|(place, _)| *place).collect();
         for place in out {

@@ -17,13 +17,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use self::edit::{Control, ERROR_SLOTS, Edit, Pending};
+use super::crashes::Crashes;
 use super::ranges::{Held, Ranges};
+pub use super::settings::LaneId;
+use super::settings::Settings;
 
 /// Names a consumer of a group: drawn by chance for each membership.
 pub type ConsumerId = u64;
-
-/// The number of a lane.
-pub type LaneId = u16;
 
 /// A run of event numbers: the first and the last.
 pub type Run = (u64, u64);
@@ -49,6 +49,8 @@ pub struct Lane {
     pub owner: Option<ConsumerId>,
     /// Events that came back.
     pub waiting: BTreeMap<u64, Waiting>,
+    /// Of its pending events, and of some that were settled since it was last taken from.
+    pub crashes: BTreeMap<u64, Crashes>,
 }
 
 /// A consumer of the group.
@@ -56,6 +58,8 @@ pub struct Lane {
 pub struct Member {
     /// How many heartbeats it has sent: see [`crate::lease`].
     pub beat: u64,
+    /// The length of its lease in milliseconds, unless it is the default.
+    pub lease: Option<u64>,
     /// What it holds of each lane.
     pub held: BTreeMap<LaneId, Ranges>,
 }
@@ -147,6 +151,8 @@ pub enum Request {
         /// Its new count.
         beat: u64,
     },
+    /// Tell the others the length of its lease.
+    Lease(u64),
     /// Take events, from all of these lanes or from none.
     Take(Vec<Taking>),
     /// Be done with events that it holds.
@@ -162,11 +168,20 @@ pub enum Request {
     Release(LaneId),
     /// Cease to be a member: what it holds waits for others, from now on.
     Leave,
-    /// Take a member for dead that has sent no heartbeat since its count was this: as if it had left.
+    /// Take a member for dead that has sent no heartbeat since its count was this: as if it had left, and its events count a crash.
     Evict(ConsumerId, u64),
 }
 
 impl Request {
+    /// Acknowledges one event.
+    #[must_use]
+    pub fn ack((lane, seq): Place) -> Self {
+        Self::Settle {
+            parts: vec![Settling { lane, done: vec![(seq, seq)], ..Settling::default() }],
+            whole: true,
+        }
+    }
+
     /// Whether other consumers may have something to do because of it.
     #[must_use]
     pub fn concerns_others(&self) -> bool {
@@ -237,10 +252,17 @@ impl Group {
     /// Up to which event everything is settled or not wanted.
     #[must_use]
     pub fn floor(&self) -> u64 {
+        self.floor_without(None)
+    }
+
+    /// The same, if a consumer had settled all that it holds.
+    #[must_use]
+    pub fn floor_without(&self, consumer: Option<ConsumerId>) -> u64 {
         let lane =
             |lane: &Lane| lane.waiting.keys().next().map_or(lane.cursor, |first| lane.cursor.min(first - 1));
-        let held = self.members.values().flat_map(|member| member.held.values());
-        let held = held.filter_map(|spans| Some(spans.first()? - 1));
+        let others = self.members.iter().filter(|(id, _)| Some(**id) != consumer);
+        let held =
+            others.flat_map(|(_, member)| member.held.values()).filter_map(|spans| Some(spans.first()? - 1));
         self.lanes.iter().map(lane).chain(held).min().unwrap_or(0)
     }
 
@@ -263,7 +285,7 @@ impl Group {
     pub fn touches(&self, consumer: ConsumerId, request: &Request) -> Vec<Part> {
         let me = Part::Member(consumer);
         let lanes: Vec<LaneId> = match request {
-            Request::Join { .. } => Vec::new(),
+            Request::Join { .. } | Request::Lease(_) => Vec::new(),
             Request::Take(lanes) => lanes.iter().map(|taking| taking.lane).collect(),
             Request::Settle { parts, .. } => {
                 parts.iter().filter(|part| part.returns()).map(|part| part.lane).collect()
@@ -296,13 +318,17 @@ impl Group {
         }
         match request {
             Request::Join { .. } => Answer::Done,
+            Request::Lease(length) => {
+                self.members.entry(consumer).or_default().lease = Some(*length);
+                Answer::Done
+            }
             Request::Take(lanes) => self.take(consumer, lanes, now),
             Request::Settle { parts, whole } => self.settle(consumer, parts, *whole),
             Request::Claim(lane) => self.claim(consumer, *lane),
             Request::Release(lane) => self.release(consumer, *lane),
             Request::Leave => self.leave(consumer),
             Request::Evict(other, beat) => match self.members.get(other) {
-                Some(member) if member.beat == *beat => self.leave(*other),
+                Some(member) if member.beat == *beat => self.evict(*other),
                 _ => Answer::Done, // it lives, or others were faster
             },
         }
@@ -328,9 +354,22 @@ impl Group {
             return Answer::Moved(moved);
         }
         for taking in lanes {
+            self.forget_crashes(taking.lane);
             self.take_from(consumer, taking, now);
         }
         Answer::Done
+    }
+
+    /// Drops the crashes of settled events. An acknowledgement cannot, because it does not write the lane.
+    fn forget_crashes(&mut self, id: LaneId) {
+        let Some(Lane { waiting, crashes, .. }) = self.lanes.get_mut(usize::from(id)) else { return };
+        let is_held = |seq| {
+            self.members
+                .values()
+                .filter_map(|member| member.held.get(&id))
+                .any(|held| held.get(seq).is_some())
+        };
+        crashes.retain(|seq, _| waiting.contains_key(seq) || is_held(*seq));
     }
 
     fn take_from(&mut self, consumer: ConsumerId, taking: &Taking, now: u64) {
@@ -388,6 +427,9 @@ impl Group {
                 Some(was) => {
                     let count = was.count.saturating_sub(uncounted);
                     lane.waiting.insert(seq, Waiting { count, due });
+                    if let Some(crashes) = lane.crashes.get_mut(&seq).filter(|_| uncounted == 0) {
+                        crashes.rank = 0;
+                    }
                 }
                 None => lost.push((part.lane, seq)),
             }
@@ -414,6 +456,17 @@ impl Group {
         let held = self.members.get_mut(&consumer).and_then(|member| member.held.remove(&id));
         self.put_back(id, held.as_ref());
         Answer::Done
+    }
+
+    fn evict(&mut self, consumer: ConsumerId) -> Answer {
+        let max_deliver = Settings::read(&self.control().settings).map_or(0, |settings| settings.max_deliver);
+        let held = || self.members.get(&consumer).into_iter().flat_map(|member| &member.held);
+        let count = held().map(|(_, spans)| spans.len()).sum();
+        for (id, spans) in held() {
+            let Some(lane) = self.lanes.get_mut(usize::from(*id)) else { continue };
+            spans.iter().for_each(|(seq, _)| lane.crashes.entry(seq).or_default().add(count, max_deliver));
+        }
+        self.leave(consumer)
     }
 
     fn leave(&mut self, consumer: ConsumerId) -> Answer {

@@ -1,10 +1,12 @@
 //! The settings of a consumer group: kept as text, so that a consumer that joins can be told what differs.
 
-use super::group::LaneId;
 use super::record::EventId;
 use super::topic::Topics;
 use crate::error::quoted;
 use crate::hash;
+
+/// The number of a lane.
+pub type LaneId = u16;
 
 /// How many replaced values a group remembers.
 const FORMER: usize = 64;

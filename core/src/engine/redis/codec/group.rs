@@ -2,7 +2,7 @@
 //!
 //! A lane is `cursor u64, owner u64, number u32` and for each event that waits `number u64, count u32, due u64`. A
 //! member is `lanes u16`, and for each `lane u16, runs u32`, and for each run `first u64, last u64, count u32, since
-//! u64`. Extension fields may follow both. All numbers are big-endian.
+//! u64`. Extension fields may follow both: see [`CRASHES`] and [`LEASE`]. All numbers are big-endian.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,16 @@ use super::message::{corrupt, u32_at, u64_at};
 use crate::engine::redis::args::Args;
 use crate::error::Result;
 use crate::model::format;
+use crate::model::stream::crashes::Crashes;
 use crate::model::stream::group::{
-    ConsumerId, Control, ERROR_SLOTS, Edit, Group, Lane, LaneId, Member, Part, Waiting,
+    ConsumerId, Control, ERROR_SLOTS, Edit, Group, Lane, LaneId, Member, Part, Request, Waiting,
 };
 use crate::model::stream::ranges::{Held, Ranges};
+
+/// The tag of a lane's field with `number u64, count u32, rank u8` for each event that was in a crash.
+const CRASHES: u8 = 16;
+/// The tag of a member's field with the length of its lease, a `u64`.
+const LEASE: u8 = 17;
 
 /// The version of a part; none if it is not there.
 pub(in crate::engine::redis) type Version = Option<[u8; 8]>;
@@ -73,7 +79,6 @@ impl VersionedGroup {
                 Part::Lane(lane) => drop(lanes.insert(lane, reader.lane()?)),
                 Part::Member(consumer) => drop(members.insert(consumer, reader.member()?)),
             }
-            format::skip_fields(reader.0).map_err(|why| why.error("a part of the group"))?;
         }
         for (consumer, beat) in leases {
             if let Some(member) = id(consumer).and_then(|id| members.get_mut(&id)) {
@@ -101,6 +106,14 @@ impl VersionedGroup {
             Part::Member(consumer) => write_member(group.members().get(&consumer)?, &mut out),
         }
         Some(out)
+    }
+
+    /// The server has applied an acknowledgement by itself: see `lua/stream/ack.lua`.
+    pub(in crate::engine::redis) fn acked(&mut self, consumer: ConsumerId, request: &Request) -> Version {
+        self.group.apply(consumer, request, 0);
+        let version = self.versions.get_mut(&Part::Member(consumer))?;
+        *version = u64::from_be_bytes(*version).wrapping_add(1).to_be_bytes();
+        Some(*version)
     }
 
     /// The server has what `group` has of these parts, with this version.
@@ -168,6 +181,21 @@ fn write_lane(lane: &Lane, out: &mut Vec<u8>) {
         out.put_u32(waiting.count);
         out.put_u64(waiting.due);
     }
+    let mut field = Vec::new();
+    for (seq, crashes) in &lane.crashes {
+        field.put_u64(*seq);
+        field.put_u32(crashes.count);
+        field.put_u8(crashes.rank);
+    }
+    write_field(CRASHES, &field, out);
+}
+
+fn write_field(tag: u8, value: &[u8], out: &mut Vec<u8>) {
+    if !value.is_empty() {
+        out.put_u8(tag);
+        out.put_u32(u32::try_from(value.len()).unwrap_or(u32::MAX));
+        out.put_slice(value);
+    }
 }
 
 fn write_member(member: &Member, out: &mut Vec<u8>) {
@@ -182,12 +210,31 @@ fn write_member(member: &Member, out: &mut Vec<u8>) {
             out.put_u64(held.since);
         }
     }
+    if let Some(lease) = member.lease {
+        write_field(LEASE, &lease.to_be_bytes(), out);
+    }
 }
 
 /// Reads from the front.
 struct Reader<'a>(&'a [u8]);
 
 impl Reader<'_> {
+    /// One of the extension fields that follow; empty if it is absent.
+    fn field(&self, wanted: u8) -> Result<Self> {
+        let mut found = Self(&[]);
+        let visit = |tag, value| {
+            if tag == wanted {
+                found = Self(value);
+            }
+        };
+        format::read_fields(self.0, visit).map_err(|why| why.error("a part of the group"))?;
+        Ok(found)
+    }
+
+    fn u8(&mut self) -> Result<u8> {
+        self.0.split_off_first().copied().ok_or_else(malformed)
+    }
+
     fn u16(&mut self) -> Result<u16> {
         let (number, rest) = self.0.split_first_chunk().ok_or_else(malformed)?;
         self.0 = rest;
@@ -213,7 +260,12 @@ impl Reader<'_> {
             let seq = self.u64()?;
             waiting.insert(seq, Waiting { count: self.u32()?, due: self.u64()? });
         }
-        Ok(Lane { cursor, owner: Some(owner).filter(|owner| *owner != 0), waiting })
+        let mut crashes = BTreeMap::new();
+        let mut field = self.field(CRASHES)?;
+        while !field.0.is_empty() {
+            crashes.insert(field.u64()?, Crashes { count: field.u32()?, rank: field.u8()? });
+        }
+        Ok(Lane { cursor, owner: Some(owner).filter(|owner| *owner != 0), waiting, crashes })
     }
 
     fn member(&mut self) -> Result<Member> {
@@ -232,6 +284,7 @@ impl Reader<'_> {
             }
             member.held.insert(lane, spans);
         }
+        member.lease = self.field(LEASE)?.u64().ok().map(|lease| lease.min(u32::MAX.into()));
         Ok(member)
     }
 }
@@ -245,7 +298,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::model::stream::group::{Answer, Request, Settling, Taking};
+    use crate::model::stream::crashes::Crashes;
+    use crate::model::stream::group::{Answer, Settling, Taking};
 
     fn group() -> Group {
         let mut group = Group::new(5, Some(2))
@@ -271,7 +325,11 @@ mod tests {
 
     #[test]
     fn a_group_is_read_as_it_was_written() {
-        let group = group();
+        let mut group = group();
+        group.apply(u64::MAX, &Request::Evict(1, 0), 9);
+        group.apply(1, &Request::Join { beat: 0 }, 9);
+        group.apply(1, &Request::Lease(30_000), 9);
+        assert_eq!(group.lanes()[1].crashes.len(), 4);
         let state = VersionedGroup::read(&fields(&group), &[], true).expect("a group");
         assert_eq!(state.group, group);
         assert_eq!(state.version(Part::Lane(1)), Some(*b"version1"));

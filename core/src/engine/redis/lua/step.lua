@@ -6,8 +6,8 @@
 
 local kinds = {}
 
-function kinds.group(KEYS, ARGV)
---GROUP
+function kinds.ack(KEYS, ARGV)
+--ACK
   return nil, function()
     commit()
     return 1

@@ -4,12 +4,15 @@
 //! if they are still as they were: consumers that do not touch the same parts never wait for each other. If a part is
 //! another by now, the server says how the whole group is, and the model decides again.
 
+mod step_ack;
+
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 
-use tokio::sync::Mutex;
+use parking_lot::Mutex;
+use tokio::sync::RwLock;
 
-use super::heartbeat::{Heartbeat, Lease};
+use super::heartbeat::{Heartbeat, Scores};
 use crate::engine::Reply;
 use crate::engine::redis::answers::unexpected_reply;
 use crate::engine::redis::args::Args;
@@ -21,12 +24,15 @@ use crate::engine::redis::losses::{AckRecord, Receipt};
 use crate::engine::redis::names::GroupKeys;
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{GROUP, RESTORE_LEASES};
-use crate::engine::stream::{GroupEngine, StreamSink};
+use crate::engine::stream::{Beat, GroupEngine, StreamSink};
 use crate::error::Result;
 use crate::model::stream::group::{Answer, ConsumerId, Group, Part, Request};
 
 /// How many consumers get their counts back in one call.
 const RESTORED: usize = 250;
+
+/// The distance between two versions of a consumer. Each acknowledgement of a step takes one in between.
+const ACKS: u64 = 1 << 24;
 
 /// A consumer of a group.
 pub(in crate::engine::redis) struct RedisGroup {
@@ -37,31 +43,33 @@ pub(in crate::engine::redis) struct RedisGroup {
     consumer: ConsumerId,
     generation: u64,
     owned: bool,
-    /// What is known of the group; one change at a time.
-    pub(in crate::engine::redis) state: Mutex<Option<VersionedGroup>>,
-    /// What its membership is renewed under.
-    number: u64,
-    lease: Arc<Lease>,
+    /// What is known of the group. A change has it alone; the acknowledgements of steps share it.
+    state: RwLock<Mutex<Option<VersionedGroup>>>,
+    /// The number of its stream in the heartbeat.
+    stream: u64,
+    is_known: bool,
+    /// How often its group had changed at the last heartbeat.
+    changes: AtomicU64,
     /// Knows in which history of the stream the consumer is.
     sink: Weak<dyn StreamSink>,
     receipt: Arc<Receipt>,
     /// The version of its next change.
     version: AtomicU64,
-    last_ack: parking_lot::Mutex<Option<AckRecord>>,
+    last_ack: Mutex<Option<AckRecord>>,
 }
 
 /// A change of a group that the model has decided and the server has not made yet.
-pub(in crate::engine::redis) struct Change {
-    pub(in crate::engine::redis) answer: Answer,
+struct Change {
+    answer: Answer,
     group: Group,
     parts: Vec<Part>,
     version: [u8; 8],
     is_ack: bool,
-    pub(in crate::engine::redis) args: Args,
+    args: Args,
 }
 
 /// What the server says to a change.
-pub(in crate::engine::redis) enum Said {
+enum Said {
     Done,
     /// The group is gone.
     Gone,
@@ -83,10 +91,9 @@ impl RedisGroup {
         generation: u64,
         owned: bool,
         state: VersionedGroup,
-        number: u64,
-        lease: Arc<Lease>,
+        is_known: bool,
     ) -> Self {
-        let state = Mutex::new(Some(state));
+        let state = RwLock::new(Mutex::new(Some(state)));
         Self {
             link: stream.link.clone(),
             heartbeat: stream.heartbeat.clone(),
@@ -96,18 +103,25 @@ impl RedisGroup {
             generation,
             owned,
             state,
-            number,
-            lease,
+            stream: stream.watched,
+            is_known,
+            changes: AtomicU64::default(),
             sink: stream.sink.clone(),
             receipt: stream.receipt.clone(),
-            version: AtomicU64::new(consumer.wrapping_add(1)),
-            last_ack: parking_lot::Mutex::default(),
+            version: AtomicU64::new(consumer.wrapping_add(ACKS)),
+            last_ack: Mutex::default(),
         }
     }
 
+    /// Notes how often its group has changed, and returns whether that number is new.
+    pub(super) fn count_changes(&self, scores: &Scores) -> bool {
+        let changes = scores.iter().find(|(member, _)| member.is_empty()).map_or(0, |(_, changes)| *changes);
+        self.changes.swap(changes, Ordering::Relaxed) != changes
+    }
+
     /// Reads the group again; `None` if it is gone.
-    pub(in crate::engine::redis) async fn read(&self) -> Result<Option<VersionedGroup>> {
-        self.heartbeat.check_stream_of(self.number)?;
+    async fn read(&self) -> Result<Option<VersionedGroup>> {
+        self.heartbeat.check_stream(self.stream)?;
         let reading = read_group(&self.link, &self.keys, self.owned, Some(self.generation));
         let (state, has_ended) = tokio::join!(biased; reading, self.has_life_ended());
         if has_ended? {
@@ -159,11 +173,11 @@ impl RedisGroup {
     }
 
     /// What the model decides on `known`.
-    pub(in crate::engine::redis) fn decide(&self, known: &VersionedGroup, request: &Request) -> Change {
+    fn decide(&self, known: &VersionedGroup, request: &Request) -> Change {
         let parts = known.group.touches(self.consumer, request);
         let mut group = known.group.clone();
         let answer = group.apply(self.consumer, request, self.link.now());
-        let version = self.version.fetch_add(1, Ordering::Relaxed).to_be_bytes();
+        let version = self.version.fetch_add(ACKS, Ordering::Relaxed).to_be_bytes();
         let mut args = Args::default();
         args.push(&self.keys.channel);
         args.push(&self.name);
@@ -198,7 +212,7 @@ impl RedisGroup {
     }
 
     /// What the server's answer to a change means.
-    pub(in crate::engine::redis) fn said(&self, answer: &Value) -> Result<Said> {
+    fn said(&self, answer: &Value) -> Result<Said> {
         let Value::Array(answer) = answer else { return Err(unexpected_reply()) };
         Ok(match &answer[..] {
             [Value::Int(1)] => Said::Done,
@@ -215,11 +229,7 @@ impl RedisGroup {
     }
 
     /// The server has made a change.
-    pub(in crate::engine::redis) fn made(
-        &self,
-        known: &mut Option<VersionedGroup>,
-        change: Change,
-    ) -> Answer {
+    fn made(&self, known: &mut Option<VersionedGroup>, change: Change) -> Answer {
         if change.is_ack {
             let record = AckRecord::new(self.consumer, change.version, &change.group, self.link.process());
             *self.last_ack.lock() = Some(record);
@@ -231,7 +241,8 @@ impl RedisGroup {
     }
 
     async fn change(&self, request: &Request) -> Result<Answer> {
-        let mut known = self.state.lock().await;
+        let mut state = self.state.write().await;
+        let known = state.get_mut();
         // Whether `known` is how the group is just now.
         let mut fresh = false;
         loop {
@@ -253,7 +264,7 @@ impl RedisGroup {
             match self.said(&answer)? {
                 Said::Done => {
                     *known = before;
-                    return Ok(self.made(&mut known, change));
+                    return Ok(self.made(known, change));
                 }
                 Said::Alive => return Ok(Answer::Done),
                 Said::Lost => {
@@ -281,20 +292,31 @@ impl GroupEngine for RedisGroup {
     }
 
     fn is_known(&self) -> bool {
-        self.lease.is_known
+        self.is_known
     }
 
-    fn is_sure(&self) -> bool {
-        self.lease.lasts()
+    fn has_heartbeats(&self) -> bool {
+        true
     }
 
-    fn dead(&self) -> Vec<(ConsumerId, u64)> {
-        self.lease.dead()
+    fn renew(&self) -> Reply<'_, Beat> {
+        Box::pin(async {
+            let [_, _, leases] = &self.keys.names;
+            let scores =
+                self.heartbeat.renew(self.stream, leases.clone(), codec::group::name(self.consumer)).await?;
+            let counts = scores.iter().filter_map(|(id, count)| Some((codec::group::id(id)?, *count)));
+            let is_member = !scores.is_empty();
+            Ok(Beat {
+                counts: is_member.then(|| counts.collect()),
+                has_news: self.count_changes(&scores) || !is_member,
+            })
+        })
     }
 
     fn state(&self) -> Reply<'_, Option<Arc<Group>>> {
         Box::pin(async {
-            let mut known = self.state.lock().await;
+            let mut state = self.state.write().await;
+            let known = state.get_mut();
             *known = None;
             *known = self.read().await?;
             Ok(known.as_ref().map(|state| Arc::new(state.group.clone())))
@@ -303,12 +325,6 @@ impl GroupEngine for RedisGroup {
 
     fn apply(&self, request: Request) -> Reply<'_, Answer> {
         Box::pin(async move { self.change(&request).await })
-    }
-}
-
-impl Drop for RedisGroup {
-    fn drop(&mut self) {
-        self.heartbeat.forget(self.number);
     }
 }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, oneshot};
 
 use super::migration;
 use crate::engine::redis::answers::{Refusal, unexpected_reply};
@@ -23,22 +23,23 @@ use crate::engine::redis::script::HEARTBEAT;
 use crate::engine::stream::{StreamSink, Tail};
 use crate::error::{Error, Result};
 use crate::model::format;
-use crate::model::lease::{self, Watch};
-use crate::model::stream::group::ConsumerId;
 use crate::model::stream::record::EventId;
-use crate::time::{self, Instant};
+use crate::time;
 
 /// How often.
 const EVERY: Duration = Duration::from_secs(1);
 
-/// How long a consumer without heartbeats is still taken for alive: several may fail.
-const LEASE: Duration = Duration::from_millis(lease::LEASE);
+/// All consumers renew at the same moment. So after this time, they are all in one call.
+const GATHER: Duration = Duration::from_millis(10);
+
+/// How long a call may take.
+const PATIENCE: Duration = Duration::from_secs(5);
 
 /// All that is looked at.
 #[derive(Default)]
 pub(in crate::engine::redis) struct Heartbeat {
     streams: Mutex<BTreeMap<u64, Arc<Stream>>>,
-    consumers: Mutex<BTreeMap<u64, Consumer>>,
+    consumers: Mutex<Vec<Consumer>>,
     added: AtomicU64,
     /// Wakes the task when there is something to look at.
     kick: Notify,
@@ -53,69 +54,16 @@ struct Stream {
     is_migrating: AtomicBool,
 }
 
-#[derive(Clone)]
+/// The members of a group's sorted set of heartbeats, with their scores.
+pub(super) type Scores = Vec<(Bytes, u64)>;
+
+/// A consumer that waits for the next call.
 struct Consumer {
     /// The number of its stream.
     stream: u64,
     leases: Vec<u8>,
     name: String,
-    group: String,
-    lease: Arc<Lease>,
-    sink: Weak<dyn StreamSink>,
-}
-
-/// What a consumer's membership rests on, by the clock here.
-pub(super) struct Lease {
-    /// Until when it is a member for sure: it began to ask for the time before the server gave it.
-    until: Mutex<Instant>,
-    /// The others of its group.
-    others: Mutex<Watch>,
-    /// How often its group had changed when it was last looked at.
-    changes: AtomicU64,
-    began: Instant,
-    /// Whether clients were told that it has joined.
-    pub(super) is_known: bool,
-}
-
-impl Lease {
-    /// One that was asked for at `sent`, and given.
-    pub(super) fn given(sent: Instant, is_known: bool) -> Arc<Self> {
-        Arc::new(Self {
-            until: Mutex::new(sent + LEASE),
-            others: Mutex::default(),
-            changes: AtomicU64::default(),
-            began: sent,
-            is_known,
-        })
-    }
-
-    /// It was asked for again at `sent`, and given; whether there was a moment without it.
-    fn renew(&self, sent: Instant) -> bool {
-        std::mem::replace(&mut *self.until.lock(), sent + LEASE) < time::now()
-    }
-
-    pub(super) fn lasts(&self) -> bool {
-        time::now() < *self.until.lock()
-    }
-
-    /// How often its group has changed by now, from the scores of its members; whether that number is new.
-    pub(super) fn count_changes(&self, scores: &[(Bytes, u64)]) -> bool {
-        let changes = scores.iter().find(|(member, _)| member.is_empty()).map_or(0, |(_, changes)| *changes);
-        self.changes.swap(changes, Ordering::Relaxed) != changes
-    }
-
-    fn observe(&self, counts: Vec<(ConsumerId, u64)>) {
-        self.others.lock().observe(counts, self.now());
-    }
-
-    /// The members of its group without a heartbeat for a whole lease, each with its count.
-    pub(super) fn dead(&self) -> Vec<(ConsumerId, u64)> {
-        self.others.lock().dead(time::whole_ms(LEASE), self.now()).collect()
-    }
-
-    fn now(&self) -> u64 {
-        time::whole_ms(time::since(self.began))
-    }
+    answer: oneshot::Sender<Scores>,
 }
 
 impl Heartbeat {
@@ -136,42 +84,44 @@ impl Heartbeat {
         number
     }
 
-    /// Keeps a consumer alive.
-    pub(super) fn consumer(
-        &self,
-        stream: u64,
-        leases: Vec<u8>,
-        name: String,
-        group: String,
-        lease: Arc<Lease>,
-        sink: Weak<dyn StreamSink>,
-    ) -> u64 {
-        let number = self.added.fetch_add(1, Ordering::Relaxed);
-        self.consumers.lock().insert(number, Consumer { stream, leases, name, group, lease, sink });
+    /// Raises the heartbeat of a consumer. The scores are empty if it is no member.
+    pub(super) async fn renew(&self, stream: u64, leases: Vec<u8>, name: String) -> Result<Scores> {
+        let (answer, scores) = oneshot::channel();
+        self.consumers.lock().push(Consumer { stream, leases, name, answer });
         self.kick.notify_one();
-        number
+        scores.await.map_err(|_| Error::unavailable("the heartbeat has failed"))
     }
 
-    /// Fails if the stream of a consumer was unreadable at the last heartbeat.
-    pub(super) fn check_stream_of(&self, consumer: u64) -> Result<()> {
-        let stream = self.consumers.lock().get(&consumer).map(|consumer| consumer.stream);
-        let stream = stream.and_then(|stream| self.streams.lock().get(&stream).cloned());
+    /// Fails if a stream was unreadable at the last heartbeat.
+    pub(super) fn check_stream(&self, number: u64) -> Result<()> {
+        let stream = self.streams.lock().get(&number).cloned();
         stream.and_then(|stream| stream.unreadable.lock().as_ref().map(Error::again)).map_or(Ok(()), Err)
     }
 
     pub(super) fn forget(&self, number: u64) {
         self.streams.lock().remove(&number);
-        self.consumers.lock().remove(&number);
     }
 
     async fn run(heartbeat: Arc<Self>, link: Arc<Link>) {
+        let mut next = time::now() + time::jitter(EVERY);
         loop {
-            let idle = heartbeat.streams.lock().is_empty() && heartbeat.consumers.lock().is_empty();
-            if idle {
-                heartbeat.kick.notified().await;
+            while heartbeat.consumers.lock().is_empty() {
+                let has_streams = !heartbeat.streams.lock().is_empty();
+                tokio::select! {
+                    biased;
+                    () = heartbeat.kick.notified() => {}
+                    () = time::sleep_until(next), if has_streams => break,
+                }
+                if !has_streams {
+                    next = time::now() + time::jitter(EVERY);
+                }
             }
-            time::sleep(time::jitter(EVERY)).await;
-            let looked = time::within(time::now() + LEASE, "looking", heartbeat.once(&link));
+            time::sleep(GATHER).await;
+            // Consumers set the pace, while there are any.
+            let pause =
+                if heartbeat.consumers.lock().is_empty() { time::jitter(EVERY) } else { EVERY * 5 / 4 };
+            next = time::now() + pause;
+            let looked = time::within(time::now() + PATIENCE, "looking", heartbeat.once(&link));
             if let Err(error) = looked.await {
                 tracing::debug!(%error, "could not look where the streams are");
             }
@@ -182,7 +132,7 @@ impl Heartbeat {
     pub(super) async fn once(&self, link: &Arc<Link>) -> Result<()> {
         let (numbers, streams): (Vec<u64>, Vec<Arc<Stream>>) =
             self.streams.lock().clone().into_iter().unzip();
-        let consumers: Vec<Consumer> = self.consumers.lock().values().cloned().collect();
+        let consumers = std::mem::take(&mut *self.consumers.lock());
         if streams.is_empty() && consumers.is_empty() {
             return Ok(());
         }
@@ -198,7 +148,6 @@ impl Heartbeat {
             .flat_map(|stream| stream.keys.publish[..3].iter().cloned())
             .chain(consumers.iter().map(|consumer| consumer.leases.clone()))
             .collect();
-        let asked = time::now();
         let Value::Array(answer) = link.run(&HEARTBEAT, &keys, &args).await? else {
             return Err(unexpected_reply());
         };
@@ -207,22 +156,9 @@ impl Heartbeat {
         for ((stream, heard), found) in streams.iter().zip(heard).zip(of_streams) {
             stream.update(link, tail(link, found), heard);
         }
-        for (consumer, counts) in consumers.iter().zip(of_consumers) {
+        for (consumer, counts) in consumers.into_iter().zip(of_consumers) {
             let Value::Array(counts) = counts else { return Err(unexpected_reply()) };
-            let scores = scores(counts)?;
-            let is_member = !scores.is_empty();
-            // The message about a change may be lost.
-            let has_changed = consumer.lease.count_changes(&scores);
-            consumer.lease.observe(
-                scores.iter().filter_map(|(id, count)| Some((codec::group::id(id)?, *count))).collect(),
-            );
-            let was_over = is_member && consumer.lease.renew(asked);
-            // It is no member any more, or another is dead; or it may go on.
-            if (!is_member || has_changed || was_over || !consumer.lease.dead().is_empty())
-                && let Some(sink) = consumer.sink.upgrade()
-            {
-                sink.group_changed(&consumer.group);
-            }
+            drop(consumer.answer.send(scores(counts)?));
         }
         Ok(())
     }
@@ -273,7 +209,7 @@ impl Stream {
         link.servers.spawn(async move {
             if let Err(error) = migration::complete(&own_link, &stream.keys).await {
                 tracing::warn!(stream = stream.keys.name(), %error, "the stream cannot be migrated from format 1 yet");
-                time::sleep(LEASE).await; // not a warning for each heartbeat
+                time::sleep(PATIENCE).await; // not a warning for each heartbeat
             }
             stream.is_migrating.store(false, Ordering::Relaxed);
         });

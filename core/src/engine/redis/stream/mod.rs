@@ -52,7 +52,7 @@ use crate::model::stream::settings::{Settings, Start};
 use crate::time;
 pub(super) use group::RedisGroup;
 use group::read_group;
-use heartbeat::{Heartbeat, Lease};
+use heartbeat::Heartbeat;
 use info::group_names;
 use page::Page;
 use publishes::Publishes;
@@ -299,7 +299,6 @@ impl RedisStream {
         args.push_number(settings.lanes().unwrap_or(1));
         args.push(consumer.to_be_bytes()); // its first version
         let names = [&self.keys.all(), &keys.names[1..]].concat();
-        let asked = time::now();
         let joining = Joining { link: self.link.clone(), keys: keys.clone(), consumer, done: false };
         let Value::Array(answer) = self.run(&JOIN, &names, &args).await? else {
             return Err(unexpected_reply());
@@ -335,18 +334,8 @@ impl RedisStream {
         let state = state.map_err(|error| unreadable_group(&name, &error))?;
         joining.done();
         self.life.store(life, Ordering::Relaxed);
-        let lease = Lease::given(asked, is_known);
-        lease.count_changes(&scores);
-        let [_, _, leases] = keys.names.clone();
-        let number = self.heartbeat.consumer(
-            self.watched,
-            leases,
-            codec::group::name(consumer),
-            name.clone(),
-            lease.clone(),
-            self.sink.clone(),
-        );
-        let group = RedisGroup::new(self, keys, name, consumer, life, owned, state, number, lease);
+        let group = RedisGroup::new(self, keys, name, consumer, life, owned, state, is_known);
+        group.count_changes(&scores);
         let group = Arc::new(group);
         let mut groups = self.groups.lock();
         groups.retain(|_, group| group.strong_count() > 0);

@@ -24,7 +24,13 @@ function machine.crash(task)
   if not is_shadow(task) then machine.record_failure(task) end
   local is_resident = task.spec.routing == RESIDENT
   task.crashes = is_resident and now > task.at + 300000 and 1 or task.crashes + 1
-  requeue(task, is_resident and task.crashes > 1 and now + 1000 * 2 ^ min(task.crashes, 6) or 0)
+  if not is_resident or (task.crashes == 1 and task.spec.crashes > 2) then return requeue(task, 0) end
+  local spare = math.max(task.spec.crashes - task.crashes, 0)
+  local hash = 0
+  for at = 1, #task.id do hash = (hash * hash + string.byte(task.id, at)) * 40503 % 65521 end
+  local position = spare % 4 < 2 and math.floor(hash / 256) or hash % 256
+  if spare % 2 == 1 then position = 255 - position end
+  requeue(task, now + math.floor(1000 * 2 ^ min(task.crashes, 6) * (128 + position) / 256))
 end
 
 function machine.cast_shadow(task)

@@ -6,16 +6,7 @@
 -- values, '' for none. Returns 1; -1 if the group is gone; 2 if the consumer that should be dead has sent a heartbeat; 3 if
 -- the events to be taken are of a history that was lost; else 0, the fields of the group and its consumers.
 
-local info, group, leases = KEYS[1], KEYS[2], KEYS[3]
-local meta = redis.call('HGET', info, '')
-if meta and (#meta <= 88 or string.find(meta, '\255', 89, true)) then
---STREAM_HEAD
-  local refusal = check_stream(meta)
-  if refusal then return redis.error_reply(refusal) end
-end
--- A group ends with the life of its stream, also if its own keys are still there.
-if not meta or struct.unpack('>I8', meta, 65) ~= tonumber(ARGV[3]) then return { -1 } end
-if redis.call('HGET', group, 'g') ~= ARGV[3] then return { -1 } end
+--LIFE_OF_GROUP
 local goes, takes, parts = ARGV[6], ARGV[8], tonumber(ARGV[9])
 if ARGV[7] ~= '' then
   local count = redis.call('ZSCORE', leases, goes)

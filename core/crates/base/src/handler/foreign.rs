@@ -1,0 +1,140 @@
+//! Handlers of another language: its loop fetches calls and reports their ends, and a watchdog notices if it does not.
+
+use std::convert::Infallible;
+use std::time::Duration;
+
+use ponos_model::call::{CancelLevel, PATIENCE, Terms};
+
+use super::runtime::{Condition, Entry, Host, Runtime};
+use super::{End, TARGET, Work};
+use crate::time;
+
+/// How often the watchdog looks.
+const TICK: Duration = Duration::from_millis(50);
+/// How often it asks a language with running handlers for a sign of life.
+const PROBE: Duration = Duration::from_millis(500);
+
+/// What the loop of a language gets.
+#[derive(Debug)]
+pub struct Fetched<W> {
+    /// The number of the first call that begins; the others count on from it.
+    pub first: u64,
+    /// The work of the calls that begin.
+    pub begins: Vec<W>,
+    /// The calls that are to end, and why.
+    pub ends: Vec<(u64, CancelLevel)>,
+}
+
+impl<W> Fetched<W> {
+    pub fn map<T>(self, convert: impl FnMut(W) -> T) -> Fetched<T> {
+        Fetched { first: self.first, begins: self.begins.into_iter().map(convert).collect(), ends: self.ends }
+    }
+}
+
+/// A call whose handler has ended.
+#[derive(Debug)]
+pub struct Finished<W> {
+    pub work: W,
+    pub end: End,
+    pub level: Option<CancelLevel>,
+    pub took: Duration,
+}
+
+/// For how long a language has not fetched although it was asked to.
+#[derive(Clone, Copy, Debug)]
+pub struct Silence {
+    pub length: Duration,
+    /// Whether this is the moment at which it counts as blocked.
+    pub is_reported: bool,
+}
+
+impl<W: Work> Runtime<W> {
+    /// Starts at most `most` calls; `None` at the end. `take` gets the free room, and may fill it with work that no task waits for.
+    pub fn fetch(&self, most: usize, take: impl FnOnce(usize) -> Vec<(Terms, W)>) -> Option<Fetched<W>> {
+        self.turn(|state| {
+            state.asked = None;
+            for (terms, work) in take(most.min(state.calls.room())) {
+                let id = state.calls.admit(terms, Entry::new(Some(work), None));
+                state.calls.queue(id);
+            }
+            let now = state.calls.now().time;
+            let first = state.next_number;
+            let mut begins = Vec::new();
+            while begins.len() < most
+                && let Some(id) = state.calls.start_next()
+            {
+                let entry = &mut state.calls.get(id)?.data;
+                entry.number = Some(state.next_number);
+                entry.began = now;
+                begins.extend(entry.work.clone());
+                state.fetched.insert(state.next_number, id);
+                state.next_number += 1;
+            }
+            state.publish();
+            let ends = std::mem::take(&mut state.cancels);
+            (!state.has_ended || !ends.is_empty()).then_some(Fetched { first, begins, ends })
+        })
+    }
+
+    /// Takes in how calls have ended, by their numbers. Returns those that no task waits for.
+    pub fn reply(&self, ends: Vec<(u64, End)>) -> Vec<Finished<W>> {
+        self.turn(|state| {
+            let finish = |(number, end)| {
+                let id = state.fetched.remove(&number)?;
+                let entry = &mut state.calls.get(id)?.data;
+                if entry.status.is_some() {
+                    entry.end = Some(end);
+                    state.calls.returned(id);
+                    return None;
+                }
+                let call = state.calls.release(id)?;
+                let took = state.calls.now().time - call.data.began;
+                Some(Finished { level: call.status().level, work: call.data.work?, end, took })
+            };
+            let finished = ends.into_iter().filter_map(finish).collect();
+            state.cancels.retain(|(number, _)| state.fetched.contains_key(number));
+            finished
+        })
+    }
+
+    /// Keeps the timers and watches the language. The owner of a runtime runs this for as long as that lives.
+    pub async fn drive(&self, on_silence: impl Fn(Silence)) -> Infallible {
+        tokio::select! {
+            biased;
+            never = self.keep_time() => never,
+            never = self.watch_language(on_silence), if self.host == Host::Foreign => never,
+        }
+    }
+
+    async fn watch_language(&self, on_silence: impl Fn(Silence)) -> Infallible {
+        let mut probed = time::machine();
+        let mut before = Duration::ZERO;
+        loop {
+            if before.is_zero() {
+                self.until(Condition::IsBusy).await;
+            }
+            time::sleep_awake(time::awake() + TICK).await;
+            let now = time::machine();
+            let length = self.turn(|state| {
+                if state.calls.next().is_some() || (now - probed >= PROBE && !state.fetched.is_empty()) {
+                    probed = now;
+                    state.asked.get_or_insert(now);
+                }
+                now - state.asked.unwrap_or(now)
+            });
+            let is_reported = std::mem::replace(&mut before, length) < PATIENCE && length >= PATIENCE;
+            if is_reported {
+                let work: Vec<_> = self.with(|calls| {
+                    calls
+                        .iter()
+                        .filter_map(|(_, call)| call.data.work.as_ref())
+                        .take(5)
+                        .map(W::label)
+                        .collect()
+                });
+                tracing::warn!(target: TARGET, ?work, "a handler blocks its event loop: for a second, nothing else ran there");
+            }
+            on_silence(Silence { length, is_reported });
+        }
+    }
+}

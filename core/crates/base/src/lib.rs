@@ -1,0 +1,16 @@
+//! The base of Ponos's drivers: time, tasks, URLs, metrics, leases and the handler runtime.
+//!
+//! Only what the crate `ponos` re-exports is public API.
+#![allow(missing_docs, reason = "most items are public only for the other crates of Ponos")]
+
+pub mod handler;
+pub mod lease;
+pub mod metrics;
+pub mod rt;
+pub mod text;
+pub mod time;
+#[cfg(feature = "tls")]
+pub mod tls;
+pub mod url;
+
+use ponos_model::error;

@@ -1,0 +1,179 @@
+//! The only clock of the crate: everything else gets the time as an argument or asks here.
+//!
+//! Nothing is judged by the wall clock of this machine, which may jump: it is read once, and goes on from there by the
+//! monotonic clock. In a simulation (`time/simulated.rs`) both clocks and chance are the simulator's. A program's tests can
+//! set the clock forward (`time/settable.rs`).
+#![allow(clippy::disallowed_methods, reason = "this is the place that the bans point to")]
+
+use std::future::{Future, poll_fn};
+use std::pin::{Pin, pin};
+use std::sync::OnceLock;
+use std::task::{Context, Poll};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+pub use tokio::time::Instant;
+
+use self::settable::Until;
+use crate::error::{Error, Result};
+
+pub mod settable;
+#[cfg(feature = "simulation")]
+pub mod simulated;
+
+/// Whether time on this thread is a simulator's.
+pub fn is_simulated() -> bool {
+    #[cfg(feature = "simulation")]
+    return simulated::steady_ms().is_some();
+    #[cfg(not(feature = "simulation"))]
+    return false;
+}
+
+/// Milliseconds since 1970 by a clock that never jumps: the wall clock as it was when this process asked first, and the
+/// time that has passed since.
+pub fn steady_ms() -> u64 {
+    #[cfg(feature = "simulation")]
+    if let Some(now) = simulated::steady_ms() {
+        return now;
+    }
+    static START: OnceLock<(Instant, u64)> = OnceLock::new();
+    let (began, wall) = START.get_or_init(|| (now(), wall_ms()));
+    wall + whole_ms(since(*began))
+}
+
+/// The local wall clock, milliseconds since 1970: only to notice that this machine has slept.
+pub fn wall_ms() -> u64 {
+    whole_ms(wall())
+}
+
+/// The same, as exactly as the machine has it.
+pub fn wall() -> Duration {
+    #[cfg(feature = "simulation")]
+    if let Some(now) = simulated::steady_ms() {
+        return Duration::from_millis(now);
+    }
+    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
+}
+
+/// Whole milliseconds; a shorter time is none.
+pub fn whole_ms(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
+}
+
+/// The clock of this machine, which no test sets forward: for what others do in their own time.
+pub fn machine() -> Instant {
+    Instant::now()
+}
+
+/// The local monotonic clock.
+pub fn now() -> Instant {
+    Instant::now() + settable::ahead()
+}
+
+/// The monotonic clock without the time that a test has skipped. Leases go by it, so a skip neither ends them nor has to visit
+/// each heartbeat.
+pub fn awake() -> Instant {
+    Instant::now() + settable::ahead_awake()
+}
+
+/// Waits until `when` by the clock [`awake`].
+pub async fn sleep_awake(when: Instant) {
+    wait(Until::awake(when), when - settable::ahead_awake()).await;
+}
+
+/// The time that has passed since then.
+pub fn since(then: Instant) -> Duration {
+    now().saturating_duration_since(then)
+}
+
+/// Waits.
+pub async fn sleep(time: Duration) {
+    sleep_until(now() + time).await;
+}
+
+/// Waits until `when`.
+pub async fn sleep_until(when: Instant) {
+    wait(Until::new(when), when - settable::ahead()).await;
+}
+
+async fn wait(mut until: Until, by_machine: Instant) {
+    let mut sleep = pin!(tokio::time::sleep_until(by_machine));
+    poll_fn(|context| match sleep.as_mut().poll(context) {
+        Poll::Pending if until.is_past(context.waker()) => Poll::Ready(()),
+        poll => poll,
+    })
+    .await;
+}
+
+/// Gives `future` until `deadline`.
+///
+/// # Errors
+/// `Timeout` that names `what`; whether a write happened is for the caller to say.
+pub fn within<T, F: Future<Output = Result<T>>>(deadline: Instant, what: &str, future: F) -> Within<'_, F> {
+    Within {
+        timeout: tokio::time::timeout_at(deadline - settable::ahead(), future),
+        until: Until::new(deadline),
+        what,
+    }
+}
+
+pin_project_lite::pin_project! {
+    /// What [`within`] gives: an async function would have room for its argument twice.
+    pub struct Within<'a, F> {
+        #[pin]
+        timeout: tokio::time::Timeout<F>,
+        until: Until,
+        what: &'a str,
+    }
+}
+
+impl<T, F: Future<Output = Result<T>>> Future for Within<'_, F> {
+    type Output = Result<T>;
+
+    fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
+        let this = self.project();
+        let late = || Err(Error::timeout(format!("{} took longer than its deadline", this.what)));
+        match this.timeout.poll(context) {
+            Poll::Ready(result) => Poll::Ready(result.unwrap_or_else(|_| late())),
+            Poll::Pending if this.until.is_past(context.waker()) => Poll::Ready(late()),
+            Poll::Pending => Poll::Pending,
+        }
+    }
+}
+
+/// A duration near `time`: between three quarters of it and five quarters, so that many nodes do not act
+/// at the same moment.
+pub fn jitter(time: Duration) -> Duration {
+    let fraction = f64::from(random_u64() as u32) / f64::from(u32::MAX);
+    time.mul_f64(0.75 + 0.5 * fraction)
+}
+
+/// Chance, from the operating system.
+pub fn random_u64() -> u64 {
+    #[cfg(feature = "simulation")]
+    if let Some(number) = simulated::random_u64() {
+        return number;
+    }
+    getrandom::u64().unwrap_or_else(|_| wall_ms().rotate_left(32) ^ u64::from(std::process::id()))
+}
+
+/// Chance for who needs much of it: one system call gets many numbers. A forked child must not use its parent's.
+#[derive(Default)]
+pub struct RandomNumbers(parking_lot::Mutex<Vec<[u8; 8]>>);
+
+impl RandomNumbers {
+    /// As [`random_u64`].
+    pub fn next(&self) -> u64 {
+        #[cfg(feature = "simulation")]
+        if let Some(number) = simulated::random_u64() {
+            return number;
+        }
+        let mut numbers = self.0.lock();
+        if numbers.is_empty() {
+            numbers.resize(64, [0; 8]);
+            if getrandom::fill(numbers.as_flattened_mut()).is_err() {
+                numbers.clear();
+            }
+        }
+        numbers.pop().map_or_else(random_u64, u64::from_ne_bytes)
+    }
+}

@@ -1,0 +1,225 @@
+//! TLS to a server, such as Redis or a registry: which servers are trusted, and the certificate of this client.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use arc_swap::ArcSwapOption;
+use rustls::client::WebPkiServerVerifier;
+use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::crypto::{self, CryptoProvider, WebPkiSupportedAlgorithms};
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
+use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
+use tokio::net::TcpStream;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
+
+use crate::error::{Error, Result};
+use crate::text;
+use crate::url::TlsFiles;
+
+/// Makes TLS connections to one server.
+pub struct Tls {
+    connector: TlsConnector,
+    server: ServerName<'static>,
+}
+
+impl Tls {
+    /// Reads the files.
+    #[cfg(feature = "ring")]
+    pub fn new(host: &str, files: &TlsFiles) -> Result<Self> {
+        Self::with(host, files, true)
+    }
+
+    /// Reads the files. Unless it `verifies`, any certificate is accepted.
+    pub fn with(host: &str, files: &TlsFiles, verifies: bool) -> Result<Self> {
+        let server = ServerName::try_from(host.to_owned()).map_err(|error| {
+            Error::invalid(format!("the host {host:?} cannot be checked by TLS: {error}")).with_source(error)
+        })?;
+        let provider = Arc::new(crypto::ring::default_provider());
+        let config = ClientConfig::builder_with_provider(provider.clone())
+            .with_safe_default_protocol_versions()
+            .map_err(|error| Error::internal(format!("TLS cannot be set up: {error}")).with_source(error))?
+            .dangerous() // which only says that the verifier is our own
+            .with_custom_certificate_verifier(Arc::new(Verifier::new(
+                files.ca.as_deref(),
+                verifies,
+                provider,
+            )?));
+        let config = match (&files.cert, &files.key) {
+            (Some(cert), Some(key)) => {
+                let pem = read_pem(key).map_err(|error| unreadable(key, &error))?;
+                // The parser's error may quote the file.
+                let secret = PrivateKeyDer::from_pem_slice(&pem)
+                    .map_err(|_| unreadable(key, &"it has no private key, or an encrypted one"))?;
+                let shown = config.with_client_auth_cert(certificates(cert)?, secret);
+                shown.map_err(|error| unreadable(cert, &error))?
+            }
+            _ => config.with_no_client_auth(),
+        };
+        Ok(Self { connector: TlsConnector::from(Arc::new(config)), server })
+    }
+
+    pub async fn connect(&self, stream: TcpStream) -> std::io::Result<TlsStream<TcpStream>> {
+        self.connector.connect(self.server.clone(), stream).await
+    }
+}
+
+/// Trusts a server if its own certificate is known, or that of the authority that signed it.
+#[derive(Debug)]
+struct Verifier {
+    /// The certificates of `ca`: those of authorities, or a server's own.
+    known: Vec<CertificateDer<'static>>,
+    /// None if any certificate is accepted.
+    signed: Option<Arc<WebPkiServerVerifier>>,
+    algorithms: WebPkiSupportedAlgorithms,
+}
+
+impl Verifier {
+    /// Trusts what is in `ca`, or else the authorities of the system.
+    fn new(ca: Option<&Path>, verifies: bool, provider: Arc<CryptoProvider>) -> Result<Self> {
+        let algorithms = provider.signature_verification_algorithms;
+        if !verifies {
+            return Ok(Self { known: Vec::new(), signed: None, algorithms });
+        }
+        let known = ca.map(certificates).transpose()?.unwrap_or_default();
+        let roots = if let Some(ca) = ca {
+            let mut roots = RootCertStore::empty();
+            for certificate in &known {
+                roots.add(certificate.clone()).map_err(|error| unreadable(ca, &error))?;
+            }
+            Arc::new(roots)
+        } else {
+            system_authorities()
+        };
+        let signed = WebPkiServerVerifier::builder_with_provider(roots, provider).build();
+        let nobody = "this system trusts no certificate authority; name yours with ca=";
+        let signed = signed.map_err(|error| Error::invalid(nobody).with_source(error))?;
+        Ok(Self { known, signed: Some(signed), algorithms })
+    }
+
+    /// Checks a signature by the bare key of a certificate. Only the parser of authorities reads X.509 version 1, which
+    /// openssl makes for a self-signed certificate without extensions.
+    fn verify_by_key(
+        &self,
+        message: &[u8],
+        server: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Option<HandshakeSignatureValid> {
+        if webpki::EndEntityCert::try_from(server).err()? != webpki::Error::UnsupportedCertVersion {
+            return None;
+        }
+        let mut parsed = RootCertStore::empty();
+        parsed.add(server.clone()).ok()?;
+        let key = &parsed.roots.first()?.subject_public_key_info[..];
+        // The parser leaves out the head of the DER sequence.
+        let head = match u16::try_from(key.len()).ok()?.to_be_bytes() {
+            [0, length @ ..0x80] => vec![0x30, length],
+            [0, length] => vec![0x30, 0x81, length],
+            [high, low] => vec![0x30, 0x82, high, low],
+        };
+        let key = SubjectPublicKeyInfoDer::from([&head, key].concat());
+        let key = webpki::RawPublicKeyEntity::try_from(&key).ok()?;
+        let (_, algorithms) =
+            self.algorithms.mapping.iter().find(|(scheme, _)| *scheme == signature.scheme)?;
+        let is_valid = algorithms
+            .iter()
+            .any(|algorithm| key.verify_signature(*algorithm, message, signature.signature()).is_ok());
+        is_valid.then(HandshakeSignatureValid::assertion)
+    }
+}
+
+impl ServerCertVerifier for Verifier {
+    fn verify_server_cert(
+        &self,
+        server: &CertificateDer<'_>,
+        others: &[CertificateDer<'_>],
+        name: &ServerName<'_>,
+        ocsp: &[u8],
+        now: UnixTime,
+    ) -> std::result::Result<ServerCertVerified, rustls::Error> {
+        // Nobody else has its key, so its name and its dates say nothing more.
+        let is_pinned = self.known.iter().any(|known| known == server);
+        match &self.signed {
+            Some(signed) if !is_pinned => signed.verify_server_cert(server, others, name, ocsp, now),
+            _ => Ok(ServerCertVerified::assertion()),
+        }
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        server: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> std::result::Result<HandshakeSignatureValid, rustls::Error> {
+        crypto::verify_tls12_signature(message, server, signature, &self.algorithms)
+            .or_else(|error| self.verify_by_key(message, server, signature).ok_or(error))
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        server: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> std::result::Result<HandshakeSignatureValid, rustls::Error> {
+        crypto::verify_tls13_signature(message, server, signature, &self.algorithms)
+            .or_else(|error| self.verify_by_key(message, server, signature).ok_or(error))
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.algorithms.supported_schemes()
+    }
+}
+
+/// Read once for the process: they take milliseconds to parse, and a client connects often during an outage.
+fn system_authorities() -> Arc<RootCertStore> {
+    // No lock: one that is held at a fork would stay taken in the child.
+    static READ: ArcSwapOption<RootCertStore> = ArcSwapOption::const_empty();
+    if let Some(roots) = READ.load_full().filter(|roots| !roots.is_empty()) {
+        return roots;
+    }
+    let mut roots = RootCertStore::empty();
+    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+    let roots = Arc::new(roots);
+    READ.store(Some(roots.clone()));
+    roots
+}
+
+/// Reads a PEM file, also one that was joined from files without a last line end.
+pub fn read_pem(file: &Path) -> std::io::Result<Vec<u8>> {
+    Ok(text::read_settings(file)?.replace("----------BEGIN", "-----\n-----BEGIN").into_bytes())
+}
+
+fn certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>> {
+    let pem = read_pem(file).map_err(|error| unreadable(file, &error))?;
+    let found: Vec<_> = CertificateDer::pem_slice_iter(&pem)
+        .collect::<Result<_, _>>()
+        .map_err(|error| unreadable(file, &error))?;
+    if found.is_empty() { Err(unreadable(file, &"it has no certificate")) } else { Ok(found) }
+}
+
+fn unreadable(file: &Path, why: &dyn std::fmt::Display) -> Error {
+    Error::invalid(format!("cannot read {} as a PEM file: {why}", shown(file)))
+}
+
+/// A path for an error. Other libraries take the text of a key in the same option, and that must not be printed.
+pub fn shown(file: &Path) -> String {
+    let text = file.to_string_lossy();
+    let is_base64 = text.len() >= 40 && text.chars().all(|c| c.is_ascii_alphanumeric() || "+/= ".contains(c));
+    if !file.exists() && (is_base64 || text.len() > 300 || text.contains("-----") || text.contains('\n')) {
+        return "(a text that is not shown: give the path of a file, not its content)".to_owned();
+    }
+    text.escape_debug().to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_authorities_of_the_system_are_read_once() {
+        let first = system_authorities();
+        assert!(!first.is_empty(), "this system trusts no certificate authority");
+        assert!(Arc::ptr_eq(&first, &system_authorities()));
+    }
+}

@@ -1,0 +1,225 @@
+//! The part of a ring's URL that names a registry: Kubernetes, etcd or ZooKeeper, and how to log in there.
+
+use std::path::PathBuf;
+
+use super::address::is_address;
+use super::{Parameters, TlsFiles};
+use crate::error::{Error, Result};
+
+/// A registry, and what it asks of its callers.
+#[derive(Clone)]
+pub struct Registry {
+    pub place: Place,
+    /// The addresses of its servers. None for the API server of the cluster that this pod is in.
+    pub servers: Vec<String>,
+    /// Whether connections are encrypted, and with which files (`registry_ca`, `registry_cert`, `registry_key`).
+    pub tls: Option<TlsFiles>,
+    /// A file with a bearer token (`registry_token`).
+    pub token: Option<PathBuf>,
+    /// A name and a password (`registry_user`, `registry_password`).
+    pub login: Option<(String, String)>,
+}
+
+/// Where the peers are in a registry.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// `k8s:SELECTOR[:PORT][@NAMESPACE]`
+    Pods { selector: String, port: Option<u16>, namespace: Option<String> },
+    /// `etcd:HOST:PORT[/FOLDER]`
+    Etcd(String),
+    /// `zk:HOST:PORT[/FOLDER]`
+    ZooKeeper(String),
+}
+
+const PARAMETERS: [&str; 7] = [
+    "registry",
+    "registry_ca",
+    "registry_cert",
+    "registry_key",
+    "registry_token",
+    "registry_user",
+    "registry_password",
+];
+
+/// Whether an entry of `peers` names a registry.
+pub fn is_registry(entry: &str) -> bool {
+    // A peer may have the host name "etcd".
+    ["k8s:", "etcd:", "zk:"].iter().any(|way| entry.starts_with(way)) && !is_address(entry)
+}
+
+impl Registry {
+    /// The registry that the entries of `peers` name, if they name one.
+    pub(super) fn read(peers: &[String], parameters: &Parameters<'_>) -> Result<Option<Self>> {
+        let (mut place, mut servers, mut is_encrypted) = (None, Vec::new(), false);
+        for (way, rest) in
+            peers.iter().filter(|entry| is_registry(entry)).filter_map(|entry| entry.split_once(':'))
+        {
+            let next = if way == "k8s" {
+                pods(rest)?
+            } else {
+                let Server { address, folder, has_tls } =
+                    Server::read(rest, if way == "zk" { 2181 } else { 2379 })?;
+                is_encrypted |= has_tls;
+                servers.push(address);
+                if way == "zk" { Place::ZooKeeper(folder) } else { Place::Etcd(folder) }
+            };
+            place = Some(match place {
+                None => next,
+                Some(before) => Place::merged(before, next)?,
+            });
+        }
+        let given = |name: &&&str| parameters.text(name).is_some();
+        let Some(place) = place else {
+            let unused =
+                |name| Error::invalid(format!("{name} needs a registry in peers: k8s:, etcd: or zk:"));
+            return PARAMETERS.iter().find(given).map_or(Ok(None), |name| Err(unused(name)));
+        };
+        let is_cluster = matches!(place, Place::Pods { .. });
+        let others =
+            if is_cluster { ["registry_user", "registry_password"] } else { ["registry", "registry_token"] };
+        if let Some(name) = others.iter().find(given) {
+            return Err(Error::invalid(format!(
+                "{name} is not for this registry: Kubernetes takes registry and registry_token; etcd and ZooKeeper take registry_user and registry_password"
+            )));
+        }
+        match parameters.text("registry") {
+            Some(url) => {
+                let Server { address, .. } = Server::read(url, 443)?;
+                (servers, is_encrypted) = (vec![address], !url.starts_with("http://"));
+            }
+            None => is_encrypted |= is_cluster,
+        }
+        let file = |name: &str| parameters.text(name).map(PathBuf::from);
+        let tls =
+            TlsFiles { ca: file("registry_ca"), cert: file("registry_cert"), key: file("registry_key") };
+        let (user, password) = (parameters.text("registry_user"), parameters.text("registry_password"));
+        if user.is_some() != password.is_some() || tls.cert.is_some() != tls.key.is_some() {
+            return Err(Error::invalid(
+                "registry_user goes with registry_password, and registry_cert with registry_key",
+            ));
+        }
+        let login = user.zip(password).map(|(user, password)| (user.to_owned(), password.to_owned()));
+        let tls = (is_encrypted || tls != TlsFiles::default()).then_some(tls);
+        Ok(Some(Self { place, servers, tls, token: file("registry_token"), login }))
+    }
+}
+
+impl Place {
+    /// Two entries for one registry. Its folder may be named once.
+    fn merged(self, other: Self) -> Result<Self> {
+        match (self, other) {
+            (one, other) if one == other => Ok(one),
+            (Self::Etcd(none), named @ Self::Etcd(_))
+            | (named @ Self::Etcd(_), Self::Etcd(none))
+            | (Self::ZooKeeper(none), named @ Self::ZooKeeper(_))
+            | (named @ Self::ZooKeeper(_), Self::ZooKeeper(none))
+                if none.is_empty() =>
+            {
+                Ok(named)
+            }
+            _ => Err(Error::invalid("peers names two registries, selectors or folders: a ring has one")),
+        }
+    }
+}
+
+fn pods(text: &str) -> Result<Place> {
+    let text = text.trim_start_matches("//");
+    let (rest, namespace) =
+        text.split_once('@').map_or((text, None), |(rest, name)| (rest, Some(name.to_owned())));
+    let (selector, port) =
+        rest.split_once(':').map_or((rest, None), |(selector, port)| (selector, Some(port.parse())));
+    let is_name =
+        |name: &String| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
+    match port.transpose() {
+        Ok(port)
+            if !selector.trim().is_empty() && port != Some(0) && namespace.as_ref().is_none_or(is_name) =>
+        {
+            Ok(Place::Pods { selector: selector.to_owned(), port, namespace })
+        }
+        _ => Err(Error::invalid(
+            "k8s: takes a label selector, and may take a port and a namespace: k8s:app=shop or k8s:app=shop:7400@production",
+        )),
+    }
+}
+
+struct Server {
+    address: String,
+    /// The path behind the address, without slashes at its ends.
+    folder: String,
+    has_tls: bool,
+}
+
+impl Server {
+    /// The error does not quote the text: it may have a password.
+    fn read(text: &str, port: u16) -> Result<Self> {
+        let rest =
+            ["https://", "http://", "//"].iter().find_map(|start| text.strip_prefix(start)).unwrap_or(text);
+        let (host, folder) = rest.split_once('/').unwrap_or((rest, ""));
+        let address =
+            [host.to_owned(), format!("{host}:{port}")].into_iter().find(|address| is_address(address));
+        match address.filter(|_| !rest.contains('@')) {
+            Some(address) => Ok(Self {
+                address,
+                folder: folder.trim_matches('/').to_owned(),
+                has_tls: text.starts_with("https://"),
+            }),
+            None => Err(Error::invalid(format!(
+                "a registry is named by a host and a port, such as 10.0.0.9:{port}; a login goes into registry_user and registry_password"
+            ))),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::PeerUrl;
+    use super::*;
+
+    fn read(query: &str) -> Result<Registry> {
+        PeerUrl::parse(&format!("ring://127.0.0.1:1?{query}")).map(|url| url.registry.expect("it names one"))
+    }
+
+    #[test]
+    fn a_selector_keeps_its_commas_and_spaces() {
+        let pods = |selector: &str, port, namespace: Option<&str>| Place::Pods {
+            selector: selector.into(),
+            port,
+            namespace: namespace.map(Into::into),
+        };
+        for (peers, place) in [
+            ("k8s:app=shop", pods("app=shop", None, None)),
+            (
+                "a:1,k8s:app.kubernetes.io/name=shop,tier=ring:7400@prod,b:2",
+                pods("app.kubernetes.io/name=shop,tier=ring", Some(7400), Some("prod")),
+            ),
+            ("k8s:app in (shop, cart),!canary", pods("app in (shop,cart),!canary", None, None)),
+        ] {
+            assert_eq!(read(&format!("peers={peers}")).expect(peers).place, place);
+        }
+    }
+
+    #[test]
+    fn servers_are_read_as_their_own_tools_write_them() {
+        let etcd = read("peers=etcd:https://a:2379,etcd://b/rings/").expect("right");
+        assert_eq!((etcd.place, etcd.tls.is_some()), (Place::Etcd("rings".into()), true));
+        assert_eq!(etcd.servers, ["a:2379", "b:2379"]);
+        let zookeeper = read("peers=zk:a:2181/rings,zk:[::1]:2182").expect("right");
+        assert_eq!((zookeeper.place, zookeeper.tls), (Place::ZooKeeper("rings".into()), None));
+    }
+
+    #[test]
+    fn mistakes_are_refused_and_no_password_is_quoted() {
+        for (query, advice) in [
+            ("peers=etcd:root:hunter2@a:2379", "registry_password"),
+            ("peers=etcd:a:1,zk:b:2", "a ring has one"),
+            ("peers=k8s:", "label selector"),
+            ("peers=k8s:app=shop:port", "label selector"),
+            ("peers=a:1&registry_password=hunter2", "needs a registry"),
+            ("peers=etcd:a:1&registry_password=hunter2", "goes with"),
+            ("peers=k8s:app=shop&registry_password=hunter2", "registry_token"),
+        ] {
+            let refused = read(query).map(drop).expect_err(query).to_string();
+            assert!(refused.contains(advice) && !refused.contains("hunter2"), "{refused}");
+        }
+    }
+}

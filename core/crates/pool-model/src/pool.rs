@@ -1,0 +1,52 @@
+//! The rules of a worker pool.
+//!
+//! An engine keeps a pool in an ordered [`store`], and changes it only by [`machine::apply`]: one atomic step for a list of
+//! [commands](command). [`keys`] and [`records`] are the stored format. The scripts in `lua/pool` are a copy of the machine.
+//!
+//! The machine decides what has to be atomic: which task starts next, and where. Clients decide the rest and send the result:
+//! the pause before a [`retry`], the ticks of a [`schedule`], the [`routes`] of keys, and whose lease has ended.
+//!
+//! Times are milliseconds by the engine's clock. Only leases are measured by each worker's own monotonic clock.
+
+pub mod assign;
+pub mod attempts;
+pub mod command;
+pub mod cron;
+pub mod format2;
+pub mod history;
+pub mod keys;
+pub mod limit;
+pub mod machine;
+mod pack;
+pub mod records;
+pub mod retry;
+pub mod routes;
+pub mod schedule;
+pub mod store;
+pub mod tally;
+pub mod task;
+#[cfg(any(test, feature = "testkit"))]
+pub mod traffic;
+pub mod why;
+pub mod wire;
+pub mod zone;
+
+#[cfg(test)]
+mod tests;
+
+use smol_str::SmolStr;
+
+/// A worker, from joining to leaving: a random number. 0 means no worker.
+pub type WorkerId = u64;
+
+/// A partition of the keys.
+pub type SlotId = u32;
+
+/// The id of a task, as users see it.
+pub type TaskId = SmolStr;
+
+/// No limit, or no time. The sum of two such numbers is still exact in a script.
+pub const NEVER: u64 = 1 << 51;
+
+/// The format in which this release stores pools.
+pub const FORMAT: u8 = 3;

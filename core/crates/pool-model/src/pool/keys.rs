@@ -1,0 +1,378 @@
+//! The keys of records and the entries of the index.
+//!
+//! A key is a letter and fields. A number has eight bytes, and a name has its length in front unless it is last. So no name that
+//! a user chooses can be taken for a part of another, and entries with one prefix sort by their first number.
+
+use bytes::{Buf, BufMut, Bytes};
+use smol_str::SmolStr;
+
+use super::records::{Routing, Spec, State, Task};
+use super::wire::Wire;
+use super::{TaskId, WorkerId};
+
+/// A key of a table, or an entry of the index.
+pub type Key = Vec<u8>;
+
+/// Builds keys.
+pub trait Fields: Sized {
+    /// Appends a number.
+    #[must_use]
+    fn number(self, number: u64) -> Self;
+    /// Appends a name with its length.
+    #[must_use]
+    fn name(self, name: impl AsRef<[u8]>) -> Self;
+    /// Appends bytes.
+    #[must_use]
+    fn then(self, bytes: impl AsRef<[u8]>) -> Self;
+}
+
+impl Fields for Key {
+    fn number(self, number: u64) -> Self {
+        self.then(number.to_be_bytes())
+    }
+
+    fn name(mut self, name: impl AsRef<[u8]>) -> Self {
+        self.put_u16(name.as_ref().len() as u16);
+        self.then(name)
+    }
+
+    fn then(mut self, bytes: impl AsRef<[u8]>) -> Self {
+        self.extend_from_slice(bytes.as_ref());
+        self
+    }
+}
+
+/// Begins a key.
+#[must_use]
+pub fn key(letter: u8) -> Key {
+    let mut key = Key::with_capacity(64);
+    key.push(letter);
+    key
+}
+
+/// Splits what follows a prefix into its number and the rest.
+#[must_use]
+pub fn split<'a>(prefix: &[u8], entry: &'a [u8]) -> (u64, &'a [u8]) {
+    let fields = entry.get(prefix.len()..).and_then(<[u8]>::split_first_chunk);
+    fields.map_or((0, &[]), |(number, rest)| (u64::from_be_bytes(*number), rest))
+}
+
+/// A name from the end of a key.
+#[must_use]
+pub fn text(bytes: &[u8]) -> SmolStr {
+    SmolStr::new(String::from_utf8_lossy(bytes))
+}
+
+/// The record of the [`Header`](super::records::Header).
+pub const HEADER: &[u8] = b"H";
+/// The record of the [`Settings`](super::records::Settings).
+pub const SETTINGS: &[u8] = b"C";
+/// The prefix of all workers in the index.
+pub const MEMBERS: &[u8] = b"M";
+/// The prefix of all residents in the index.
+pub const RESIDENTS: &[u8] = b"R";
+/// The prefix of all schedules in the index.
+pub const SCHEDULES: &[u8] = b"S";
+/// The prefix of all timers in the index.
+pub const TIMERS: &[u8] = b"z";
+/// The prefix of the ready queues of single workers: their lanes have nine bytes.
+pub const ROUTED: &[u8] = b"r\0\x09w";
+/// The name of the limit of the whole pool.
+pub const POOL: &[u8] = b"p";
+
+/// Is behind every entry of a prefix: no entry has so many of these bytes in a row.
+pub const LAST: &[u8] = &[u8::MAX; 9];
+
+/// Defines keys that are a letter and a name.
+macro_rules! named {
+    ($($(#[$doc:meta])* $name:ident = $letter:literal;)*) => {
+        $($(#[$doc])*
+        #[must_use]
+        pub fn $name(name: impl AsRef<[u8]>) -> Key {
+            key($letter).then(name)
+        })*
+    };
+}
+
+named! {
+    /// The record of a task's head.
+    head = b'j';
+    /// The record of a task's body, or of its result once it is done.
+    body = b'b';
+    /// The record that leads from an id to the task of format 2 that has it.
+    alias = b'A';
+    /// The record with the group of a tenant.
+    assignment = b'a';
+    /// The record, and the entry, of a request that must not be applied twice. A token begins with the time of its expiry.
+    token = b'O';
+    /// The name of a tenant's limit and account.
+    tenant_limit = b't';
+    /// The name of a kind's limit and account.
+    kind_limit = b'k';
+    /// The name of a key's limit and account.
+    key_limit = b'y';
+    /// The row that says that an operator has paused the limit with this name. It is apart from the limit, which each deploy sets.
+    pause = b'!';
+    /// The account, and the entry, with the [`Tally`](super::tally::Tally) of a kind.
+    tally = b'T';
+}
+
+/// The record of a worker's [`Member`](super::records::Member), and its entry.
+#[must_use]
+pub fn member(worker: WorkerId) -> Key {
+    MEMBERS.to_vec().number(worker)
+}
+
+/// The record of a worker's [`Session`](super::records::Session).
+#[must_use]
+pub fn session(worker: WorkerId) -> Key {
+    key(b'w').number(worker)
+}
+
+/// The record of the versions of a kind that a worker runs.
+#[must_use]
+pub fn served(worker: WorkerId, kind: &str) -> Key {
+    key(b'K').number(worker).then(kind)
+}
+
+/// The record of a unique name.
+#[must_use]
+pub fn unique(spec: &Spec) -> Key {
+    key(b'n').name(&*spec.tenant).then(&*spec.unique)
+}
+
+/// The record of a key's line, and the prefix of the tasks in it.
+#[must_use]
+pub fn line(spec: &Spec) -> Key {
+    key(State::InLine as u8).name(&*spec.tenant).name(&*spec.key)
+}
+
+/// The record and the entry of a resident or a schedule. The name is first, so it is found also without its tenant.
+#[must_use]
+pub fn of_tenant(prefix: &[u8], name: &str, tenant: &str) -> Key {
+    prefix.to_vec().name(name).then(tenant)
+}
+
+/// The name and the tenant in such a key.
+#[must_use]
+pub fn name_and_tenant(entry: &[u8]) -> Option<(SmolStr, SmolStr)> {
+    let mut fields = Bytes::copy_from_slice(entry.get(1..)?);
+    Some((SmolStr::read(&mut fields)?, text(&fields)))
+}
+
+/// The prefix of all parts of a task. A part is a record and an entry with the same key.
+#[must_use]
+pub fn parts(task: &Task) -> Key {
+    key(b'q').number(task.head.order).name(&*task.id)
+}
+
+/// The names of parts. Those that begin with [`TRANSIENT`](part::TRANSIENT) are deleted when the task is done or cancelled.
+pub mod part {
+    /// The error of the last failure.
+    pub const ERROR: &[u8] = b"e";
+    /// The failed [attempts](crate::pool::attempts).
+    pub const FAILURES: &[u8] = b"f";
+    /// The last progress.
+    pub const PROGRESS: &[u8] = b"g";
+    /// What the following ones begin with.
+    pub const TRANSIENT: &[u8] = b"t";
+    /// With a name: the result of a finished step.
+    pub const STEP: &[u8] = b"ts";
+    /// With a position: the result of a predecessor.
+    pub const INPUT: &[u8] = b"ti";
+    /// With a number: a message to a resident.
+    pub const MESSAGE: &[u8] = b"tm";
+    /// The state that a resident keeps.
+    pub const KEPT: &[u8] = b"tk";
+    /// The [`Inbox`](crate::pool::records::Inbox) of a resident.
+    pub const INBOX: &[u8] = b"tx";
+}
+
+/// What a timer is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[repr(u8)]
+pub enum Timer {
+    /// A task expires.
+    Deadline = b'E',
+    /// The followers of a task learn of its end.
+    Followers = b'F',
+    /// The parts with a prefix are deleted.
+    Garbage = b'G',
+    /// A limit may allow a start again.
+    Limit = b'L',
+    /// A unique name is free again.
+    Name = b'N',
+    /// Keyed tasks follow new routes.
+    Reroute = b'R',
+    /// A schedule ticks.
+    Schedule = b'S',
+    /// The claims of a worker that is gone return to their queues.
+    Worker = b'W',
+}
+
+super::wire::codes!(Timer { Deadline, Followers, Garbage, Limit, Name, Reroute, Schedule, Worker });
+
+/// The entry of a timer.
+#[must_use]
+pub fn timer(at: u64, timer: Timer, subject: impl AsRef<[u8]>) -> Key {
+    TIMERS.to_vec().number(at).then([timer as u8]).then(subject)
+}
+
+/// The lane of the tasks that any worker of a group may claim.
+#[must_use]
+pub fn group_lane(group: &str) -> Key {
+    Key::new().name(key(b'g').then(group))
+}
+
+/// The lane of the tasks that only one worker may claim. Worker 0 has those whose kind no worker runs.
+#[must_use]
+pub fn worker_lane(worker: WorkerId) -> Key {
+    Key::new().name(key(b'w').number(worker))
+}
+
+/// The mode of a class of residents. For tasks it is their [suspicion](Task::suspicion).
+pub const RESIDENT: u8 = 200;
+
+/// The tasks that are alike to a worker that claims: it can take all of them, or none.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Class {
+    /// Its lane, mode, kind and version, as a part of keys.
+    pub key: Key,
+    /// The worker whose lane it is in; none for that of a group.
+    pub worker: Option<WorkerId>,
+    /// The group whose lane it is in.
+    pub group: SmolStr,
+    /// [`RESIDENT`], or the suspicion of its tasks.
+    pub mode: u8,
+    /// The kind of its tasks.
+    pub kind: SmolStr,
+    /// Their version.
+    pub version: u32,
+}
+
+impl Class {
+    /// The key of the class that a ready task is in.
+    #[must_use]
+    pub fn key_of(task: &Task) -> Key {
+        let Task { head, spec, .. } = task;
+        let lane = match spec.routing {
+            Routing::Shared | Routing::Ordered => group_lane(&head.group),
+            Routing::Keyed | Routing::Resident => worker_lane(head.worker),
+        };
+        let mode = if task.is_resident() { RESIDENT } else { task.suspicion().share };
+        lane.then([mode]).name(&*spec.kind).then(spec.version.to_be_bytes())
+    }
+
+    /// The class at the front of these bytes.
+    #[must_use]
+    pub fn parse(bytes: &[u8]) -> Option<Self> {
+        let mut rest = bytes;
+        let (lane, mode, kind) = (take_name(&mut rest)?, rest.try_get_u8().ok()?, take_name(&mut rest)?);
+        let version = rest.try_get_u32().ok()?;
+        let (worker, group) = match lane.split_first()? {
+            (b'w', worker) => (Some(split(b"", worker).0), SmolStr::default()),
+            (_, group) => (None, text(group)),
+        };
+        let key = bytes[..bytes.len() - rest.len()].to_vec();
+        Some(Self { key, worker, group, mode, kind: text(kind), version })
+    }
+}
+
+fn take_name<'a>(from: &mut &'a [u8]) -> Option<&'a [u8]> {
+    let length = from.try_get_u16().ok()?;
+    let (name, rest) = from.split_at_checked(length.into())?;
+    *from = rest;
+    Some(name)
+}
+
+/// The record of a ready queue, and the prefix of its tasks.
+#[must_use]
+pub fn queue(class: &[u8], tenant: &str) -> Key {
+    key(State::Ready as u8).then(class).name(tenant)
+}
+
+/// The prefix of the tenants that take turns in a class, or in all classes of a lane.
+#[must_use]
+pub fn turns(class: &[u8]) -> Key {
+    key(b't').then(class)
+}
+
+/// The prefix of the queues and classes that wait for a limit.
+#[must_use]
+pub fn holds(limit: &[u8]) -> Key {
+    key(b'h').name(limit)
+}
+
+/// The prefix of the tasks that wait for the limit of their key.
+#[must_use]
+pub fn held(limit: &[u8]) -> Key {
+    key(State::Held as u8).name(limit)
+}
+
+/// The prefix of the claims of a worker, by fence.
+#[must_use]
+pub fn claims(worker: WorkerId) -> Key {
+    key(State::Running as u8).number(worker)
+}
+
+/// The prefix of the tasks that a worker has to look at: they were cancelled, or have messages.
+#[must_use]
+pub fn signals(worker: WorkerId) -> Key {
+    key(b's').number(worker)
+}
+
+/// The prefix of the idle workers of a group, by load.
+#[must_use]
+pub fn idle(group: &str) -> Key {
+    key(b'i').name(group)
+}
+
+/// The prefix of the tasks that wait for a task. Those that end a batch are first.
+#[must_use]
+pub fn followers(id: &str) -> Key {
+    key(b'f').name(id)
+}
+
+/// The one entry that a task has in the index of its state.
+#[must_use]
+pub fn entry(task: &Task) -> Key {
+    let Task { id, head, spec } = task;
+    let front = match head.state {
+        State::Blocked => key(State::Blocked as u8).number(head.order),
+        State::InLine => line(spec).number(head.order),
+        State::Held => held(&key_limit(&*spec.key)).number(head.at),
+        State::Ready => queue(&Class::key_of(task), &spec.tenant).number(head.at),
+        State::Running => claims(head.worker).number(head.fence),
+        state => key(state as u8).number(head.at),
+    };
+    front.then(&**id)
+}
+
+/// The id in such an entry.
+#[must_use]
+pub fn task_of(entry: &[u8]) -> Option<TaskId> {
+    let (letter, mut rest) = entry.split_first()?;
+    let names = match State::decode(vec![*letter].into())? {
+        State::InLine => 2,
+        State::Held => 1,
+        State::Ready => {
+            rest = &rest[Class::parse(rest)?.key.len()..];
+            1
+        }
+        State::Running => {
+            rest = rest.get(8..)?;
+            0
+        }
+        _ => 0,
+    };
+    for _ in 0..names {
+        take_name(&mut rest)?;
+    }
+    rest.get(8..).map(text)
+}
+
+/// What such an entry shares with the others of its queue or line: all but its number and its id.
+#[must_use]
+pub fn queue_of(entry: &[u8]) -> &[u8] {
+    &entry[..entry.len().saturating_sub(task_of(entry).map_or(0, |id| id.len() + 8))]
+}

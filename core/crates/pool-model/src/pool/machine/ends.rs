@@ -1,0 +1,172 @@
+//! Completion, cancellation and resumption of tasks.
+
+use super::super::attempts::{self, Failure};
+use super::super::command::{End, Ending, Resume, Write};
+use super::super::keys::{self, Fields, part};
+use super::super::records::{Cause, Head, Hold, State, Task};
+use super::super::task::{is_shadow, shadow};
+use super::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, Notice, Reply};
+
+/// A resident that has run for this long was healthy: earlier crashes are forgotten.
+const HEALTHY: u64 = 300_000;
+
+impl Machine<'_> {
+    pub(super) fn end_run(&mut self, end: &End, state: State) -> Reply {
+        let Some(mut task) = self.claimed(&end.claim, state) else { return FENCED };
+        if is_shadow(&task.id) {
+            self.requeue(task, 0);
+            return DONE;
+        }
+        if end.lingers {
+            self.cast_shadow(&task);
+        }
+        task.head.failures = end.failures;
+        if matches!(end.ending, Ending::Done | Ending::Discard) {
+            task.head.discards = end.ending == Ending::Discard;
+            self.succeed(task, &end.value);
+            return DONE;
+        }
+        if !end.value.is_empty() {
+            self.record_failure(&mut task, Some(&end.value));
+        }
+        match end.ending {
+            Ending::GiveUp if !task.head.cancelled => self.give_up(task, Cause::Failed),
+            Ending::Open if !task.head.cancelled => self.set_state(&mut task, State::Open, end.at, 0),
+            ending => {
+                task.head.starts = task.head.starts.saturating_sub((ending == Ending::Unstarted).into());
+                self.requeue(task, end.at);
+            }
+        }
+        DONE
+    }
+
+    /// Stores a failed run: with its error, or without if its worker has died.
+    fn record_failure(&mut self, task: &mut Task, error: Option<&bytes::Bytes>) {
+        let [before, stored] =
+            [part::ERROR, part::FAILURES].map(|name| self.get(&keys::parts(task).then(name)));
+        let replaced = before.filter(|before| error.is_some_and(|error| error != before)).unwrap_or_default();
+        let (Head { starts: number, fence, worker, .. }, crashed) = (task.head.clone(), error.is_none());
+        let failure = Failure { number, fence, ended: self.now, worker, crashed, replaced };
+        self.put_part(task, part::FAILURES, attempts::append(stored, failure));
+        if let Some(error) = error {
+            self.put_part(task, part::ERROR, error.clone());
+        }
+        self.tally(task, |tally| if crashed { tally.crashed_total += 1 } else { tally.failed_total += 1 });
+    }
+
+    /// Adds a copy of a running task that limits and its key count until its handler has returned.
+    fn cast_shadow(&mut self, task: &Task) {
+        let head = Head { state: State::New, has_parts: false, has_followers: false, ..task.head.clone() };
+        let mut copy = Task { id: shadow(head.fence), head, spec: task.spec.clone() };
+        self.take_key(&mut copy);
+        self.set_state(&mut copy, State::Running, task.head.at, task.head.worker);
+    }
+
+    pub(super) fn succeed(&mut self, task: Task, result: &bytes::Bytes) {
+        let is_kept = !result.is_empty() && (!task.head.discards || task.head.has_followers);
+        self.store.set(super::Table::Records, &keys::body(&*task.id), is_kept.then(|| result.clone()));
+        self.end(task, State::Done, Cause::Failed);
+    }
+
+    /// Takes a task from its worker. It runs again from `due` on, unless nobody wants that.
+    pub(super) fn requeue(&mut self, mut task: Task, due: u64) {
+        if is_shadow(&task.id) {
+            self.set_state(&mut task, State::New, 0, 0);
+            self.release_key(&mut task);
+        } else if task.head.cancelled {
+            self.end(task, State::Cancelled, Cause::Failed);
+        } else if self.has_stopped(&task) {
+            self.succeed(task, &bytes::Bytes::new());
+        } else if task.head.crashes > task.spec.crashes {
+            self.give_up(task, Cause::Crashed);
+        } else {
+            self.activate(task, due, State::Retrying);
+        }
+    }
+
+    /// Takes a task from a worker that has died.
+    pub(super) fn crash(&mut self, mut task: Task) {
+        if !is_shadow(&task.id) {
+            self.record_failure(&mut task, None);
+        }
+        let was_healthy = task.is_resident() && self.now > task.head.at + HEALTHY;
+        task.head.crashes = if was_healthy { 1 } else { task.head.crashes + 1 };
+        let pauses = task.is_resident() && (task.head.crashes > 1 || task.spec.crashes <= 2);
+        let due = if pauses { self.now + resident_pause(&task) } else { 0 };
+        self.requeue(task, due);
+    }
+
+    pub(super) fn write(&mut self, write: &Write) -> Reply {
+        let Some(mut task) = self.claimed(&write.claim, State::Running) else { return FENCED };
+        self.put_part(&mut task, &write.part, write.value.clone());
+        self.save(&task);
+        if write.part == part::PROGRESS {
+            self.notices.push(Notice::Changed(task.id));
+        }
+        DONE
+    }
+
+    pub(super) fn cancel(&mut self, id: &str) -> Reply {
+        let Some(mut task) = self.task(id) else {
+            // This is the way to delete a record that is unreadable.
+            let exists = self.get(&keys::head(id)).is_some();
+            [keys::head(id), keys::body(id)].iter().for_each(|key| self.delete(key));
+            return if exists { DONE } else { NOT_FOUND };
+        };
+        match task.head.state {
+            State::Running if task.head.cancelled => {}
+            State::Running => {
+                task.head.cancelled = true;
+                self.save(&task);
+                self.signal(&task);
+            }
+            state if state.has_ended() => {}
+            _ => self.end(task, State::Cancelled, Cause::Failed),
+        }
+        DONE
+    }
+
+    /// Has the worker of a running task look at it.
+    pub(super) fn signal(&mut self, task: &Task) {
+        self.header.woken = self.stamp();
+        self.store.insert(keys::signals(task.head.worker).number(self.header.woken).then(&*task.id));
+        self.notify(Notice::Wake(task.head.worker));
+    }
+
+    pub(super) fn resume(&mut self, resume: &Resume) -> Reply {
+        if let Some(reply) = self.repeated(&resume.token) {
+            return reply;
+        }
+        let Some(mut task) = self.task(&*resume.id) else { return NOT_FOUND };
+        match task.head.state {
+            State::Parked | State::Retrying => {}
+            State::Dead if self.name_holder(&task).is_some_and(|holder| holder != task.id) => {
+                return CONFLICT;
+            }
+            State::Dead if task.spec.hold == Hold::Time => {}
+            State::Dead => self.take_names(&task, 0),
+            _ => return CONFLICT,
+        }
+        let reply = self.note(&resume.token, &task);
+        if !resume.body.is_empty() {
+            self.put_body(&mut task, &resume.body);
+        }
+        if task.head.deadline <= self.now {
+            task.head.deadline = 0;
+        }
+        (task.head.failures, task.head.crashes, task.head.cause) = (0, 0, Cause::Failed);
+        self.watch_deadline(&task);
+        self.enter(task);
+        reply
+    }
+}
+
+/// Residents cannot run apart, so they come back one after the other, later after each crash, and in the reverse order after the
+/// next one. Thus each sound one is once behind the culprit, misses that crash, and does not reach its limit with it.
+fn resident_pause(task: &Task) -> u64 {
+    let spare = task.spec.crashes.saturating_sub(task.head.crashes);
+    let hash = task.id.bytes().fold(0, |hash, byte| (hash * hash + u64::from(byte)) * 40_503 % 65_521);
+    let position = if spare % 4 < 2 { hash / 256 } else { hash % 256 };
+    let position = if spare.is_multiple_of(2) { position } else { 255 - position };
+    (1_000 << task.head.crashes.min(6)) * (128 + position) / 256
+}

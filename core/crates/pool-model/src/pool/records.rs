@@ -1,0 +1,477 @@
+//! The records that the machine reads and writes. [`keys`](super::keys) says where each is.
+
+use bytes::Bytes;
+use smol_str::SmolStr;
+
+use super::wire::{Wire, codes, structs};
+use super::{SlotId, TaskId, WorkerId};
+pub use crate::suspect::SUSPECTS;
+use crate::suspect::Suspicion;
+
+/// The state of a task. The code is also the first letter of its entry in the index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+#[repr(u8)]
+pub enum State {
+    /// Not stored yet.
+    #[default]
+    New = b'n',
+    /// It waits for its predecessors.
+    Blocked = b'b',
+    /// It waits for its time.
+    Delayed = b'd',
+    /// It was started before, and waits for its time.
+    Retrying = b'y',
+    /// It waits for earlier tasks of its key.
+    InLine = b'l',
+    /// It waits for the limit of its key.
+    Held = b'k',
+    /// It is in a ready queue.
+    Ready = b'r',
+    /// A worker has claimed it.
+    Running = b'u',
+    /// Its handler has left it open, for another program to complete.
+    Open = b'a',
+    /// Its retries are used up, and it keeps its key.
+    Parked = b'p',
+    /// It has succeeded.
+    Done = b'o',
+    /// It was cancelled.
+    Cancelled = b'c',
+    /// It is a dead letter.
+    Dead = b'x',
+}
+
+codes!(State {
+    Ready,
+    Running,
+    Done,
+    Blocked,
+    Delayed,
+    Retrying,
+    InLine,
+    Held,
+    Open,
+    Parked,
+    Cancelled,
+    Dead
+});
+
+impl State {
+    /// Whether it is a terminal state. Only a dead letter can leave one, when it is resumed.
+    #[must_use]
+    pub const fn has_ended(self) -> bool {
+        matches!(self, Self::Done | Self::Cancelled | Self::Dead)
+    }
+
+    /// Whether limits count the task as running.
+    #[must_use]
+    pub const fn runs(self) -> bool {
+        matches!(self, Self::Running | Self::Open)
+    }
+
+    /// Whether limits count the task as waiting.
+    #[must_use]
+    pub const fn waits(self) -> bool {
+        !self.has_ended() && !self.runs() && !matches!(self, Self::New)
+    }
+}
+
+/// Why a task is dead, parked or cancelled.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum Cause {
+    /// Its handler has failed, or a user has cancelled it.
+    #[default]
+    Failed,
+    /// Too many workers died while they ran it.
+    Crashed,
+    /// Its deadline has passed.
+    Expired,
+    /// A task that it waited for was cancelled, or dropped as a dead letter.
+    Predecessor,
+}
+
+codes!(Cause { Failed, Crashed, Expired, Predecessor });
+
+/// Where a task runs, and in which order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum Routing {
+    /// It has no key: on any worker.
+    #[default]
+    Shared,
+    /// In the order of its key, on any worker.
+    Ordered,
+    /// In the order of its key, on the key's worker.
+    Keyed,
+    /// A resident, on the key's worker.
+    Resident,
+}
+
+codes!(Routing { Shared, Ordered, Keyed, Resident });
+
+/// How long a task has its unique name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum Hold {
+    /// It has none.
+    #[default]
+    None,
+    /// Until it starts.
+    Start,
+    /// Until it has ended.
+    End,
+    /// For a time.
+    Time,
+}
+
+codes!(Hold { None, Start, End, Time });
+
+/// What a task has to do with a batch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum InBatch {
+    /// Nothing.
+    #[default]
+    No,
+    /// It follows one, and also starts if tasks of that have failed.
+    Last,
+    /// It is one of its tasks.
+    Member,
+}
+
+codes!(InBatch { No, Last, Member });
+
+impl Spec {
+    /// Whether it follows a batch.
+    #[must_use]
+    pub fn ends_batch(&self) -> bool {
+        self.batch == InBatch::Last
+    }
+}
+
+structs! {
+    /// The state of the whole pool. Every step reads it first.
+    pub struct Header {
+        /// The number of the stored format.
+        pub format: u8,
+        /// Whether tasks of format 2 are still being imported.
+        pub migrating: bool,
+        /// Whether some tasks have ids of format 2.
+        pub has_aliases: bool,
+        /// The last stamp: a time in microseconds that only rises. Stamps order tasks, and are their fences.
+        pub stamp: u64,
+        /// No timer is due before this.
+        pub due: u64,
+        /// Rises when a worker joins, drains or leaves.
+        pub members: u64,
+        /// The value of `members` for which the routes were made.
+        pub routed: u64,
+        /// The stamp at which a worker was last woken.
+        pub woken: u64,
+        /// How many tasks are done or cancelled.
+        pub done: u64,
+        /// How many dead letters there are.
+        pub dead: u64,
+        /// The worker that runs timers on time. The others only step in when it is late.
+        pub timekeeper: WorkerId,
+        /// How many passes over the keyed ready queues are left, after the routes have changed.
+        pub passes: u8,
+        /// Where the current pass goes on.
+        pub cursor: Bytes,
+    }
+
+    /// What all programs that open a pool must agree on.
+    pub struct Settings {
+        /// The number of slots.
+        pub slots: SlotId,
+        /// The length of a lease.
+        pub lease: u64,
+        /// The name of the codec.
+        pub codec: SmolStr,
+    }
+
+    /// The part of a task that never changes, and that the machine needs. Many tasks have the same one.
+    pub struct Spec {
+        /// Its kind.
+        pub kind: SmolStr,
+        /// The version of its payload.
+        pub version: u32,
+        /// Its tenant.
+        pub tenant: SmolStr,
+        /// Its priority.
+        pub priority: u8,
+        /// How many workers may die while they run it.
+        pub crashes: u32,
+        /// Whether it is parked when it is given up.
+        pub parks: bool,
+        /// What it has to do with a batch.
+        pub batch: InBatch,
+        /// Where it runs.
+        pub routing: Routing,
+        /// Its key, unless its routing is shared.
+        pub key: SmolStr,
+        /// The slot of its key.
+        pub slot: SlotId,
+        /// How many tasks of its key may run at once.
+        pub at_once: u32,
+        /// How long it has its unique name.
+        pub hold: Hold,
+        /// Its unique name.
+        pub unique: SmolStr,
+        /// For a task of format 2: the id that this format would have given it.
+        pub alias: TaskId,
+    }
+
+    /// The part of a task that changes. Its payload and its result are in another record.
+    pub struct Head {
+        /// Its state.
+        pub state: State,
+        /// By state: when it is due, its rank in a queue, when it started, or the stamp of its end.
+        pub at: u64,
+        /// The stamp at which it was added.
+        pub order: u64,
+        /// Since when it could start, but for its key, the limits and the workers.
+        pub since: u64,
+        /// The fence of its last claim.
+        pub fence: u64,
+        /// The worker that runs it, that has done it, or in whose queue it waits.
+        pub worker: WorkerId,
+        /// When it expires; 0 for never.
+        pub deadline: u64,
+        /// The size of its body.
+        pub size: u32,
+        /// How often it was started.
+        pub starts: u32,
+        /// How often it has failed.
+        pub failures: u32,
+        /// How many workers died while they ran it.
+        pub crashes: u32,
+        /// How many predecessors have not ended.
+        pub pending: u32,
+        /// How many tasks of its batch have failed.
+        pub failed: u32,
+        /// Why it has ended.
+        pub cause: Cause,
+        /// Whether it was cancelled while it ran.
+        pub cancelled: bool,
+        /// Whether it has one of the places of its key.
+        pub holds_key: bool,
+        /// Whether it has parts, such as an error or messages.
+        pub has_parts: bool,
+        /// Whether tasks may wait for it.
+        pub has_followers: bool,
+        /// Whether its result is deleted once its followers have it.
+        pub discards: bool,
+        /// Whether the limit of its key counts it. Only tasks that are added under such a limit pay for that.
+        pub counts_for_key: bool,
+        /// The same for the limit of the pool.
+        pub counts_for_pool: bool,
+        /// The group of workers that runs it.
+        pub group: SmolStr,
+        /// Its encoded [`Spec`].
+        pub spec: Bytes,
+    }
+
+    /// What is counted for a tenant, a kind, a key or the pool.
+    pub struct Account {
+        /// How many tasks wait.
+        pub waiting: u64,
+        /// How many run.
+        pub running: u64,
+        /// When the next start would be due if starts came evenly, in microseconds.
+        pub next: u64,
+    }
+
+    /// A limit in the form that the machine checks. [`NEVER`](super::NEVER) is no limit.
+    pub struct Bounds {
+        /// How many tasks may run.
+        pub running: u64,
+        /// How many may wait.
+        pub waiting: u64,
+        /// The time between two starts in microseconds; 0 without a rate.
+        pub interval: u64,
+        /// How much earlier a start may come.
+        pub tolerance: u64,
+        /// How many tasks a tenant starts in each turn.
+        pub share: u32,
+        /// Whether nothing may start.
+        pub paused: bool,
+    }
+
+    /// A ready queue: the tasks of one tenant in one class. It exists while it has tasks.
+    pub struct Queue {
+        /// How many tasks it has.
+        pub size: u64,
+        /// Its place among the queues of its class: the stamp at which it went to the back.
+        pub turn: u64,
+        /// How many tasks it has started in this turn.
+        pub used: u32,
+        /// Whether it waits for the limit of its tenant.
+        pub held: bool,
+    }
+
+    /// The line of a key. It exists while a task holds the key.
+    pub struct Line {
+        /// How many tasks hold the key.
+        pub holders: u32,
+        /// The rank of the task that got it last.
+        pub rank: u64,
+        /// That task. With several places it may have ended.
+        pub last: Option<TaskId>,
+    }
+
+    /// Who has a unique name.
+    pub struct Holder {
+        /// Until when the name is taken, whatever becomes of the task; or 0.
+        pub until: u64,
+        /// The task.
+        pub id: TaskId,
+    }
+
+    /// The versions of a kind that a worker runs.
+    pub struct Served {
+        /// The kind.
+        pub kind: SmolStr,
+        /// The lowest version.
+        pub lowest: u32,
+        /// The highest version.
+        pub highest: u32,
+    }
+
+    /// What a worker says of itself when it joins.
+    pub struct Member {
+        /// Its group.
+        pub group: SmolStr,
+        /// Its share of the keys.
+        pub weight: u32,
+        /// What it has handlers for.
+        pub kinds: Vec<Served>,
+        /// Where it runs.
+        pub process: Option<Process>,
+    }
+
+    /// What operators see of a worker. The machine does not read it.
+    pub struct Process {
+        /// The name of its machine or pod.
+        pub host: SmolStr,
+        /// The id of its process.
+        pub pid: u32,
+        /// Its release of Ponos.
+        pub version: SmolStr,
+        /// How many tasks it runs at once.
+        pub concurrency: u32,
+        /// When it joined.
+        pub started: u64,
+    }
+
+    /// The part of a worker that changes.
+    pub struct Session {
+        /// The number of its last [`Sync`](super::command::Sync).
+        pub number: u64,
+        /// Whether it takes nothing new.
+        pub draining: bool,
+        /// Its room for suspects: see [`Task::suspicion`].
+        pub suspects: u8,
+        /// Its group.
+        pub group: SmolStr,
+        /// Its entry among the idle workers; empty if it is full, or was woken.
+        pub idle: Bytes,
+    }
+
+    /// The messages of a resident. Each is a part of the task, under its number.
+    pub struct Inbox {
+        /// The number of the first message that is not processed.
+        pub first: u64,
+        /// The number that the next message gets.
+        pub next: u64,
+        /// The size of those that wait.
+        pub bytes: u64,
+        /// How many turns were accepted.
+        pub turns: u64,
+        /// Whether the resident ends after these messages.
+        pub stopping: bool,
+        /// Whether its worker has a signal that it has not followed yet.
+        pub signalled: bool,
+    }
+
+    /// A schedule. Only clients read its plan, timing and template: see [`schedule`](super::schedule).
+    pub struct Schedule {
+        /// The version of the program that has declared it.
+        pub version: u32,
+        /// Changes with each tick and each change.
+        pub revision: u64,
+        /// Its next tick.
+        pub due: u64,
+        /// When a worker is next asked to tick it.
+        pub timer: u64,
+        /// How many ticks added no task.
+        pub missed: u64,
+        /// Its last task; empty if there is none.
+        pub last: TaskId,
+        /// What the next tick is computed from.
+        pub plan: Bytes,
+        /// Its rule and zone. A declaration with the same ones keeps the plan.
+        pub timing: Bytes,
+        /// The task that each tick adds.
+        pub template: Bytes,
+        /// Is there while an operator has paused it. A declaration does not change this.
+        pub paused: Option<bool>,
+    }
+}
+
+impl Member {
+    /// Whether it is in a task's group, and has a handler for its kind and version.
+    #[must_use]
+    pub fn serves(&self, Task { head, spec, .. }: &Task) -> bool {
+        let serves =
+            |each: &Served| each.kind == spec.kind && (each.lowest..=each.highest).contains(&spec.version);
+        self.group == head.group && self.kinds.iter().any(serves)
+    }
+}
+
+/// A task with its decoded spec.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Task {
+    /// Its id.
+    pub id: TaskId,
+    /// The part that changes.
+    pub head: Head,
+    /// The part that does not.
+    pub spec: Spec,
+}
+
+impl Task {
+    /// Decodes a stored head.
+    #[must_use]
+    pub fn decode(id: TaskId, head: Bytes) -> Option<Self> {
+        let head = Head::decode(head)?;
+        Some(Self { id, spec: Spec::decode(head.spec.clone())?, head })
+    }
+
+    /// Whether it is a resident.
+    #[must_use]
+    pub fn is_resident(&self) -> bool {
+        self.spec.routing == Routing::Resident
+    }
+
+    /// Whether it waits, and no handler has seen it.
+    #[must_use]
+    pub const fn is_fresh(&self) -> bool {
+        self.head.starts == 0 && self.head.state.waits()
+    }
+
+    /// For how long it has been due without a start; nothing if it is not due.
+    #[must_use]
+    pub const fn waited(&self, now: u64) -> Option<u64> {
+        match self.head.state {
+            State::Ready | State::InLine | State::Held => Some(now.saturating_sub(self.head.since)),
+            State::Delayed | State::Retrying => now.checked_sub(self.head.at),
+            _ => None,
+        }
+    }
+
+    /// How it is kept apart from others after crashes. A resident never ends, so it cannot take turns with them.
+    #[must_use]
+    pub fn suspicion(&self) -> Suspicion {
+        let spare =
+            if self.is_resident() { u32::MAX } else { self.spec.crashes.saturating_sub(self.head.crashes) };
+        Suspicion::after(self.head.crashes, spare)
+    }
+}

@@ -1,0 +1,269 @@
+//! Why a task waits. The rules follow those of a claim, in the order in which an operator has to remove the causes.
+
+use super::limit::Limit;
+use super::records::{Account, Bounds, Member, Routing, State, Task};
+use super::{WorkerId, keys};
+use crate::error::quoted;
+use crate::map::value::Deadline;
+use crate::why::{WaitCause, Why, rounded};
+
+/// A limit that applies to the task.
+#[derive(Clone, Debug, Default)]
+pub struct LimitFacts {
+    /// Its name in the store.
+    pub name: keys::Key,
+    /// The limit as it was set.
+    pub limit: Limit,
+    /// The limit as the machine checks it.
+    pub bounds: Option<Bounds>,
+    /// What it counts.
+    pub account: Account,
+    /// Whether an operator or the limit has paused it.
+    pub paused: bool,
+}
+
+/// A worker.
+#[derive(Clone, Debug, Default)]
+pub struct WorkerFacts {
+    /// Its id.
+    pub id: WorkerId,
+    /// What it has said of itself.
+    pub member: Member,
+    /// Whether it takes nothing new.
+    pub draining: bool,
+    /// Whether it has room for a task.
+    pub is_idle: bool,
+    /// The time of its last heartbeat.
+    pub beat: u64,
+}
+
+/// What was read of a task's surroundings.
+#[derive(Clone, Debug, Default)]
+pub struct Facts {
+    /// The time.
+    pub now: u64,
+    /// The limits of its pool, kind, tenant and key.
+    pub limits: Vec<LimitFacts>,
+    /// The living workers.
+    pub workers: Vec<WorkerFacts>,
+    /// How many tasks are ahead of it in its queue or line.
+    pub ahead: usize,
+    /// The predecessor that it waits for or the holder of its key, and why that has not ended.
+    pub blocker: Option<(Task, Why)>,
+    /// How it has failed, in one line.
+    pub failure: String,
+}
+
+/// Says why a task has not ended.
+#[must_use]
+pub fn why(task: &Task, facts: &Facts) -> Why {
+    let (head, id) = (&task.head, quoted(&task.id));
+    let (left, until) = (rounded(head.at.saturating_sub(facts.now)), Deadline::new(head.at));
+    let run_now = format!("wait, or run the task {id} now");
+    match head.state {
+        State::New | State::Done => Why::new(WaitCause::Nothing, "it is done", ""),
+        State::Cancelled => Why::new(WaitCause::Nothing, &facts.failure, ""),
+        State::Dead | State::Parked => {
+            let other = if head.state == State::Dead { "delete" } else { "cancel" };
+            let remedy = format!("fix the cause and retry the task {id}, or {other} it");
+            Why::new(WaitCause::GivenUp, &facts.failure, remedy)
+        }
+        State::Running => running(task, facts),
+        State::Open => {
+            let reason =
+                format!("its handler has left it open, and it fails in {left} unless it is completed");
+            let remedy = format!("complete the task {id} with its token, or cancel it");
+            Why::new(WaitCause::Completion, reason, remedy).ending(until)
+        }
+        State::Delayed if head.at > facts.now => {
+            Why::new(WaitCause::Delay, format!("its delay ends in {left}"), run_now).ending(until)
+        }
+        State::Retrying if head.at > facts.now => {
+            let failure = if facts.failure.is_empty() { "" } else { "; its last failure was: " };
+            let reason =
+                format!("attempt {} starts in {left}{failure}{}", u64::from(head.starts) + 1, facts.failure);
+            Why::new(WaitCause::Backoff, reason, run_now).ending(until)
+        }
+        State::InLine => in_line(task, facts),
+        State::Blocked => match &facts.blocker {
+            Some(blocker) => behind(WaitCause::Predecessor, "it follows", blocker, head.pending as usize),
+            // Its predecessors have ended, and the next sync of a worker notices that.
+            None => due(task, facts),
+        },
+        State::Delayed | State::Retrying | State::Held | State::Ready => due(task, facts),
+    }
+}
+
+fn behind(cause: WaitCause, relation: &str, (other, why): &(Task, Why), count: usize) -> Why {
+    let reason = format!("{relation} the task {}: {}", quoted(&other.id), why.reason);
+    Why::new(cause, reason, &why.remedy).about(other.id.to_string()).counting(Some(count), None)
+}
+
+fn in_line(task: &Task, facts: &Facts) -> Why {
+    let (key, at_once) = (quoted(&task.spec.key), task.spec.at_once as usize);
+    let place = format!("it is number {} in the line of the key {key}, which is held by", facts.ahead + 1);
+    let why = match &facts.blocker {
+        Some(holder) => behind(WaitCause::Key, &place, holder, facts.ahead),
+        None if at_once > 1 => Why::new(
+            WaitCause::Key,
+            format!("{place} {at_once} tasks"),
+            "find the tasks of this key, and let one end",
+        ),
+        None => Why::new(
+            WaitCause::Key,
+            format!("{place} a handler that still runs after its time limit"),
+            "wait until that handler returns, or restart its worker",
+        ),
+    };
+    why.counting(Some(facts.ahead), Some(at_once))
+}
+
+fn running(task: &Task, facts: &Facts) -> Why {
+    let (head, time) = (&task.head, rounded(facts.now.saturating_sub(task.head.at)));
+    let Some(worker) = facts.workers.iter().find(|worker| worker.id == head.worker) else {
+        return lost(head.worker);
+    };
+    let reason = format!("it has run for {time} on {}", worker.name());
+    let why = if head.cancelled {
+        let remedy = "wait until its handler returns, or restart its worker";
+        Why::new(WaitCause::Running, format!("{reason}, and is cancelled"), remedy)
+    } else {
+        Why::new(WaitCause::Running, reason, format!("wait, or cancel the task {}", quoted(&task.id)))
+    };
+    why.about(format!("{:x}", worker.id))
+}
+
+fn lost(worker: WorkerId) -> Why {
+    let remedy = "another worker takes it over within a lease: start one if there is none";
+    let why = Why::new(WaitCause::WorkerLost, format!("its worker {worker:x} sends no heartbeats"), remedy);
+    why.about(format!("{worker:x}"))
+}
+
+/// A task that only limits and workers keep waiting.
+fn due(task: &Task, facts: &Facts) -> Why {
+    if let Some(limit) = facts.limits.iter().find(|limit| limit.paused) {
+        let name = limit.name();
+        let cure = if limit.limit.rate.is_some_and(|rate| rate.count == 0) {
+            "raise the rate of 0 of"
+        } else {
+            "resume"
+        };
+        return limit.why(WaitCause::Paused, format!("{name} is paused"), format!("{cure} {name}"));
+    }
+    let mut able: Vec<_> =
+        facts.workers.iter().filter(|worker| !worker.draining && worker.member.serves(task)).collect();
+    if able.is_empty() {
+        return no_worker(task, &facts.workers);
+    }
+    let owner = task.head.worker;
+    if able.iter().any(|worker| worker.id == owner) {
+        able.retain(|worker| worker.id == owner);
+    } else if owner != 0 && facts.workers.iter().all(|worker| worker.id != owner) {
+        return lost(owner);
+    }
+    let has_room = able.iter().any(|worker| worker.is_idle);
+    let limits = || facts.limits.iter();
+    limits()
+        .find_map(LimitFacts::if_full)
+        .or_else(|| {
+            limits().filter_map(|limit| limit.if_throttled(facts.now, has_room)).max_by_key(|why| why.until)
+        })
+        .unwrap_or_else(|| busy(task, facts.ahead, &able, has_room))
+}
+
+fn no_worker(task: &Task, workers: &[WorkerFacts]) -> Why {
+    let (kind, group, version) = (quoted(&task.spec.kind), quoted(&task.head.group), task.spec.version);
+    let members =
+        || workers.iter().filter(|worker| !worker.draining && worker.member.group == task.head.group);
+    let kinds: std::collections::BTreeSet<_> =
+        members().flat_map(|worker| &worker.member.kinds).map(|served| served.kind.as_str()).collect();
+    let reason = if workers.is_empty() {
+        "the pool has no worker".to_owned()
+    } else if workers.iter().any(|worker| worker.member.serves(task)) {
+        format!("all workers for the kind {kind} are draining")
+    } else if members().next().is_none() {
+        format!("the group {group} has no worker")
+    } else if kinds.contains(&*task.spec.kind) {
+        format!("no worker handles version {version} of the kind {kind}")
+    } else {
+        let known: Vec<_> = kinds.iter().take(8).map(|kind| quoted(kind)).collect();
+        let more = if kinds.len() > known.len() { " and more" } else { "" };
+        format!("no worker handles the kind {kind}; they handle {}{more}", known.join(", "))
+    };
+    let version = if version > 0 { format!(" in version {version}") } else { String::new() };
+    let is_default = task.head.group == super::task::DEFAULT_GROUP;
+    let group = if is_default { String::new() } else { format!(" of the group {group}") };
+    Why::new(
+        WaitCause::NoWorker,
+        reason,
+        format!("start a worker{group} that handles the kind {kind}{version}"),
+    )
+}
+
+fn busy(task: &Task, ahead: usize, able: &[&WorkerFacts], has_room: bool) -> Why {
+    let room = able.iter().filter_map(|worker| worker.member.process.as_ref());
+    let room: usize = room.map(|process| process.concurrency as usize).sum();
+    let (state, remedy) = match able {
+        _ if task.suspicion().share > 0 => (
+            "workers died while they ran it, so it needs a worker with few other tasks".to_owned(),
+            "wait, or add a worker",
+        ),
+        _ if has_room || task.is_resident() => {
+            ("a worker has room, and is about to take more".to_owned(), "wait")
+        }
+        [owner] if task.spec.routing == Routing::Keyed => (
+            format!("its key belongs to {}, which is full with {room} at once", owner.name()),
+            "raise the concurrency, add workers, or enqueue such tasks with any_worker",
+        ),
+        _ => (format!("its workers are full with {room} at once"), "add workers, or raise their concurrency"),
+    };
+    let reason = format!("it is number {} in its queue; {state}", ahead + 1);
+    Why::new(WaitCause::Busy, reason, remedy).counting(Some(ahead), Some(room))
+}
+
+impl WorkerFacts {
+    fn name(&self) -> String {
+        let process = self.member.process.as_ref();
+        let place = process.map(|process| format!(" (host {}, pid {})", quoted(&process.host), process.pid));
+        format!("the worker {:x}{}", self.id, place.unwrap_or_default())
+    }
+}
+
+impl LimitFacts {
+    /// What it limits and the name of that; nothing for the pool.
+    fn parts(&self) -> Option<(&'static str, smol_str::SmolStr)> {
+        let (letter, name) = self.name.split_first()?;
+        let nouns = [(b't', "tenant"), (b'k', "kind"), (b'y', "key")];
+        nouns.iter().find(|(known, _)| known == letter).map(|(_, noun)| (*noun, keys::text(name)))
+    }
+
+    fn name(&self) -> String {
+        self.parts()
+            .map_or_else(|| "the pool".to_owned(), |(noun, name)| format!("the {noun} {}", quoted(&name)))
+    }
+
+    fn why(&self, cause: WaitCause, reason: String, remedy: String) -> Why {
+        let subject = self.parts().map_or_else(|| "pool".to_owned(), |(noun, name)| format!("{noun}:{name}"));
+        Why::new(cause, reason, remedy).about(subject)
+    }
+
+    fn if_full(&self) -> Option<Why> {
+        let (name, running) = (self.name(), self.account.running);
+        let most = self.limit.running.filter(|most| running >= *most)?;
+        let reason = format!("{name} may run {most} at once, and runs {running}");
+        let why =
+            self.why(WaitCause::RunningLimit, reason, format!("wait, or raise the running limit of {name}"));
+        Some(why.counting(Some(running as usize), Some(most as usize)))
+    }
+
+    /// A rate allows a start for a moment, again and again. If workers have room, it is still the cause then.
+    fn if_throttled(&self, now: u64, has_room: bool) -> Option<Why> {
+        let (name, rate, waiting) = (self.name(), self.limit.rate?, self.account.waiting);
+        let next = self.account.next.saturating_sub(self.bounds.as_ref()?.tolerance).div_ceil(1_000);
+        let reason =
+            format!("{name} may start {} in {}, and has {waiting} waiting", rate.count, rounded(rate.per));
+        let why = self.why(WaitCause::RateLimit, reason, format!("wait, or raise the rate of {name}"));
+        let (count, limit) = (Some(waiting as usize), Some(rate.count as usize));
+        (next > now || has_room).then(|| why.counting(count, limit).ending(Deadline::new(next.max(now))))
+    }
+}

@@ -1,0 +1,122 @@
+//! Commands whose handlers are of another language.
+
+use std::time::Duration;
+
+use ponos_macros::boxed;
+
+use super::Store;
+use super::command::{Handler, RUNNING};
+use super::invocation::{Calls, Invocation};
+use super::process::Function;
+use crate::error::{Error, Result};
+use crate::handler::{Condition, Host, Runtime, check_concurrency};
+use crate::lease::Lease;
+use crate::model::ring::stateful::Mode;
+use crate::rt::Tasks;
+
+/// Handlers of another language that are registered with a peer.
+#[derive(Debug)]
+pub struct Registered {
+    store: Store,
+    names: Vec<String>,
+    calls: Calls,
+    driver: Tasks,
+}
+
+impl Store {
+    /// As [`Store::register`], for handlers that the caller runs. So many commands run at once.
+    ///
+    /// # Errors
+    /// `Invalid` also without a name, or for a concurrency out of its limits.
+    #[doc(hidden)]
+    #[boxed]
+    pub async fn register_hosted(&self, names: Vec<String>, most: Option<usize>) -> Result<Registered> {
+        let add = |name: &str, calls| self.add_handler(name, Handler { native: None, calls });
+        self.host(names, most, add).map_err(|error| error.at("store.register", self.name()))
+    }
+
+    /// As [`Store::define`], for steps that the caller runs. `most` is the concurrency limit across keys.
+    ///
+    /// # Errors
+    /// As [`Store::register_hosted`].
+    #[doc(hidden)]
+    #[boxed]
+    pub async fn define_hosted(
+        &self,
+        names: Vec<String>,
+        mode: Mode,
+        most: Option<usize>,
+    ) -> Result<Registered> {
+        let add = |name: &str, calls| self.add_step(name, mode, Function::Hosted(name.to_owned(), calls));
+        self.host(names, most, add).map_err(|error| error.at("store.define", self.name()))
+    }
+
+    fn host(
+        &self,
+        names: Vec<String>,
+        most: Option<usize>,
+        add: impl Fn(&str, Calls) -> Result<()>,
+    ) -> Result<Registered> {
+        let most = most.unwrap_or(RUNNING);
+        if names.is_empty() {
+            return Err(Error::invalid("register a handler for some command"));
+        }
+        check_concurrency(most)?;
+        let calls = Runtime::new(Host::Foreign, most, Lease::new(None));
+        let driver = Tasks::new().ok_or_else(super::closed)?;
+        let registered = Registered { store: self.clone(), names, calls: calls.clone(), driver };
+        registered.names.iter().try_for_each(|name| add(name, calls.clone()))?;
+        let store = self.clone();
+        registered.driver.spawn(async move {
+            tokio::select! {
+                never = calls.drive(drop) => match never {},
+                () = calls.until(Condition::IsClosed) => {}
+                () = store.ring().ended() => {}
+            }
+            calls.end();
+        });
+        Ok(registered)
+    }
+}
+
+impl Registered {
+    /// Where the language fetches its calls.
+    #[must_use]
+    pub fn runtime(&self) -> &Runtime<Invocation> {
+        &self.calls
+    }
+
+    /// How many handlers run.
+    #[must_use]
+    pub fn running(&self) -> usize {
+        self.calls.with(|calls| calls.admitted().min(calls.limit))
+    }
+
+    /// Waits until it is closed, or the peer has ended.
+    pub async fn ended(&self) {
+        self.driver.ended().await;
+    }
+
+    /// Takes no more commands, and waits for those that it has. Their callers limit their time.
+    pub async fn close(&self) {
+        self.remove();
+        self.calls.with(|calls| calls.close(Duration::MAX));
+        self.ended().await;
+    }
+
+    fn remove(&self) {
+        let Self { store, names, calls, .. } = self;
+        // There is nothing to forget if the peer has ended.
+        let _ = store.ring().peer(|peer| {
+            peer.handlers.remove(calls);
+            names.iter().for_each(|name| peer.undefine(store.key(name), calls));
+        });
+    }
+}
+
+impl Drop for Registered {
+    fn drop(&mut self) {
+        self.remove();
+        self.calls.end();
+    }
+}

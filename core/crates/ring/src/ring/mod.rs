@@ -1,0 +1,433 @@
+//! Rings: peers that keep data together, in the processes of their users, without a server.
+//!
+//! Each key is kept on several peers. Any peer takes any call and asks those that have the key. Peers can come, go and die while the
+//! ring works: the others make new copies.
+//!
+//! ```
+//! # use ponos_ring as ponos;
+//! # let runtime = tokio::runtime::Runtime::new()?;
+//! # runtime.block_on(async {
+//! use ponos::ring::Ring;
+//!
+//! let ring = Ring::join("ring://127.0.0.1:0").await?; // a ring of one peer
+//! let users = ring.store("users")?;
+//! users.set("ann", "admin").await?;
+//! assert_eq!(users.get("ann").await?.as_deref(), Some(&b"admin"[..]));
+//! ring.leave().await?;
+//! # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+mod channel;
+mod checks;
+mod command;
+mod counting;
+mod entries;
+mod events;
+mod hosted;
+mod inbox;
+mod invocation;
+mod key_state;
+mod lag;
+mod metrics;
+mod multistore;
+mod options;
+mod process;
+mod session;
+mod stateful;
+mod store;
+
+use std::any::{Any, TypeId};
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use ponos_macros::boxed;
+
+pub use self::channel::{Announcement, Channel};
+pub use self::command::{Command, ExecuteOptions};
+pub use self::entries::Entries;
+pub use self::events::{RingEvent, RingEventKind};
+pub use self::inbox::{ChannelEvent, PeerId};
+pub use self::key_state::KeyState;
+pub use self::multistore::{EditOptions, Multistore};
+pub use self::options::JoinOptions;
+pub use self::process::ChannelPeer;
+pub use self::stateful::ApplyOptions;
+pub use self::store::{
+    Condition, Counted, Found, IncrOptions, Kept, ReadOptions, Store, StoreOptions, WriteOptions,
+};
+#[doc(hidden)]
+pub use self::{hosted::Registered, invocation::Invocation};
+pub use crate::discovery::{Discovery, Fate};
+pub use crate::model::ring::quorum::Level;
+pub use crate::model::ring::siblings::Sibling;
+pub use crate::model::ring::stamp::Version;
+pub use crate::model::ring::stateful::Mode;
+pub use crate::url::RingUrl;
+
+use self::counting::Counting;
+use self::process::{Handle, Process};
+use self::store::Kind;
+use crate::error::{Error, ErrorKind, Result};
+use crate::metrics::Calls;
+use crate::rt::Tasks;
+use crate::time;
+use crate::url::{PeerUrl, Role};
+
+/// How often it is looked whether the ring is as it should be.
+const AGAIN: Duration = Duration::from_millis(20);
+
+/// This process as a peer of a ring. It is cheap to clone; when the last handle and the last store are dropped, the peer ends as
+/// [`Ring::close`] ends it.
+#[derive(Clone)]
+pub struct Ring {
+    shared: Arc<Shared>,
+}
+
+struct Shared {
+    url: RingUrl,
+    leave_timeout: Duration,
+    address: String,
+    peer: Handle,
+    tasks: Arc<Tasks>,
+    counting: Mutex<Counting>,
+    calls: Calls,
+    extensions: Mutex<HashMap<TypeId, Arc<dyn Any + Send + Sync>>>,
+}
+
+impl Drop for Shared {
+    fn drop(&mut self) {
+        // The tasks have handles to their group, so that it does not end by itself.
+        self.tasks.stop();
+    }
+}
+
+/// The state of a ring, as this peer knows it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RingStatus {
+    /// The peers, by their addresses.
+    pub members: Vec<MemberInfo>,
+    /// Whether it is safe to stop the next peer: every member is there and has all data that it should have, and none is leaving.
+    pub ready: bool,
+    /// How many keys this peer keeps.
+    pub keys: usize,
+    /// About how many bytes of memory they take.
+    pub bytes: usize,
+    /// How many of them it keeps for other peers, until those confirm that they have them.
+    pub hints: usize,
+    /// How many partitions it still has to get from other peers.
+    pub incoming: usize,
+    /// How many partitions it still has to hand over. This shows the progress while it leaves.
+    pub outgoing: usize,
+    /// How many keys it has got by hand-over since it joined.
+    pub transferred: u64,
+    /// How many missed writes it has got from hints and by anti-entropy since it joined.
+    pub repaired: u64,
+    /// The addresses of members that have been silent for 30 seconds, and without which the ring cannot go on for some keys or for all.
+    /// Reconnect or restart them, or declare them lost.
+    pub waiting_for: Vec<String>,
+    /// How many messages it has ignored since it joined, because the clock of their sender is too far from its own.
+    pub ignored: u64,
+    /// The longest delay of its work in the last minute or two, because the process was busy or stopped. From a second on, others may
+    /// suspect it.
+    pub lag: Duration,
+    /// Whether this peer serves calls: it hears most members, and has not left. It stays true during hand-overs, so use it for a
+    /// readiness probe.
+    pub serving: bool,
+    /// What is wrong at the moment, in sentences: errors of discovery, peers that can be reached in one direction only, and settings that
+    /// differ from those of the ring.
+    pub problems: Vec<String>,
+    /// How many keys this peer has evicted since it joined.
+    pub evicted: u64,
+    /// The version of the protocol that all members speak. It rises when the last peer was upgraded.
+    pub protocol: u64,
+    /// When the first peer of the ring was started, in milliseconds since 1970. If that changes, all peers had stopped, and the data is gone.
+    pub began: u64,
+}
+
+/// A peer of a ring.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MemberInfo {
+    /// Where it can be reached.
+    pub address: String,
+    /// Whether it has sent a heartbeat in the last two seconds.
+    pub live: bool,
+    /// For how many partitions it keeps a copy.
+    pub partitions: usize,
+    /// Whether it is leaving the ring.
+    pub leaving: bool,
+    /// How many keys it keeps. Members tell this figure and those below to clients: a peer knows only its own, and has 0 for others.
+    pub keys: usize,
+    /// About how many bytes of memory they take.
+    pub bytes: usize,
+    /// How many of them it keeps for other peers.
+    pub hints: usize,
+    /// How many partitions it still has to get.
+    pub incoming: usize,
+    /// How many partitions it still has to hand over.
+    pub outgoing: usize,
+}
+
+/// The peers that keep a key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Owners {
+    /// Their addresses.
+    pub peers: Vec<String>,
+    /// Whether this peer is one of them: then it can answer without asking others.
+    pub here: bool,
+    /// The number of their partition.
+    pub partition: usize,
+    /// While the partition is handed over, the addresses of its old owners; else none.
+    pub previous: Vec<String>,
+}
+
+impl Ring {
+    /// Joins a ring, or begins one. `ring://127.0.0.1:7400/name?peers=…` says where this peer listens, the name of the ring, and where
+    /// the other peers are: `peers=10.0.0.5:7400,10.0.0.6:7400`. Give all peers the same list. The ring begins when more than half of the list
+    /// are there.
+    ///
+    /// A peer without a list begins a ring alone, unless others contact it within two seconds that know its ring: so the first peer can be
+    /// restarted as it was started. At port 0, where nobody can know it, it does not wait.
+    ///
+    /// If two rings of one name meet, because their peers did not know of each other before, they become one: the ring that began first
+    /// takes in the peers of the other, with all that they have. Of a key that both have, the later `set` counts; what an `incr` or a
+    /// condition has created in the later ring does not replace what the other one has.
+    ///
+    /// The list can also have names for several peers, which are looked up every two seconds: `dns:peers.example:7400` for all addresses of a
+    /// host name, `srv:_ring._tcp.peers.example` for the hosts and ports of a service by its SRV records (with the feature `srv`;
+    /// `…@10.0.0.1:8600` names a name server that knows them, such as Consul's), and `file:/etc/peers` for a file with an address in each
+    /// line. Then say how many peers begin the ring: `min_members=2`,
+    /// which has to be more than half of all that there will be.
+    ///
+    /// With a registry the ring also replaces dead members by itself: `k8s:app=shop` for pods with these labels, `etcd:10.0.0.9:2379`, or
+    /// `zk:10.0.0.9:2181`. The guide has their logins, and the parameter `lost`.
+    ///
+    /// If other machines can reach a peer, it needs to know who belongs to the ring: give all peers the same `secret`, or certificates: with
+    /// `ca`, `cert` and `key` (PEM files) connections are encrypted, and each peer shows a certificate that the authority `ca` has signed.
+    ///
+    /// Other parameters are `advertise` (where others reach this peer, if it listens at `0.0.0.0`), `copies` (on how many peers each key is
+    /// kept, default 3), `partitions`, `id`, `zone`, `weight`, `timeout`, `join_timeout`, `max_value` and `max_memory`; see [`RingUrl`]. `leave_timeout` limits
+    /// [`Ring::leave`].
+    ///
+    /// *Errors*: `Invalid` for a bad URL or file of peers, or if the address stays in use for half a second; `Unavailable` if the peer is not in a ring after `join_timeout`: the
+    /// message says who was not there, or why it has refused. *Consistency*: when this returns, the peer is a member and takes calls; the keys that it is to keep come later, see
+    /// [`RingStatus::ready`]. Wait for that before you stop another peer. *Cost*: a connection to and from each peer.
+    pub async fn join(url: &str) -> Result<Self> {
+        Self::join_with(url, JoinOptions::default()).await
+    }
+
+    /// As [`Ring::join`], with options that need not be in the URL.
+    pub async fn join_with(url: &str, options: JoinOptions) -> Result<Self> {
+        Self::begin(Role::Peer, url, options).await.map_err(|error| error.at("ring.join", ""))
+    }
+
+    /// Connects to a ring as a client, which holds no data and does not listen. It is no member: nothing moves when it comes or goes.
+    /// `ring://10.0.0.5:7400/name` names any member; `peers` may name more, or take its place: `ring:///name?peers=k8s:app=shop`.
+    ///
+    /// *Errors*: `Invalid` for a bad URL; `Unavailable` if no ring is found within `join_timeout`. *Consistency*: its calls are as those of
+    /// a peer. *Cost*: a connection to each member.
+    pub async fn connect(url: &str) -> Result<Self> {
+        Self::connect_with(url, JoinOptions::default()).await
+    }
+
+    /// As [`Ring::connect`], with options that need not be in the URL.
+    pub async fn connect_with(url: &str, options: JoinOptions) -> Result<Self> {
+        Self::begin(Role::Client, url, options).await.map_err(|error| error.at("ring.connect", ""))
+    }
+
+    #[boxed]
+    async fn begin(role: Role, url: &str, options: JoinOptions) -> Result<Self> {
+        let discovery = options.discovery.clone();
+        let all = Arc::new(options.with(role, url)?);
+        let tasks =
+            Arc::new(Tasks::new().ok_or_else(|| Error::invalid("a ring is joined inside a tokio runtime"))?);
+        let (address, peer) =
+            Process::begin(all.clone(), discovery, tasks.clone()).await.inspect_err(|_| tasks.stop())?;
+        let PeerUrl { ring: url, leave_timeout, .. } = &*all;
+        let (url, leave_timeout, counting) = (url.clone(), *leave_timeout, Mutex::default());
+        let ring = Self {
+            shared: Arc::new(Shared {
+                url,
+                leave_timeout,
+                address,
+                peer,
+                tasks,
+                counting,
+                calls: Calls::default(),
+                extensions: Mutex::default(),
+            }),
+        };
+        let late = time::now() + all.ring.join_timeout;
+        while !ring.peer(|peer| peer.has_joined())? {
+            let missing = |peer: &Process| (time::now() >= late).then(|| Error::unavailable(peer.missing()));
+            if let Some(error) = ring.peer(|peer| peer.finder.refusal().or_else(|| missing(peer)))? {
+                ring.close().await;
+                return Err(error);
+            }
+            time::sleep(AGAIN).await;
+        }
+        Ok(ring)
+    }
+
+    /// Waits until the peer has ended.
+    async fn ended(&self) {
+        self.shared.tasks.ended().await;
+    }
+
+    /// Has the peer do something.
+    fn peer<T>(&self, act: impl FnOnce(&mut Process) -> T) -> Result<T> {
+        self.shared.peer.with(act).ok_or_else(closed)
+    }
+
+    /// Opens a store of this name: a part of the ring's keys with names of its own. *Cost*: none.
+    ///
+    /// *Errors*: `Invalid` for a bad name (empty, over 200 bytes, with control characters or braces).
+    pub fn store(&self, name: &str) -> Result<Store> {
+        self.store_with(name, StoreOptions::default())
+    }
+
+    /// As [`Ring::store`], with options for all its calls.
+    pub fn store_with(&self, name: &str, options: StoreOptions) -> Result<Store> {
+        Store::new(self.clone(), name, Kind::One, options).map_err(|error| error.at("ring.store", name))
+    }
+
+    /// Opens a store of this name whose keys can have several values. It has nothing in common with a [`Store`] of the same name. *Cost*:
+    /// none.
+    ///
+    /// *Errors*: as [`Ring::store`].
+    pub fn multistore(&self, name: &str) -> Result<Multistore> {
+        self.multistore_with(name, StoreOptions::default())
+    }
+
+    /// As [`Ring::multistore`], with options for all its calls.
+    pub fn multistore_with(&self, name: &str, options: StoreOptions) -> Result<Multistore> {
+        let store = Store::new(self.clone(), name, Kind::Many, options);
+        store.map(Multistore::new).map_err(|error| error.at("ring.multistore", name))
+    }
+
+    /// Returns the one value of this type that belongs to this peer, and creates it the first time. An application keeps there what its
+    /// handles share. If that holds a [`Ring`] or a [`Store`], dropping the other handles does not end the peer. *Cost*: none.
+    #[must_use]
+    pub fn extension<T: Any + Default + Send + Sync>(&self) -> Arc<T> {
+        let mut extensions = self.shared.extensions.lock();
+        let found = extensions.entry(TypeId::of::<T>()).or_insert_with(|| Arc::new(T::default()));
+        found.clone().downcast().expect("it is stored under its own type")
+    }
+
+    /// Returns who is in the ring, and how much this peer has. *Cost*: none.
+    ///
+    /// *Errors*: `Closed`.
+    pub async fn status(&self) -> Result<RingStatus> {
+        self.peer(|peer| peer.status()).map_err(|error| error.at("ring.status", ""))
+    }
+
+    /// Returns the events whose numbers are above `after`, and waits if there is none yet. Give 0 first, and then the number of the last
+    /// event that you have got.
+    ///
+    /// *Errors*: `Closed`. *Consistency*: as this peer sees the ring, ten times a second. It remembers 1,000 events: if the numbers have a
+    /// gap, read the status. *Cost*: none.
+    #[boxed]
+    pub async fn events(&self, after: u64) -> Result<Vec<RingEvent>> {
+        let placed = |error: Error| error.at("ring.events", "");
+        let is_new = |event: &RingEvent| event.number > after;
+        let mut latest = self.peer(|peer| peer.events.subscribe()).map_err(placed)?;
+        let latest = latest.wait_for(|latest| latest.back().is_some_and(is_new)).await;
+        Ok(latest.map_err(|_| placed(closed()))?.iter().filter(|event| is_new(event)).cloned().collect())
+    }
+
+    /// Returns the owners of each partition, in the order of the partitions. During a hand-over these are the new owners.
+    ///
+    /// *Errors*: `Closed`. *Consistency*: as this peer knows the ring. *Cost*: none.
+    pub fn layout(&self) -> Result<Vec<Owners>> {
+        self.peer(|peer| peer.layout()).map_err(|error| error.at("ring.layout", ""))
+    }
+
+    /// Declares peers permanently lost, by their addresses, so that a ring goes on without those that its status lists in `waiting_for`. Otherwise
+    /// it waits for them: they could still be there, in another part of a split network. Start a lost peer again at its address instead if you
+    /// can: then the ring goes on by itself.
+    ///
+    /// Be sure that their processes have ended. If they go on somewhere, both parts take writes, and of two for one key only the later one
+    /// will count.
+    ///
+    /// *Errors*: `Invalid` if one of them is no member, or has sent a heartbeat in the last two seconds; `Unavailable` if the other members do not agree
+    /// in the time for joining (`join_timeout`): all that are left have to answer; `Closed`. *Consistency*: when this returns, the ring takes
+    /// calls again. Keys that only the lost peers had are lost. *Cost*: as long as the others need to copy what they lack.
+    #[boxed]
+    pub async fn declare_lost(&self, peers: &[String]) -> Result<()> {
+        let gone = async {
+            let lost = self.peer(|peer| peer.declare_lost(peers))??;
+            let late = time::now() + self.shared.url.join_timeout;
+            while self.peer(|peer| peer.has_any(&lost))? {
+                if time::now() >= late {
+                    return Err(Error::unavailable(
+                        "the other members have not agreed: all of them have to be there",
+                    ));
+                }
+                time::sleep(AGAIN).await;
+            }
+            Ok(())
+        };
+        gone.await.map_err(|error: Error| error.at("ring.declare_lost", ""))
+    }
+
+    /// Where others reach this peer; empty for a client.
+    #[must_use]
+    pub fn address(&self) -> &str {
+        &self.shared.address
+    }
+
+    /// Leaves the ring: first, other peers get all that only this one has. So nothing is lost, also with one copy of each key. The last
+    /// peer of a ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes fail with
+    /// `Closed`, and it waits for those in flight.
+    ///
+    /// *Errors*: `Closed` if it has left already; `Timeout` after `leave_timeout` of the URL (default 25 seconds): the peer has ended then,
+    /// as after [`Ring::close`]. *Cost*: as long as the others need to copy this peer's keys. It does not wait for a dead peer that the ring
+    /// can do without.
+    #[boxed]
+    pub async fn leave(&self) -> Result<()> {
+        let limit = self.shared.leave_timeout;
+        let left = async {
+            tokio::select! {
+                left = self.peer(Process::leave)? => left.map_err(|_| closed()),
+                () = time::sleep(limit) => Err(Error::timeout(format!(
+                    "the others have not taken this peer's keys within {limit:?}, and it has ended: what only it had is lost; raise leave_timeout if the hand-over needs longer"
+                ))),
+            }
+        };
+        let left = left.await;
+        if let Ok(withdrawn) = self.peer(|peer| peer.finder.withdraw()) {
+            withdrawn.await;
+        }
+        self.close().await;
+        left.map_err(|error| error.at("ring.leave", ""))
+    }
+
+    /// Leaves the ring as [`Ring::leave`] does, unless this peer has ended. It never fails: a leave that runs out of time is logged.
+    #[boxed]
+    pub async fn quit(&self) {
+        if let Err(error) = self.leave().await
+            && error.kind() != ErrorKind::Closed
+        {
+            tracing::warn!(target: "ponos::ring", %error, "the peer has ended without handing over");
+        }
+    }
+
+    /// Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A second call does nothing.
+    pub async fn close(&self) {
+        self.shared.tasks.stop_and_wait().await;
+    }
+}
+
+fn closed() -> Error {
+    Error::closed("this peer has left the ring; join again")
+}
+
+impl std::fmt::Debug for Ring {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(out, "Ring({:?}, {})", self.shared.url, self.shared.address)
+    }
+}

@@ -1,0 +1,53 @@
+//! How a handler ends its task.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+
+use crate::model::pool::task::Outcome;
+use crate::time;
+
+/// How a handler ends without an error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Done {
+    /// The task is done, with this result. If it is larger than `max_value`, the task is given up instead.
+    Result(Bytes),
+    /// The task goes back to the queue for this time, for any worker. This uses up no retry.
+    Back(Duration),
+    /// The task continues elsewhere. Another program ends it by its [token](super::Job::token), within this time:
+    /// see [`Pool::complete`](crate::pool::Pool::complete).
+    Later(Duration),
+    /// A retry makes no sense: the task is given up, for this reason.
+    GiveUp(String),
+}
+
+impl From<()> for Done {
+    fn from((): ()) -> Self {
+        Self::Result(Bytes::new())
+    }
+}
+
+/// Results that are bytes already.
+macro_rules! results {
+    ($($type:ty),*) => {
+        $(impl From<$type> for Done {
+            fn from(result: $type) -> Self {
+                Self::Result(Bytes::from(result))
+            }
+        })*
+    };
+}
+
+results!(Bytes, Vec<u8>, String, &'static str);
+
+impl Done {
+    pub(super) fn outcome(self) -> Outcome {
+        match self {
+            Self::Later(time) => Outcome::Open(time::whole_ms(time)),
+            Self::Result(result) => Outcome::Done(result),
+            Self::Back(time) => Outcome::Postponed(time::whole_ms(time)),
+            Self::GiveUp(error) => Outcome::GiveUp(error),
+        }
+    }
+}

@@ -1,0 +1,211 @@
+//! A consumer whose events go to the handler runtime: it brings the events, and answers each as its handler has ended.
+
+use std::convert::Infallible;
+use std::fmt::Display;
+use std::future::pending;
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use ponos_macros::boxed;
+use tokio::sync::watch;
+use tracing::Instrument;
+
+use super::ServeCounts;
+use crate::error::{Error, ErrorKind, Result};
+use crate::handler::{Cancellation, Condition, Finished, Permit, Runtime, Silence};
+use crate::model::call::{CancelLevel, Terms, must_stop};
+use crate::rt::{Gate, Tasks, span};
+use crate::stream::acks::AckKind;
+use crate::stream::event::Item;
+use crate::stream::metrics::GroupMeters;
+use crate::stream::sink::{Delivery, Sink};
+use crate::time;
+
+/// How long a handler may run on after an operator has taken its event away.
+const LOOK: Duration = Duration::from_secs(1);
+
+/// An event stays with its handler until that returns, so the next one of its key waits for it.
+pub(super) const TERMS: Terms = Terms { is_unlimited: false, is_cooperative: true, time_limit: None };
+
+#[derive(Debug)]
+pub(super) struct Consumer {
+    pub(super) sink: Sink,
+    pub(super) runtime: Arc<Runtime<Delivery>>,
+    pub(super) meters: Arc<GroupMeters>,
+    pub(super) counts: Mutex<ServeCounts>,
+    pub(super) tasks: Tasks,
+    /// Answers on their way to the group. It is entered before a call ends, so that closing always waits for one of the two.
+    pub(super) answers: Gate,
+    pub(super) end: watch::Sender<Option<Result<()>>>,
+}
+
+/// Ends a consumer, however its task ends.
+pub(super) struct Life(pub(super) Arc<Consumer>);
+
+impl Drop for Life {
+    fn drop(&mut self) {
+        let consumer = &self.0;
+        consumer.runtime.end();
+        consumer.tasks.stop();
+        // A program may keep an event, and so the sink.
+        consumer.sink.leave();
+        let lost = || Err(Error::closed("the runtime that the group was served in has ended"));
+        consumer.end.send_modify(|end| *end = end.take().or_else(|| Some(lost())));
+    }
+}
+
+impl Life {
+    /// Serves until it is closed or the sink has ended, and leaves the group.
+    #[boxed]
+    pub(super) async fn run(self) {
+        let Consumer { sink, runtime, counts, answers, .. } = &*self.0;
+        let count_blocked = |silence: Silence| counts.lock().blocked += u64::from(silence.is_reported);
+        tokio::select! {
+            biased;
+            never = runtime.drive(count_blocked) => match never {},
+            never = self.0.keep_events() => match never {},
+            () = runtime.until(Condition::IsClosed) => {}
+        }
+        let abandoned = runtime.end();
+        counts.lock().abandoned += abandoned as u64;
+        answers.empty().await;
+        self.0.end.send_replace(Some(sink.close().await));
+    }
+}
+
+impl Consumer {
+    /// Restarts the `ack_wait` of events for as long as their handlers run.
+    async fn keep_events(&self) -> Infallible {
+        loop {
+            time::sleep(LOOK.min(self.sink.ack_wait() / 3)).await;
+            self.runtime.with(|calls| {
+                for id in calls.ids() {
+                    if calls
+                        .get(id)
+                        .and_then(|call| call.data.work.as_ref())
+                        .is_some_and(|event| !event.keep())
+                    {
+                        calls.tell(id, CancelLevel::Fenced);
+                    }
+                }
+            });
+        }
+    }
+
+    /// Waits until a handler could begin.
+    pub(super) async fn has_work(&self) {
+        self.runtime.until(Condition::HasRoom).await;
+        self.sink.ready().await;
+    }
+
+    /// At most so many events. No handler gets a gap or a deletion.
+    pub(super) fn take(&self, room: usize) -> impl Iterator<Item = Delivery> {
+        let group = self.sink.group();
+        self.sink.take_apart(room).into_iter().filter_map(move |item| {
+            match item {
+                Item::Event(event) => return Some(event),
+                Item::Gap(gap) => tracing::warn!(
+                    group,
+                    ?gap,
+                    "events were not served: they are trimmed, lost or unreadable"
+                ),
+                Item::Deleted => tracing::warn!(group, "the stream was deleted; what comes next is served"),
+            }
+            None
+        })
+    }
+
+    /// Starts a task for each event, with a handler in Rust.
+    pub(super) async fn dispatch<H, F, E>(self: Arc<Self>, handler: H)
+    where
+        H: Fn(Delivery, Cancellation) -> F + Send + Sync + 'static,
+        F: Future<Output = Result<(), E>> + Send + 'static,
+        E: Display + 'static,
+    {
+        let handler = Arc::new(handler);
+        loop {
+            self.has_work().await;
+            let admitted: Vec<_> = self.runtime.with(|calls| {
+                self.take(calls.room()).map(|event| (event, self.runtime.admit_to(calls, TERMS))).collect()
+            });
+            for (event, permit) in admitted {
+                let handler = handler.clone();
+                let cancellation = permit.call.cancellation.clone();
+                let call = move |event| async move {
+                    handler(event, cancellation).await.map_err(|error| error.to_string())
+                };
+                self.tasks.spawn(
+                    self.clone()
+                        .call(event, permit, call)
+                        .instrument(span("stream.serve", self.sink.group())),
+                );
+            }
+            tokio::task::coop::consume_budget().await;
+        }
+    }
+
+    async fn call<F>(
+        self: Arc<Self>,
+        event: Delivery,
+        permit: Permit<Delivery>,
+        handler: impl FnOnce(Delivery) -> F,
+    ) where
+        F: Future<Output = Result<(), String>>,
+    {
+        let began = time::now();
+        let ended = permit.call.unless_interrupted(pin!(permit.call.run(event.clone(), handler))).await;
+        // After an interrupt it keeps its permit, so that `Life` counts it as abandoned.
+        let Ok(ended) = ended else { return pending().await };
+        let level = permit.call.cancellation.level();
+        match &ended {
+            Ok(Err(error)) if !must_stop(level) => {
+                tracing::warn!(id = %event.id(), count = event.count(), error, "the handler failed");
+            }
+            Err(panic) => {
+                tracing::error!(id = %event.id(), count = event.count(), panic, "the handler panicked");
+            }
+            Ok(_) => {}
+        }
+        let end = ended.flatten().map(|()| Bytes::new());
+        let _pass = self.answers.enter();
+        let answered = self.answer(vec![Finished { work: event, end, level, took: time::since(began) }]);
+        drop(permit);
+        answered.await;
+    }
+
+    /// Counts these calls now. The future answers their events.
+    pub(super) fn answer(&self, finished: Vec<Finished<Delivery>>) -> impl Future<Output = ()> + use<> {
+        let mut counts = self.counts.lock();
+        let mut done = Vec::new();
+        let mut answers = Vec::new();
+        for Finished { work, end, level, took } in finished {
+            self.meters.run.record(took);
+            match end {
+                _ if level >= Some(CancelLevel::Fenced) => counts.abandoned += 1,
+                Ok(_) => counts.done += 1,
+                Err(_) => counts.failed += 1,
+            }
+            match end {
+                // Also after the end of the lease: the group knows whether another consumer has it.
+                Ok(_) => done.push(work.ticket()),
+                Err(_) if must_stop(level) => answers.push((vec![work.ticket()], AckKind::Interrupted)),
+                Err(error) => answers.push((vec![work.ticket()], AckKind::Failed(error))),
+            }
+        }
+        answers.extend((!done.is_empty()).then_some((done, AckKind::Done)));
+        let sink = self.sink.clone();
+        async move {
+            let sent = answers.into_iter().map(|(events, fate)| sink.answer("stream.serve", events, fate));
+            for error in join_all(sent).await.into_iter().filter_map(Result::err) {
+                // Otherwise the handler has answered by itself, or the group has the event back.
+                if !matches!(error.kind(), ErrorKind::Fenced | ErrorKind::Conflict | ErrorKind::Closed) {
+                    tracing::warn!(%error, "events may be delivered again");
+                }
+            }
+        }
+    }
+}

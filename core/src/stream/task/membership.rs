@@ -1,0 +1,96 @@
+//! A consumer's membership: it renews its lease, and evicts dead consumers.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::Notify;
+
+use super::Task;
+use crate::engine::Engine;
+use crate::engine::stream::GroupEngine;
+use crate::error::Result;
+use crate::lease::{Duty, Lease};
+use crate::model::lease::LEASE;
+use crate::model::stream::group::{Group, Request};
+use crate::rt::Tasks;
+use crate::time;
+
+impl Task {
+    pub(super) fn begin_membership(&mut self) {
+        self.buffer.begin(self.membership.consumer());
+        self.heartbeats = Tasks::new();
+        let Some(tasks) = &self.heartbeats else { return };
+        let engine = self.shared.engine.clone();
+        tasks.spawn(renew(
+            self.buffer.lease.clone(),
+            engine,
+            self.membership.clone(),
+            self.group_changed.clone(),
+        ));
+        let buffer = self.buffer.clone();
+        let group = self.group.clone();
+        tasks.spawn(async move {
+            let report = |holds: bool| {
+                let events = buffer.with(|held| held.consumer.in_flight());
+                if !holds && events > 0 {
+                    tracing::warn!(group, events, "the consumer cannot renew its lease: it stops its handlers, and others may get its events");
+                }
+            };
+            match buffer.lease.watch(report).await {}
+        });
+    }
+
+    /// Tells the group the length of its own lease, and evicts the members that were silent for the length of theirs.
+    pub(super) async fn judge_members(&mut self, group: &Group) -> Result<()> {
+        let me = self.membership.consumer();
+        let judged = self.buffer.lease.read(|lease, _| {
+            lease.lengths =
+                group.members().iter().map(|(id, member)| (*id, member.lease.unwrap_or(LEASE))).collect();
+            (Some(lease.length()).filter(|own| lease.lengths.get(&me) != Some(own)), lease.dead())
+        });
+        let (undeclared, dead) = judged.unwrap_or_default();
+        if let Some(length) = undeclared {
+            self.apply(Request::Lease(length)).await?;
+        }
+        for (other, beat) in dead.into_iter().filter(|(other, _)| *other != me) {
+            if group.members().get(&other).is_some_and(|member| member.beat == beat) {
+                tracing::info!(group = self.group, consumer = other, "a consumer is taken for dead");
+                self.apply(Request::Evict(other, beat)).await?;
+                self.look = true;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Sends heartbeats. The answer to each has those of the others.
+async fn renew(
+    lease: Arc<Lease>,
+    engine: Arc<dyn Engine>,
+    membership: Arc<dyn GroupEngine>,
+    group_changed: Arc<Notify>,
+) {
+    let mut has_dead = false;
+    loop {
+        if lease.next_duty(|| engine.now()).await == Duty::Look && has_dead {
+            continue;
+        }
+        let sent = lease.clock();
+        let deadline = time::now() + Duration::from_millis(LEASE);
+        let Ok(beat) = time::within(deadline, "the heartbeat", membership.renew()).await else { continue };
+        // Before the renewal, which allows speculative deliveries.
+        if beat.has_news {
+            group_changed.notify_one();
+        }
+        let Some(counts) = beat.counts else { continue };
+        let had_ended = lease.change(|lease, now| {
+            let had_ended = !lease.is_on(now);
+            lease.renewed(sent, now);
+            has_dead = !lease.see(&counts, now).is_empty();
+            had_ended
+        });
+        if has_dead || had_ended == Some(true) {
+            group_changed.notify_one();
+        }
+    }
+}
