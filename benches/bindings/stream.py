@@ -13,6 +13,7 @@ PAYLOAD = b"e" * 100
 SECONDS = 2.0
 BACKLOG = 200_000
 BATCH = 500
+STEPS = 10_000
 
 Measure = Callable[[ponos.Stream[bytes]], Awaitable[float]]
 
@@ -88,6 +89,34 @@ async def consume(stream: ponos.Stream[bytes]) -> float:
     return figure
 
 
+async def steps(url: str, call: str) -> float:
+    """64 handlers that each end their event or task together with a write."""
+    async with ponos.open(url) as client:
+        shop = client.scope("bench-python-steps")
+        totals = await shop.map("totals", codec=ponos.json)
+        orders = await shop.stream("orders")
+        tasks = await shop.pool("tasks")
+
+        async def on_event(event: ponos.Delivery[bytes]) -> None:
+            await event.ack_with(ponos.Step().map(totals.txn().incr(call)))
+
+        async def on_task(job: ponos.Job[bytes]) -> None:
+            await job.done_with(b"", ponos.Step().map(totals.txn().incr(call)))
+
+        for _ in range(STEPS // BATCH):
+            await orders.publish_batch([ponos.Message("bench", PAYLOAD)] * BATCH)
+            await tasks.enqueue_many("bench", [PAYLOAD] * BATCH)
+        start = time.perf_counter()
+        is_stream = call == "ack_with"
+        async with orders.serve("g", on_event, from_="first") if is_stream else tasks.work({"bench": on_task}):
+            while totals.get(call) != STEPS:
+                await asyncio.sleep(0.01)
+            figure = STEPS / (time.perf_counter() - start)
+        for each in (totals, orders, tasks):
+            await each.destroy()
+        return figure
+
+
 async def main() -> None:
     memory, server = "memory://bench-stream", sys.argv[1]
     say("publish_memory", await on(memory, "publish", publish), callers=64)
@@ -97,6 +126,8 @@ async def main() -> None:
     say("publish_batch", await on(server, "batches", publish_batches), events=BATCH)
     say("read", await on(server, "read", read))
     say("consume", await on(server, "consume", consume), consumers=1)
+    for call in ("ack_with", "done_with"):
+        say(call, await steps(server, call))
 
 
 asyncio.run(main())

@@ -92,4 +92,12 @@ pub(crate) const BARS: &[Bar] = &[
     rate("Go: consume with acks, 1 consumer", "ponos go", CONSUME_1, 100_000.0),
     rate("Node: consume with acks, 1 consumer", "ponos node", CONSUME_1, 100_000.0),
     rate("Python: consume with acks, 1 consumer", "ponos python", CONSUME_1, 100_000.0),
+    bar(
+        "Python: ack_with, 64 handlers",
+        ("ponos python", "ack_with", RATE),
+        ("ponos python", "done_with", RATE),
+        0.7,
+        true,
+    )
+    .called("done_with"),
 ];

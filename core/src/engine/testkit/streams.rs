@@ -373,12 +373,11 @@ async fn steps(bench: &Bench<'_>) -> Result<()> {
     let taking = Taking { from: 0, to: 3, fresh: vec![(1, 3)], ..Taking::default() };
     assert_eq!(member.apply(Request::Take(vec![taking])).await?, Answer::Done);
     let step = |seq: u64, op: Op, publish: Publish| {
-        let part = Settling { done: vec![(seq, seq)], ..Settling::default() };
         let settle = Settlement {
             stream: "in".into(),
             group: "g".into(),
             consumer: member.consumer(),
-            request: Request::Settle { parts: vec![part], whole: true },
+            event: (0, seq),
         };
         let compare = vec![("stop".into(), Condition::Absent)];
         let write = Write::Txn(Txn { compare, then: vec![("n".into(), op)], otherwise: Vec::new() });
