@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ponos::{ErrorKind, Listing, ObjectInfo, Ponos, Pool, PoolOptions, Scope};
+use ponos::{ErrorKind, Listing, Ponos, Pool, PoolOptions, Scope};
 use ponos_macros::boxed;
 use serde_json::Value;
 use tokio::sync::OnceCell;
@@ -74,7 +74,13 @@ impl Context {
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             opened => return Ok(opened?),
         }
-        let mut objects = self.objects().await?;
+        let Listing { mut objects, unreachable, .. } = self.listing().await?;
+        if !unreachable.is_empty() && self.scope.is_none() {
+            let message = format!(
+                "a shard that does not answer may have the {kind} {name:?}: name its scope with --scope"
+            );
+            return Err(ponos::Error::unavailable(message).into());
+        }
         let namesake = objects.iter().find(|it| it.name == name).map(|it| it.kind.as_str());
         objects.retain(|object| object.kind.as_str() == kind);
         let scopes: Vec<&str> = objects.iter().filter(|it| it.name == name).map(|it| &*it.scope).collect();
@@ -99,8 +105,9 @@ impl Context {
 
     /// The objects of the server; with `--scope`, those of that scope.
     #[boxed]
-    pub(crate) async fn objects(&self) -> Outcome<Vec<ObjectInfo>> {
-        let Listing { mut objects, unreachable, .. } = self.client().await?.objects().await?;
+    pub(crate) async fn listing(&self) -> Outcome<Listing> {
+        let mut listing = self.client().await?.objects().await?;
+        let Listing { objects, unreachable, .. } = &mut listing;
         for shard in unreachable {
             terminal::note(&format!("the shard {shard} does not answer, so its objects are missing"));
         }
@@ -111,7 +118,7 @@ impl Context {
             }
             objects.retain(|object| object.scope == *scope);
         }
-        Ok(objects)
+        Ok(listing)
     }
 
     /// Prints views as a JSON array, or their `columns` as a table. `none` says that there are no rows.

@@ -162,7 +162,7 @@ impl Client {
     async fn dead(&self) -> [usize; 2] {
         let letters = self.ponos.scope("s").stream("dead").await.unwrap().info().await.unwrap();
         let tasks = self.pool.tasks(TaskState::Dead, 100).await.unwrap();
-        [letters.map_or(0, |letters| letters.last.seq as usize), tasks.len()]
+        [letters.and_then(|letters| letters.last).map_or(0, |last| last.seq as usize), tasks.len()]
     }
 }
 

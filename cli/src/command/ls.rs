@@ -19,7 +19,7 @@ pub(crate) struct Ls {
 impl Ls {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
-        let mut objects = context.objects().await?;
+        let ponos::Listing { mut objects, unreachable, .. } = context.listing().await?;
         objects.retain(|object| self.kind.as_ref().is_none_or(|kind| kind == object.kind.as_str()));
         let (mut rows, mut progress) = (Vec::new(), Progress::new("reading"));
         for some in objects.chunks(AT_ONCE) {
@@ -31,7 +31,11 @@ impl Ls {
             rows.iter_mut().for_each(|row| row["contents"] = contents(row).into());
         }
         let none = "there are no maps, streams or pools; does the URL have the database and prefix of your programs?";
-        context.table(&rows, &["type", "scope", "name", "codec", "contents", "paused?", "error?"], none)
+        context.table(&rows, &["type", "scope", "name", "codec", "contents", "paused?", "error?"], none)?;
+        if unreachable.is_empty() || context.scope.is_some() {
+            return Ok(());
+        }
+        Err(ponos::Error::unavailable("the list is incomplete").into())
     }
 }
 

@@ -96,7 +96,7 @@ impl Top {
 
     #[boxed]
     async fn open(&self, context: &Context) -> Outcome<Watched> {
-        let (mut objects, mut watched) = (context.objects().await?, Watched::default());
+        let (mut objects, mut watched) = (context.listing().await?.objects, Watched::default());
         objects.retain(|object| object.kind != ObjectKind::Map);
         if let Some(name) = &self.name {
             if objects.iter().all(|object| object.name != *name) {

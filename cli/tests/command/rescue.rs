@@ -80,8 +80,13 @@ async fn while_a_shard_is_down_it_is_named_and_the_others_are_exported() -> Resu
     let client = Ponos::open(&cluster.url()).await?;
     for scope in ["a", "b", "c"] {
         client.map(scope).await?.set("k", "").await?;
+        client.scope(scope).pool("f").await?;
     }
     cluster.nodes[2].kill();
+    for (command, said) in [("ls", "incomplete"), ("cancel f --all --yes", "may have the pool")] {
+        let refused = run(&cluster.url(), command);
+        assert!(refused.code == 4 && refused.err.contains(said), "{refused:?}");
+    }
     let shard = cluster.nodes[2].address();
     let checked = run(&cluster.url(), "check");
     assert!(

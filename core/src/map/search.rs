@@ -53,6 +53,11 @@ impl Search {
             self.cursor = next;
             return Ok(page.entries);
         }
+        if page.census.as_ref().is_some_and(|census| census.positions.end().revision < self.revision) {
+            return Err(Error::unavailable(
+                "the map was deleted or has lost changes during the search: begin it again",
+            ));
+        }
         // The counts can be compared only if nobody has written meanwhile.
         if let Some(census) = page.census
             && census.positions.end().revision == self.revision

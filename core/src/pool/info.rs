@@ -249,6 +249,9 @@ impl Shared {
             });
             visit.await?;
         }
+        if (1..most).contains(&found.len()) {
+            self.check_reached(1).await?;
+        }
         Ok(found)
     }
 }

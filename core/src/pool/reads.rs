@@ -80,6 +80,16 @@ impl Shared {
             .unwrap_or_default())
     }
 
+    /// Fails if the pool is behind a stamp that it had. A listing would take that for the end of its tasks.
+    pub(super) async fn check_reached(&self, stamp: u64) -> Result<()> {
+        if self.header().await?.stamp < stamp {
+            return Err(crate::engine::paged::interrupted(
+                "the pool was deleted or has lost writes meanwhile",
+            ));
+        }
+        Ok(())
+    }
+
     /// How many entries there are from `from` to before `end`.
     #[boxed]
     pub(super) async fn count(&self, from: &[u8], end: &[u8]) -> Result<usize> {

@@ -138,6 +138,9 @@ impl<'a> Scan<'a> {
         if seen == entries.len() && seen < PAGE {
             self.states.remove(0);
             self.last.clear();
+            if self.states.is_empty() {
+                self.shared.check_reached(self.began).await?;
+            }
         } else {
             self.last.clone_from(&entries[seen.saturating_sub(1)]);
             self.skip_other_kind(state).await?;

@@ -4,8 +4,10 @@ use std::time::Duration;
 
 use futures_util::future::try_join_all;
 use ponos::stream::{Message, PublishOptions};
-use ponos::{MetricsOptions, Ponos, Result, Scope, SetOptions, Sink, StepBuilder, StreamOptions};
-use ponos_test_support::{Log, SavedServer, soon};
+use ponos::{
+    ImportOptions, MetricsOptions, Ponos, Result, Scope, SetOptions, Sink, StepBuilder, StreamOptions,
+};
+use ponos_test_support::{Log, Proxy, RedisServer, SavedServer, soon};
 
 use super::{eventually, warnings};
 
@@ -126,5 +128,48 @@ async fn a_restart_with_all_data_is_no_loss_and_neither_is_a_destroy() -> Result
         client.close().await;
         assert_eq!(warnings(&log, &["lost", "shop"]), 0, "{:?}", log.lines());
     }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_lost_destroy_is_reported_and_one_that_an_import_has_undone_is_not() -> Result<()> {
+    let log = Log::capture();
+    let mut server = SavedServer::start("lost-destroy");
+    let client = Ponos::open(&server.url()).await?;
+    for name in ["imported", "lost"] {
+        client.map(name).await?.set("k", "").await?;
+    }
+    let mut export = Vec::new();
+    client.scope("imported").export(&mut export).await?;
+    client.map("imported").await?.close().await;
+    client.destroy_map("imported").await?;
+    client.scope("imported").import(&mut &export[..], ImportOptions::default()).await?;
+    server.save();
+    client.destroy_map("lost").await?;
+    server.restore();
+    eventually("a warning", || warnings(&log, &["has lost", "name=\"lost\""]) == 1).await;
+    client.close().await;
+    assert_eq!(warnings(&log, &["imported"]), 0);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_failover_and_back_is_reported_to_a_client_that_has_missed_both() -> Result<()> {
+    let log = Log::capture();
+    let [first, second] = [(); 2].map(|()| RedisServer::with(&["--repl-diskless-sync-delay", "0"]));
+    let copy = async |to: &RedisServer, from: &RedisServer| {
+        to.run(&format!("REPLICAOF 127.0.0.1 {}", from.port()));
+        eventually("the copy", || to.run("INFO replication").contains("master_link_status:up")).await;
+        to.run("REPLICAOF NO ONE");
+    };
+    let line = Proxy::start(first.port()).await;
+    let pool = Ponos::open(&line.url()).await?.pool("p").await?;
+    copy(&second, &first).await;
+    pool.enqueue("lost", "").await?;
+    line.close();
+    copy(&first, &second).await;
+    Ponos::open(&first.url()).await?.pool("p").await?.enqueue("in-its-place", "").await?;
+    line.open();
+    eventually("a warning", || warnings(&log, &["failed over and back", "name=\"p\""]) == 1).await;
     Ok(())
 }

@@ -111,3 +111,43 @@ async fn a_scan_that_skips_keys_fails_and_leaves_a_map_stale() -> Result<()> {
     assert_eq!([copy.len(), search(&client).await?], [KEYS; 2]);
     Ok(())
 }
+
+#[tokio::test]
+async fn a_search_fails_if_its_object_is_flushed_meanwhile() -> Result<()> {
+    let server = Arc::new(RedisServer::start());
+    fill(&server.url()).await?;
+    let flushed = server.clone();
+    let port = relay(server.port(), move |words| {
+        if words[0] == b"HSCAN" && words[2] != b"0" {
+            flushed.run("FLUSHALL");
+        }
+    });
+    let client = Ponos::open(&format!("redis://127.0.0.1:{port}")).await?;
+    let pool = client.pool("p").await?;
+    tokio::try_join!(pool.enqueue("k", ""), pool.enqueue("k", ""))?;
+    let mut filter = ponos::pool::TaskFilter::default();
+    filter.cursor = pool.find(&filter, 1).await?.cursor;
+    for error in [search(&client).await.unwrap_err(), pool.find(&filter, 1).await.unwrap_err()] {
+        assert!(error.message().contains("was deleted"), "{error}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn without_info_a_listing_survives_a_pass_that_skips_keys() -> Result<()> {
+    static SKIPS: AtomicBool = AtomicBool::new(false);
+    let server = RedisServer::start();
+    server.run("ACL SETUSER default -info");
+    let port = relay(server.port(), |words| {
+        if words[0] == b"SCAN" && SKIPS.swap(false, Ordering::Relaxed) {
+            words[1] = b"1".to_vec();
+        }
+    });
+    let client = Ponos::open(&format!("redis://127.0.0.1:{port}")).await?;
+    for name in 0..30 {
+        client.map(&name.to_string()).await?.set("k", "").await?;
+    }
+    SKIPS.store(true, Ordering::Relaxed);
+    assert_eq!(client.objects().await?.objects.len(), 30);
+    Ok(())
+}

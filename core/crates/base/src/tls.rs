@@ -187,7 +187,16 @@ fn system_authorities() -> Arc<RootCertStore> {
 
 /// Reads a PEM file, also one that was joined from files without a last line end.
 pub fn read_pem(file: &Path) -> std::io::Result<Vec<u8>> {
-    Ok(text::read_settings(file)?.replace("----------BEGIN", "-----\n-----BEGIN").into_bytes())
+    // A text from JSON or from an environment variable may have its line ends spelled out.
+    let text = text::read_settings(file)?.replace("\\r", "").replace("\\n", "\n");
+    let pem = text.replace("----------BEGIN", "-----\n-----BEGIN").into_bytes();
+    // The parser's own errors quote the text, which may be a key.
+    if CertificateDer::pem_slice_iter(&pem).any(|section| section.is_err()) {
+        return Err(std::io::Error::other(
+            "it is damaged: each BEGIN and END needs a line of its own, with Base64 between them",
+        ));
+    }
+    Ok(pem)
 }
 
 fn certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>> {
@@ -215,6 +224,19 @@ pub fn shown(file: &Path) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_key_on_one_line_is_understood_or_refused_without_being_shown() {
+        let file = std::env::temp_dir().join(format!("ponos-key-{}.pem", std::process::id()));
+        let lines = ["-----BEGIN PRIVATE KEY-----", "c2VjcmV0", "-----END PRIVATE KEY-----"];
+        let [spelled, spaced] = ["\\n", " "].map(|line_end| {
+            std::fs::write(&file, lines.join(line_end)).expect("a file");
+            read_pem(&file)
+        });
+        std::fs::remove_file(file).expect("a file");
+        assert_eq!(spelled.expect("a key"), lines.join("\n").as_bytes());
+        assert!(spaced.expect_err("no key").to_string().ends_with("with Base64 between them"));
+    }
 
     #[test]
     fn the_authorities_of_the_system_are_read_once() {

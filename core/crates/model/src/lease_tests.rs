@@ -93,7 +93,7 @@ fn no_two_clocks_are_compared() {
         let (mut owner, mut watcher) = (Lease::new(LEASE), Lease::new(LEASE));
         let owners = |now: u64| 7_000_000 + now * owner_speed / 100;
         let watchers = |now: u64| now * watcher_speed / 100;
-        owner.renewed(owners(20));
+        owner.renewed(owners(20), owners(20));
         let mut now = 30; // the engine had the renewal then, and the watcher looks at once
         while watcher.see(&[(1, 1)], watchers(now)).is_empty() {
             now += 10;

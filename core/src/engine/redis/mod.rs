@@ -329,7 +329,11 @@ impl Engine for Redis {
         file: &'a mut (dyn io::Read + Send),
         options: ImportOptions,
     ) -> Reply<'a, Transfer> {
-        Box::pin(async move { self.scope_keys(scope).import(file, options).await })
+        Box::pin(async move {
+            let imported = self.scope_keys(scope).import(file, options).await?;
+            self.ledger.imported(&imported.objects);
+            Ok(imported)
+        })
     }
 
     fn losses(&self) -> Vec<(ObjectInfo, u64)> {

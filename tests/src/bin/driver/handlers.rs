@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use ponos::border::{Handlers, HostedWorker};
-use ponos::pool::Done;
 use ponos::stream::{CancelLevel, Item};
 use ponos_bindings_core::items::Given;
 use ponos_bindings_core::{Object, Plain};
@@ -23,7 +22,7 @@ pub(crate) fn attend(of: Object, name: String) {
 
 async fn serve(group: Arc<Handlers>, name: String) {
     while let Some(fetched) = group.fetch(64) {
-        for (call, event) in (fetched.first..).zip(fetched.events) {
+        for (call, event) in (fetched.first..).zip(fetched.begins) {
             let event = values::item(Item::Event(Given::Delivery(event)));
             println!("{}", json!({"called": format!("{name}/{call}"), "event": event}));
         }
@@ -34,7 +33,7 @@ async fn serve(group: Arc<Handlers>, name: String) {
 
 async fn work(worker: Arc<HostedWorker>, name: String) {
     while let Some(fetched) = worker.fetch(64) {
-        for (call, job) in (fetched.first..).zip(fetched.jobs) {
+        for (call, job) in (fetched.first..).zip(fetched.begins) {
             let name = format!("{name}/{call}");
             OBJECTS.lock().insert(name.clone(), Object::Job(job));
             println!("{}", json!({"called": name}));
@@ -58,9 +57,9 @@ fn must_end((_, level): &(u64, CancelLevel)) -> bool {
 pub(crate) fn end(call: &str, args: &Value) -> Plain {
     let (of, call) = call.trim_end_matches("/end").split_once('/').unwrap_or_default();
     let (call, result) = (call.parse().unwrap_or_default(), from_hex(&args[0]).unwrap_or_default());
-    let end = args[1].as_str().map_or(Ok(Done::Result(result.into())), |failure| Err(failure.to_owned()));
+    let end = args[1].as_str().map_or(Ok(result.into()), |failure| Err(failure.to_owned()));
     match OBJECTS.lock().get(of) {
-        Some(Object::Serving(group)) => group.reply(vec![(call, end.map(drop))]),
+        Some(Object::Serving(group)) => group.reply(vec![(call, end)]),
         Some(Object::Worker(worker)) => worker.reply(vec![(call, end)]),
         _ => {}
     }

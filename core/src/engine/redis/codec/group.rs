@@ -298,7 +298,6 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::model::stream::crashes::Crashes;
     use crate::model::stream::group::{Answer, Settling, Taking};
 
     fn group() -> Group {

@@ -104,8 +104,17 @@ impl Connector {
         self.tasks.spawn(task);
         let (endpoint, name) = (endpoint.clone(), self.name(endpoint));
         let process = BY_CONNECTION | mux.id() << 32 | u64::from(self.client);
-        let mut session =
-            Session { mux, endpoint, name, hello: Hello::default(), run: 0, process, barrier: None };
+        let mut session = Session {
+            mux,
+            endpoint,
+            name,
+            hello: Hello::default(),
+            run: 0,
+            process,
+            promoted_from: None,
+            has_returned: false,
+            barrier: None,
+        };
         let greeting = async {
             if let Some(login) = login {
                 session.ask(&login.command()).await?;
@@ -148,7 +157,10 @@ impl Connector {
         if self.url.database != 0 {
             session.ask(redis::cmd("SELECT").arg(self.url.database)).await.map_err(answers::greeted)?;
         }
-        session.run = session.read_run().await?;
+        let (run, replication) =
+            tokio::try_join!(biased; session.read_run(), session.info("INFO", "replication"))?;
+        session.run = run;
+        session.promoted_from = replication.id("master_replid2");
         if session.run != 0 {
             session.process = session.run;
         }

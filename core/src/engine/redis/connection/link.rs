@@ -125,6 +125,12 @@ impl Link {
         self.session(Role::Commands).ok().map(|(_, session)| session.process)
     }
 
+    /// The same, if the server [has returned](Session::has_returned).
+    pub(in crate::engine::redis) fn returned_process(&self) -> Option<u64> {
+        let (_, session) = self.session(Role::Commands).ok()?;
+        session.has_returned.then_some(session.process)
+    }
+
     /// Sends a command that writes, and waits for its answer.
     pub(in crate::engine::redis) async fn call(&self, command: Cmd) -> Result<Value> {
         self.command(Role::Commands, Effect::Durable, &command, Ok).await

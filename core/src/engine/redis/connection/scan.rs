@@ -117,15 +117,15 @@ impl Servers {
         let run = self.in_time(session.read_run()).await.map_err(interruption)?;
         let mut keys = BTreeSet::new();
         let mut cursor = 0;
-        loop {
+        // Without the run, a proxy can switch servers unseen. That spoils only one of two passes.
+        let mut passes = if run == 0 { 2 } else { 1 };
+        while passes > 0 {
             let mut command = redis::cmd("SCAN");
             command.arg(cursor).arg("MATCH").arg(&pattern).arg("COUNT").arg(STEP);
             let (next, page) = scanned(self.in_time(session.ask(&command)).await.map_err(interruption)?)?;
             keys.extend(page.iter().filter_map(|key| text(key)?.strip_prefix(prefix)).map(str::to_owned));
             cursor = next;
-            if cursor == 0 {
-                break;
-            }
+            passes -= u8::from(cursor == 0);
         }
         if run != self.in_time(session.read_run()).await.map_err(interruption)? {
             return Err(paged::interrupted("a proxy has switched to another server"));

@@ -50,7 +50,7 @@ pub(in crate::engine::redis) struct Servers {
     pub(super) refresh: (Notify, Mutex<Option<Endpoint>>),
     /// Why no sentinel names the primary now, if none does.
     sentinel_failure: Mutex<Option<Error>>,
-    is_closed: AtomicBool,
+    pub(super) is_closed: AtomicBool,
     pub(in crate::engine::redis) clock: EngineClock,
     /// What waits for the servers.
     pub(in crate::engine::redis) room: Arc<Room>,

@@ -36,6 +36,11 @@ impl Info {
     pub(super) fn get(&self, name: &str) -> Option<&str> {
         self.0.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':'))
     }
+
+    /// As much of a hexadecimal id as a script's number holds exactly.
+    pub(super) fn id(&self, name: &str) -> Option<u64> {
+        u64::from_str_radix(self.get(name)?.get(..12)?, 16).ok().filter(|id| *id != 0)
+    }
 }
 
 /// A connection to one server. Dropped, it is closed.
@@ -49,6 +54,10 @@ pub(super) struct Session {
     pub(super) run: u64,
     /// The run, or else a number of this connection: it differs whenever the process may be another one.
     pub(super) process: u64,
+    /// The history that the server had as a replica, if it was promoted from one.
+    pub(super) promoted_from: Option<u64>,
+    /// Whether the same run was a replica since the connection before this one. It may have other data then, and no script can tell.
+    pub(super) has_returned: bool,
     /// With `confirm=replica`, a connection for commands has a second one to the same server, which waits for replicas.
     pub(super) barrier: Option<(Arc<Barrier>, Box<Self>)>,
 }
@@ -104,10 +113,15 @@ impl Session {
 
     /// Asks for the [run](Session::run).
     pub(super) async fn read_run(&self) -> Result<u64> {
-        let info = self.info("INFO", "server").await?;
-        // As much as a script's number holds exactly.
-        let run = info.get("run_id").and_then(|name| u64::from_str_radix(name.get(..12)?, 16).ok());
-        Ok(run.unwrap_or(0))
+        Ok(self.info("INFO", "server").await?.id("run_id").unwrap_or(0))
+    }
+
+    /// Finds out whether it [has returned](Session::has_returned).
+    pub(super) fn follow(&mut self, before: &Self) {
+        if let Some(history) = self.promoted_from.filter(|_| self.run == before.run) {
+            self.has_returned = before.promoted_from != Some(history);
+            self.process = if self.has_returned { self.run ^ history } else { before.process };
+        }
     }
 
     /// Why the server refuses writes now, if it does.

@@ -145,7 +145,8 @@ impl Supervisor {
             pause.wait(longest).await;
             let login = servers.connector.login.lock().clone();
             let attempt = async {
-                let session = servers.connector.connect_primary(&node.owner, *role).await?;
+                let mut session = servers.connector.connect_primary(&node.owner, *role).await?;
+                before.inspect(|before| session.follow(before));
                 if before.is_some_and(|before| before.run != session.run)
                     && servers.sentinel_failure().is_some()
                 {
@@ -168,7 +169,9 @@ impl Supervisor {
                 Err(error) => error,
             };
             tracing::debug!(server = node.name, %error, "cannot connect yet");
-            if *role == Role::Commands && matches!(node.state(*role), State::Lost) {
+            // Closing ends the tasks of the connections one by one.
+            let is_open = !servers.is_closed.load(Ordering::Relaxed);
+            if is_open && *role == Role::Commands && matches!(node.state(*role), State::Lost) {
                 tracing::warn!(%error, "the primary is out of reach");
                 self.kill_other_if(|_| true); // maps are not live without commands
             }

@@ -70,6 +70,12 @@ impl Ledger {
         used.map(|(object, (receipt, _))| (object.clone(), receipt.losses())).collect()
     }
 
+    /// This client has replaced these objects on purpose.
+    pub(super) fn imported(&self, objects: &[ObjectInfo]) {
+        let receipts = self.receipts.lock();
+        objects.iter().filter_map(|object| receipts.get(object)).for_each(|(receipt, _)| receipt.clear());
+    }
+
     fn matching(&self, matches: fn(&Receipt) -> bool) -> Vec<Arc<Receipt>> {
         self.receipts
             .lock()

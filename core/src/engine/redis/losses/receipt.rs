@@ -8,6 +8,7 @@ use parking_lot::Mutex;
 use ponos_macros::boxed;
 use tokio::sync::Notify;
 
+use super::KEPT_FOR;
 use super::verify::{DelayedEvent, Keys, Standing};
 use crate::engine::redis::connection::link::Link;
 use crate::engine::stream::Tail;
@@ -39,6 +40,9 @@ struct State {
     /// The newest generation that was found lost or deleted. A local copy may still be in it.
     ended: u64,
     delayed: Option<DelayedEvent>,
+    destroyed: Option<Destroyed>,
+    /// The last [return](Link::returned_process) of its server that it knows of.
+    returned: Option<u64>,
     /// How often it was put in doubt, and how many of those doubts a comparison has answered.
     doubts: u64,
     answered: u64,
@@ -51,9 +55,18 @@ struct State {
     has_worker: bool,
 }
 
+/// A `destroy` is a write too: its object can come back.
+#[derive(Clone, Copy)]
+struct Destroyed {
+    mark: Mark,
+    process: Option<u64>,
+    at: Instant,
+}
+
 impl Receipt {
     pub(super) fn new(link: Arc<Link>, object: ObjectInfo, keys: Keys, wake: Arc<Notify>) -> Self {
-        Self { link, object, keys, wake, state: Mutex::default() }
+        let state = State { returned: link.returned_process(), ..State::default() };
+        Self { link, object, keys, wake, state: Mutex::new(state) }
     }
 
     fn note(&self, Mark { generation, count }: Mark) {
@@ -73,6 +86,10 @@ impl Receipt {
         if let Verdict::Applied { position, .. } = verdict {
             self.note((*position).into());
         }
+    }
+
+    pub(in crate::engine::redis) fn destroyed_map(&self) {
+        self.settle(self.last(), Standing::Deleted);
     }
 
     pub(in crate::engine::redis) fn published(&self, request: &Publish, verdict: &log::Verdict) {
@@ -136,6 +153,13 @@ impl Receipt {
         !has_worker && self.has_marks()
     }
 
+    pub(super) fn clear(&self) {
+        let mut state = self.state.lock();
+        state.marks.clear();
+        state.destroyed = None;
+        state.ended = 0;
+    }
+
     pub(super) fn doubt(&self) {
         self.state.lock().doubts += 1;
         self.wake.notify_one();
@@ -150,7 +174,8 @@ impl Receipt {
     }
 
     pub(super) fn has_marks(&self) -> bool {
-        !self.state.lock().marks.is_empty()
+        let state = self.state.lock();
+        !state.marks.is_empty() || state.destroyed.is_some()
     }
 
     pub(super) fn is_blank(&self) -> bool {
@@ -182,6 +207,14 @@ impl Receipt {
         for mark in marks {
             self.settle(mark, self.keys.verify(&self.link, mark).await?);
         }
+        self.compare_destroyed().await?;
+        if self
+            .link
+            .returned_process()
+            .is_some_and(|process| self.state.lock().returned.replace(process) != Some(process))
+        {
+            self.report(Standing::Doubtful);
+        }
         let Some(delayed) = self.state.lock().delayed.clone() else { return Ok(()) };
         let standing = delayed.verify(&self.link, &self.keys).await?;
         if standing != Standing::Kept {
@@ -191,13 +224,33 @@ impl Receipt {
         Ok(())
     }
 
+    async fn compare_destroyed(&self) -> Result<()> {
+        let Some(Destroyed { mark, process, at }) = self.state.lock().destroyed else { return Ok(()) };
+        if time::since(at) < KEPT_FOR {
+            if self.keys.has_tombstone(&self.link, mark).await? {
+                return Ok(());
+            }
+            // On the same process, an import has brought it back.
+            let is_back = matches!(
+                self.keys.verify(&self.link, mark).await?,
+                Standing::Kept | Standing::Outlived | Standing::Lost
+            );
+            if is_back && self.link.process() != process {
+                self.report(Standing::Lost);
+            }
+        }
+        self.state.lock().destroyed = None;
+        Ok(())
+    }
+
     fn settle(&self, mark: Mark, standing: Standing) {
+        let process = self.link.process();
         let mut state = self.state.lock();
         let Some(last) = state.marks.get(&mark.generation).copied().filter(|last| *last >= mark.count) else {
             return; // another call has found the same
         };
         match standing {
-            Standing::Kept => {}
+            Standing::Kept | Standing::Doubtful => {}
             Standing::Outlived if last == mark.count && state.marks().next_back() != Some(mark) => {
                 state.marks.remove(&mark.generation);
             }
@@ -207,6 +260,8 @@ impl Receipt {
                 state.marks.remove(&mark.generation);
                 state.ended = state.ended.max(mark.generation);
                 state.delayed = None;
+                state.destroyed =
+                    (standing == Standing::Deleted).then(|| Destroyed { mark, process, at: time::now() });
                 drop(state);
                 self.report(standing);
             }
@@ -229,6 +284,9 @@ impl Receipt {
             Standing::Lost => format!("has lost {what} (a failover or a restart)"),
             Standing::Gone => {
                 format!("has lost {what} (all are gone: a failover, a restart, a flush or deleted keys)")
+            }
+            Standing::Doubtful => {
+                format!("may have lost {what}: it has failed over and back while this client was away")
             }
             Standing::Unknown => {
                 format!("may have lost {what}: its log does not reach back to the failover or restart")

@@ -29,6 +29,8 @@ pub(super) enum Standing {
     Gone,
     /// The stored history does not reach back to it.
     Unknown,
+    /// Its server was a replica meanwhile, so another write may have its number.
+    Doubtful,
 }
 
 /// Where an object keeps its history.
@@ -41,16 +43,23 @@ pub(in crate::engine::redis) enum Keys {
 
 impl Keys {
     pub(super) async fn verify(&self, link: &Link, mark: Mark) -> Result<Standing> {
-        let (head, standing) = match self {
-            Self::Map(keys) => (keys.hash(), of_map(link, keys, mark).await?),
-            Self::Stream(keys) => (keys.info(), of_stream(link, keys, mark).await?),
-            Self::Pool(records) => (records, of_pool(link, records, mark).await?),
+        let standing = match self {
+            Self::Map(keys) => of_map(link, keys, mark).await?,
+            Self::Stream(keys) => of_stream(link, keys, mark).await?,
+            Self::Pool(records) => of_pool(link, records, mark).await?,
         };
-        if !matches!(standing, Standing::Gone | Standing::Unknown) {
-            return Ok(standing);
-        }
+        let is_missing = matches!(standing, Standing::Gone | Standing::Unknown);
+        Ok(if is_missing && self.has_tombstone(link, mark).await? { Standing::Deleted } else { standing })
+    }
+
+    pub(super) async fn has_tombstone(&self, link: &Link, mark: Mark) -> Result<bool> {
+        let head = match self {
+            Self::Map(keys) => keys.hash(),
+            Self::Stream(keys) => keys.info(),
+            Self::Pool(records) => records,
+        };
         let destroyed = link.read_in_time(Cmd::hget(names::tombstone(head), "")).await?;
-        Ok(if number(&destroyed) >= Some(mark.generation) { Standing::Deleted } else { standing })
+        Ok(number(&destroyed) >= Some(mark.generation))
     }
 }
 

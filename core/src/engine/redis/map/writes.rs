@@ -176,8 +176,11 @@ impl BatchKind for Writes {
         }
     }
 
-    fn acknowledged(&self, _: &Request, verdict: &Verdict) {
+    fn acknowledged(&self, request: &Request, verdict: &Verdict) {
         self.receipt.wrote_map(verdict);
+        if matches!((&request.write, verdict), (Write::Destroy, Verdict::Applied { .. })) {
+            self.receipt.destroyed_map();
+        }
     }
 
     fn tell(&self, news: News) {
