@@ -167,6 +167,8 @@ pub struct History {
     pub haste: u64,
     /// What maps and pools have logged about lost writes.
     pub loss_warnings: Vec<String>,
+    /// The log lines about evicted consumers.
+    pub evictions: Vec<String>,
     /// What was seen of the pool.
     pub tasks: Tasks,
     /// How many moments were asked for.

@@ -140,6 +140,8 @@ fn play(case: &Case, pulse: Arc<Pulse>, recorded: bool) -> (Report, Vec<Asked>) 
         }
         let mut history = stage.history.take();
         history.haste = world.haste;
+        history.evictions =
+            log.lines().into_iter().filter(|line| line.contains("consumer is taken for dead")).collect();
         history.loss_warnings = log
             .lines()
             .into_iter()

@@ -1,4 +1,4 @@
-//! S5: an event is delivered at most as often as the group wants; then it is in the stream for such events, once.
+//! S5: an event is delivered at most as often as the group wants, and once more for each dead consumer; then it is in the stream for such events, once.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,8 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     let mut breaks = Vec::new();
     for delivered in &history.delivered {
         let group = GROUPS.iter().find(|group| group.name == delivered.group);
-        if group.is_some_and(|group| group.most > 0 && delivered.count > group.most) {
+        let crashes = history.evictions.iter().filter(|line| line.contains(delivered.group)).count() as u32;
+        if group.is_some_and(|group| group.most > 0 && delivered.count > group.most + crashes) {
             breaks.push(format!("delivered too often: {delivered:?}"));
         }
     }
