@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Built by tools/kotlin.sh, which first puts uniffi's Kotlin and the native library under target/kotlin. -->
+<!-- Built by tools/kotlin.sh, which then adds the native library to the jar. -->
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.github.ponos-dev</groupId>
@@ -57,7 +57,6 @@
           <jvmTarget>17</jvmTarget>
           <sourceDirs>
             <sourceDir>${project.basedir}/src</sourceDir>
-            <sourceDir>${project.build.directory}/uniffi</sourceDir>
           </sourceDirs>
         </configuration>
       </plugin>

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # The steps of the Kotlin package, for the other scripts:
 #
-#   tools/kotlin.sh generator                 builds uniffi's generator, in the version of Cargo.lock
-#   tools/kotlin.sh package LIBRARY FILES OUT writes the jars into OUT: the Kotlin for the unstripped LIBRARY, and the folder FILES
+#   tools/kotlin.sh generate [--check]        writes uniffi's Kotlin for bindings-uniffi, which is committed; or only compares it
+#   tools/kotlin.sh package FILES OUT         writes the jars into OUT: the compiled Kotlin, and the folder FILES
 #   tools/kotlin.sh install                   installs the jar of target/packages with Maven
 #   tools/kotlin.sh compile NAME FOLDER       compiles a program against it; `java @target/installed/kotlin/NAME/options CLASS` runs it
 #   tools/kotlin.sh tests                     compiles the tests, the scenario driver and the docs' programs, under the name `tests`
@@ -34,6 +34,7 @@ maven() (
 # fingerprint PATH…: changes when a file there does.
 fingerprint() { find "$@" -type f -exec cksum {} + | sort | cksum; }
 
+# Builds uniffi's generator in the version of Cargo.lock, which takes minutes.
 generator() (
     local wanted
     lock generator
@@ -45,22 +46,34 @@ generator() (
     fi
 )
 
+generate() {
+    local committed=bindings-kotlin/src/uniffi/ponos.kt fresh=$build/uniffi/ponos/ffi/ponos.kt suffix=so
+    if [ "$(uname)" = Darwin ]; then suffix=dylib; fi
+    generator
+    # With --examples cargo chooses the features of the tests, and uses their build of the core.
+    cargo build --quiet --lib --examples
+    target/uniffi/bin/uniffi-bindgen generate --language kotlin --no-format --metadata-no-deps --out-dir "$build/uniffi" \
+        "${CARGO_TARGET_DIR:-target}/debug/libponos_uniffi.$suffix"
+    if [ "${1:-}" != --check ]; then
+        cp "$fresh" "$committed"
+    elif ! diff -u "$committed" "$fresh"; then
+        echo "$committed is not what uniffi generates: run tools/kotlin.sh generate" >&2
+        return 1
+    fi
+}
+
 package() {
     local jar=ponos-$version.jar sources
-    generator
-    target/uniffi/bin/uniffi-bindgen generate --language kotlin --no-format --metadata-no-deps --out-dir "$build/uniffi" "$1"
-    # The only change to uniffi's output. BufferStructure.kt says why, and a test notices if it does not apply.
-    perl -pi -e 's/^open class RustBuffer : \KStructure/BufferStructure/' "$build/uniffi/ponos/ffi/ponos.kt"
-    sources=$(fingerprint bindings-kotlin/pom.xml bindings-kotlin/src "$build/uniffi")
+    sources=$(fingerprint bindings-kotlin/pom.xml bindings-kotlin/src)
     if [ "$(cat "$build/sources" 2>/dev/null)" != "$sources" ]; then
         rm -rf "$build/classes" "$build/sources"
         maven --file bindings-kotlin/pom.xml kotlin:compile jar:jar
         echo "$sources" >"$build/sources"
     fi
-    rm -f "$3"/*.jar
-    cp "$build/$jar" "$3"
-    jar --update --file "$3/$jar" -C "$2" .
-    jar --create --file "$3/ponos-$version-sources.jar" -C bindings-kotlin/src .
+    rm -f "$2"/*.jar
+    cp "$build/$jar" "$2"
+    jar --update --file "$2/$jar" -C "$1" .
+    jar --create --file "$2/ponos-$version-sources.jar" -C bindings-kotlin/src .
 }
 
 install() {
@@ -117,6 +130,6 @@ lint() {
 }
 
 case ${1:-} in
-generator | package | install | compile | tests | lint) "$@" ;;
+generate | package | install | compile | tests | lint) "$@" ;;
 *) sed -n 's/^#   /usage: /p' tools/kotlin.sh >&2 && exit 2 ;;
 esac

@@ -116,7 +116,7 @@ package_kotlin() {
     mkdir "$stage/META-INF"
     cp LICENSE "$stage/META-INF"
     python3 tools/packaging/notices.py ponos-uniffi "$triple" "$stage/$jna_platform/$notices"
-    tools/kotlin.sh package "$built/libponos_uniffi.$suffix" "$stage" "$packages"
+    tools/kotlin.sh package "$stage" "$packages"
 }
 
 packaging_tools

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::Mutex;
-use ponos::{Error, Result};
+use ponos::Result;
 
 use crate::blocking::locked;
 use crate::log;
@@ -59,12 +59,8 @@ impl<W> Calls<W> {
     /// As [`Calls::begin`], with the name of the operation and its arguments packed, among which `object` gives the object for
     /// a number.
     pub fn begin_packed(&self, on: &Object, call: &[u8], object: impl Fn(u64) -> Object) -> (u64, Submitted) {
-        let call = packed::unpack(call, object).map(Vec::into_iter);
-        match call.map(|mut args| (args.next(), args)) {
-            Ok((Some(Plain::Text(op)), args)) => self.begin(on, &op, args.collect()),
-            Ok(_) => {
-                (0, Submitted::Ready(Err(Error::internal("a call begins with the name of its operation"))))
-            }
+        match packed::unpack_call(call, object) {
+            Ok((op, args)) => self.begin(on, &op, args),
             Err(error) => (0, Submitted::Ready(Err(error))),
         }
     }

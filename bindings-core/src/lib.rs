@@ -1,4 +1,4 @@
-//! What the Python, Node and Go bindings share, so that none of them holds logic.
+//! What the Python, Node, Go and Kotlin bindings share, so that none of them holds logic.
 //!
 //! A binding turns its language's values into [`Plain`] ones, [`submit()`]s an operation by name, and turns the
 //! answer into its language. The hottest local reads are plain calls on [`ponos::Map`] instead.
@@ -10,7 +10,7 @@
 //!   `loop_thread`: how long work leaves the thread of an event loop.
 //! - Values: [`plain`]: what crosses the border. [`source`], [`items`], [`log`]: watchers and readers that many may ask, what readers
 //!   and sinks give, and log records on their way to the host's logger. [`layout`]: the numbers of the packed form; what reads it in
-//!   Go and Node follows from them.
+//!   Go, Node and Kotlin follows from them.
 //! - [`args`]: the arguments of a call, checked.
 //! - [`api`]: every operation, described once.
 //! - What the description is for a call: [`errors`]: what a language is told of an error; `operation`, `generated` (the table of all operations), `described` (arguments that are things
@@ -21,6 +21,7 @@
 //! - Callers: [`calls`]: the calls of an event loop that wait, with what the binding needs when they are answered; [`pause`]: when that
 //!   loop is to have its turn, though calls are ready at once. [`watched`]: the same for a loop that watches file descriptors;
 //!   [`waited`]: calls that block their thread. [`decoded`]: what codecs have made of the entries of a map.
+//!   [`pulled`]: calls from any thread, whose answers one thread of the language pulls.
 //! - C: [`handle`], [`deliver`]: handles as numbers and answers as bytes, for languages that speak C; [`c`] has
 //!   the functions that they call.
 #![allow(unexpected_cfgs, reason = "`apigen` is never set: only the generator reads the attributes in `api`")]
@@ -49,6 +50,7 @@ pub mod packed;
 mod panics;
 pub mod pause;
 pub mod plain;
+pub mod pulled;
 pub mod queue;
 mod results;
 pub mod runtime;

@@ -11,21 +11,6 @@ import kotlin.time.Duration.Companion.milliseconds
 class CancellationTest {
     @Test
     @Tag("stream")
-    fun `a dropped future ends its call in the core`() = story("memory://dropped") { client ->
-        val stream = client.stream("s", Codec.text)
-        val reader = ponos.ffi.open(ponos.ffi.OpenArguments("memory://dropped"))
-            .stream(ponos.ffi.ClientStreamArguments("s", "text")).reader(ponos.ffi.StreamReaderArguments())
-        // This call takes what it has waited for. If it went on, it would take the event.
-        launch(start = CoroutineStart.UNDISPATCHED) { reader.next(1) }.cancelAndJoin()
-        stream.publish("t", "first")
-        val other = stream.reader()
-        launch { stream.publish("t", "second") }
-        other.next()
-        assertEquals(1, (reader.next(1).single() as ponos.ffi.Item.Read).event.seq)
-    }
-
-    @Test
-    @Tag("stream")
     fun `collectors that are cancelled again and again lose no event`() = story { client ->
         val stream = client.stream("s", Codec.text)
         val reader = stream.reader(topics = listOf("a"))

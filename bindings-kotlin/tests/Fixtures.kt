@@ -35,7 +35,12 @@ class Redis : AutoCloseable {
         runBlocking { withTimeout(1.minutes) { until { socket.exists() } } }
     }
 
-    fun pause() = check(ProcessBuilder("sh", "-c", "kill -STOP ${process.pid()}").start().waitFor() == 0)
+    fun pause() = signal("STOP")
+
+    fun resume() = signal("CONT")
+
+    private fun signal(name: String) =
+        check(ProcessBuilder("sh", "-c", "kill -$name ${process.pid()}").start().waitFor() == 0)
 
     override fun close() {
         process.destroyForcibly().waitFor()

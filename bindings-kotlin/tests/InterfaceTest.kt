@@ -13,7 +13,7 @@ import kotlin.reflect.typeOf
 import kotlin.test.*
 import kotlin.time.Duration.Companion.seconds
 
-/** The forms that uniffi cannot take from the description as they are. */
+/** The forms that objects, numbers, options and errors of the description have in Kotlin. */
 class InterfaceTest {
     private fun KClass<*>.publicMembers() = members.filter { it.visibility == KVisibility.PUBLIC }
 
@@ -76,23 +76,6 @@ class InterfaceTest {
         map.close()
         map.close()
         assertFailsWith<PonosException.Closed> { map.set("k", "v") }
-    }
-
-    @Test
-    @Tag("map")
-    fun `the destroy of uniffi only frees the handle`() = story("memory://freed") { client ->
-        client.map("m", Codec.text).set("k", "v")
-        val handle = ponos.ffi.open(ponos.ffi.OpenArguments("memory://freed"))
-        handle.map(ponos.ffi.ClientMapArguments("m", "text")).destroy()
-        assertEquals("v", client.map("m", Codec.text).getLatest("k")?.value)
-    }
-
-    @Test
-    fun `buffers share their memory, so no function may take two`() {
-        assertEquals(ponos.ffi.RustBuffer().pointer, ponos.ffi.RustBuffer().pointer)
-        val functions = Class.forName("ponos.ffi.UniffiLib").declaredMethods
-        val buffer = ponos.ffi.RustBuffer.ByValue::class.java
-        assertEquals(1, functions.maxOf { function -> function.parameterTypes.count { it == buffer } })
     }
 
     @Test

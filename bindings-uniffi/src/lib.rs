@@ -1,48 +1,74 @@
-//! The operations of Ponos as typed objects, records and errors, from which uniffi's generators make a language.
+//! The library under the Kotlin package: [`Border`] as functions that uniffi exports. None of them knows an operation.
 //!
-//! `tools/apigen` writes `generated.rs` from the description. Each method there calls `submit`, so checks, error texts and the runtime are
-//! those of the other bindings. The description itself cannot be exported: it takes `self` by value, and has `usize`, tuples and records
-//! of other crates.
+//! A buffer crosses as its address and its size. uniffi's own types for bytes are structures, for which JNA allocates
+//! native memory in each call. uniffi exports no `unsafe fn`, so every function with an `address` relies on this: the
+//! caller lends `size` bytes there, and does not touch them until the function returns.
 //!
-//! - `call`: a call as a future, and the thread that wakes it.
-//! - `lower`: arguments as plain values. `lift`: answers as typed ones.
-//! - `views`: one object of the core under another type.
-#![allow(unreachable_pub, reason = "uniffi exports these names, and no Rust crate uses them")]
+//! After a change here, also of a doc comment, run `tools/kotlin.sh generate`.
+#![allow(unsafe_code, reason = "it reads and writes memory that the caller lends")]
 
-mod call;
-mod generated;
-mod lift;
-mod lower;
-mod views;
+use std::sync::LazyLock;
 
-use ponos::Bytes;
+use ponos_bindings_core::pulled::Border;
 use ponos_bindings_core::{Language, speak};
 
 uniffi::setup_scaffolding!("ponos");
 
-uniffi::custom_type!(Bytes, Vec<u8>, {
-    remote,
-    lower: |bytes| bytes.into(),
-    try_lift: |bytes| Ok(bytes.into()),
-});
+static BORDER: LazyLock<Border> = LazyLock::new(Border::default);
 
-/// A length of time in milliseconds. uniffi's own type refuses a negative one without naming the option.
-pub struct Millis(f64);
-uniffi::custom_newtype!(Millis, f64);
-
-/// A point in time, in milliseconds since 1970.
-pub struct Moment(i64);
-uniffi::custom_newtype!(Moment, i64);
-
-/// A name and a value that travel with a payload.
-#[derive(uniffi::Record)]
-pub struct Header {
-    name: String,
-    value: Bytes,
+/// Makes errors spell options and times as Kotlin does. It comes before the first call.
+#[uniffi::export]
+fn start() {
+    speak(Language::Kotlin);
 }
 
-/// Makes errors spell options and times as Kotlin does.
+/// Begins the call in the first `length` bytes of a buffer. Returns true if its answer has replaced it, and false if it waits.
 #[uniffi::export]
-pub fn speak_kotlin() {
-    speak(Language::Kotlin);
+fn submit(call: u64, handle: u64, address: u64, size: u32, length: u32) -> bool {
+    // SAFETY: the caller lends the buffer.
+    let buffer = unsafe { lent(address, size) };
+    BORDER.submit(call, handle, buffer, length as usize)
+}
+
+/// Ends a call if it still waits. It is answered all the same.
+#[uniffi::export]
+fn cancel(call: u64) {
+    BORDER.cancel(call);
+}
+
+/// Blocks until calls that waited have answers, writes a batch of them to a buffer, and returns its length.
+#[uniffi::export]
+fn next_answers(address: u64, size: u32) -> u64 {
+    // SAFETY: the caller lends the buffer.
+    let buffer = unsafe { lent(address, size) };
+    BORDER.next_answers(buffer) as u64
+}
+
+/// Moves an answer that did not fit into a buffer of exactly its size.
+#[uniffi::export]
+fn take_large(call: u64, address: u64, size: u32) {
+    let answer = BORDER.take_large(call).expect("the caller was told of a large answer");
+    // SAFETY: the caller lends the buffer.
+    let buffer = unsafe { lent(address, size) };
+    buffer.copy_from_slice(&answer);
+}
+
+/// The name of an object; empty if it has none, or is freed.
+#[uniffi::export]
+fn name(handle: u64) -> String {
+    BORDER.objects.name(handle)
+}
+
+/// Lets go of an object, without closing it.
+#[uniffi::export]
+fn free(handle: u64) {
+    BORDER.objects.free(handle);
+}
+
+/// # Safety
+/// `address` is that of `size` writable bytes, which nobody else uses for as long as `'a`.
+unsafe fn lent<'a>(address: u64, size: u32) -> &'a mut [u8] {
+    let start = std::ptr::with_exposed_provenance_mut(address as usize);
+    // SAFETY: as the caller promises.
+    unsafe { std::slice::from_raw_parts_mut(start, size as usize) }
 }

@@ -91,6 +91,15 @@ pub fn unpack(mut bytes: &[u8], object: impl Fn(u64) -> Object) -> Result<Vec<Pl
     Ok(values)
 }
 
+/// Reads a call: the name of its operation, and then its arguments.
+pub(crate) fn unpack_call(bytes: &[u8], object: impl Fn(u64) -> Object) -> Result<(String, Vec<Plain>)> {
+    let mut values = unpack(bytes, object)?.into_iter();
+    match values.next() {
+        Some(Plain::Text(op)) => Ok((op.into_owned(), values.collect())),
+        _ => Err(Error::internal("a call begins with the name of its operation")),
+    }
+}
+
 /// How deep lists are in lists at most.
 pub const DEEP: u8 = layout::DEEP as u8;
 

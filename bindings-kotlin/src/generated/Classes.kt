@@ -7,7 +7,6 @@ import java.time.Instant
 import kotlin.coroutines.CoroutineContext
 import kotlin.coroutines.EmptyCoroutineContext
 import kotlin.time.Duration
-import kotlin.time.Duration.Companion.milliseconds
 
 /** Opens clients and rings. */
 public object Ponos {
@@ -59,22 +58,21 @@ public object Ponos {
         key: Path? = null,
         sentinelPassword: String? = null,
     ): Client {
-        val arguments = ponos.ffi.OpenArguments(
-            url = url,
-            user = user,
-            password = password,
-            timeout = timeout?.lower(),
-            connectTimeout = connectTimeout?.lower(),
-            maxValue = maxValue?.toLong(),
-            logLen = logLen,
-            prefix = prefix,
-            tls = tls,
-            ca = ca?.toString(),
-            cert = cert?.toString(),
-            key = key?.toString(),
-            sentinelPassword = sentinelPassword,
+        val options = listOf<Any?>(
+            user,
+            password,
+            timeout,
+            connectTimeout,
+            maxValue,
+            logLen,
+            prefix,
+            tls,
+            ca?.toString(),
+            cert?.toString(),
+            key?.toString(),
+            sentinelPassword,
         )
-        return Client(keptUntilClosed(call { ponos.ffi.open(arguments) }))
+        return Client(keptUntilClosed(library.call("open", url, options).asHandle()))
     }
 
     /**
@@ -129,15 +127,14 @@ public object Ponos {
         oldSecret: String? = null,
         registryPassword: String? = null,
     ): Ring {
-        val arguments = ponos.ffi.JoinRingArguments(
-            url = url,
-            peers = peers,
-            secret = secret,
-            advertise = advertise,
-            oldSecret = oldSecret,
-            registryPassword = registryPassword,
+        val options = listOf<Any?>(
+            peers,
+            secret,
+            advertise,
+            oldSecret,
+            registryPassword,
         )
-        return Ring(keptUntilClosed(call { ponos.ffi.joinRing(arguments) }))
+        return Ring(keptUntilClosed(library.call("join_ring", url, options).asHandle()))
     }
 
     /**
@@ -168,15 +165,14 @@ public object Ponos {
         oldSecret: String? = null,
         registryPassword: String? = null,
     ): Ring {
-        val arguments = ponos.ffi.ConnectRingArguments(
-            url = url,
-            peers = peers,
-            secret = secret,
-            advertise = advertise,
-            oldSecret = oldSecret,
-            registryPassword = registryPassword,
+        val options = listOf<Any?>(
+            peers,
+            secret,
+            advertise,
+            oldSecret,
+            registryPassword,
         )
-        return Ring(keptUntilClosed(call { ponos.ffi.connectRing(arguments) }))
+        return Ring(keptUntilClosed(library.call("connect_ring", url, options).asHandle()))
     }
 
     /**
@@ -208,23 +204,22 @@ public object Ponos {
         replay: Double? = null,
         maxWait: Duration? = null,
     ): MergedReader<T> {
-        val arguments = ponos.ffi.StreamMergeArguments(
-            streams = streams.map { it.handle },
-            from = from?.raw,
-            topics = topics,
-            replay = replay,
-            maxWait = maxWait?.lower(),
+        val options = listOf<Any?>(
+            from?.raw,
+            topics,
+            replay,
+            maxWait,
         )
-        return MergedReader<T>(call { ponos.ffi.streamMerge(arguments) }, streams.map { it.codec })
+        return MergedReader<T>(library.call("stream.merge", streams.map { it.handle }, options).asHandle(), streams.map { it.codec })
     }
 
     /** The version of the library. */
-    public val version: String get() = now { ponos.ffi.version() }
+    public val version: String get() = library.now("version").asText()
 }
 
 /** A client of an engine. It opens maps and streams, which share its connections. */
 public class Client internal constructor(
-    internal val handle: ponos.ffi.ClientHandle,
+    internal val handle: Handle,
 ) {
     /**
      * Sends a request to the engine, and returns how long the answer took.
@@ -234,8 +229,8 @@ public class Client internal constructor(
      * Cost: one round trip.
      */
     public suspend fun ping(): Duration {
-        val answer = call { handle.ping() }
-        return answer.milliseconds
+        val answer = handle.call("client.ping")
+        return answer.asDuration()
     }
 
     /**
@@ -246,8 +241,8 @@ public class Client internal constructor(
      * Cost: one round trip to each primary.
      */
     public suspend fun durability(): Durability {
-        val answer = call { handle.durability() }
-        return answer.lift()
+        val answer = handle.call("client.durability")
+        return answer.asDurability()
     }
 
     /**
@@ -266,11 +261,7 @@ public class Client internal constructor(
         user: String,
         password: String,
     ) {
-        val arguments = ponos.ffi.ClientAuthenticateArguments(
-            user = user,
-            password = password,
-        )
-        call { handle.authenticate(arguments) }
+        handle.call("client.authenticate", user, password)
     }
 
     /**
@@ -302,28 +293,29 @@ public class Client internal constructor(
         pathPrefix: String? = null,
         proxyHost: String? = null,
     ): String {
-        val arguments = ponos.ffi.ClientDashboardArguments(
-            listen = listen,
-            user = user,
-            password = password,
-            readOnly = readOnly,
-            hidePayloads = hidePayloads,
-            pathPrefix = pathPrefix,
-            proxyHost = proxyHost,
+        val options = listOf<Any?>(
+            listen,
+            user,
+            password,
+            readOnly,
+            hidePayloads,
+            pathPrefix,
+            proxyHost,
         )
-        return call { handle.dashboard(arguments) }
+        val answer = handle.call("client.dashboard", options)
+        return answer.asText()
     }
 
     /** Returns whether the client reaches its engine, as far as it knows. */
     public val status: ClientStatus
-        get() = ClientStatus.entries[now { handle.status() }.ordinal]
+        get() = handle.now("client.status").asEnum<ClientStatus>()
 
     /** Waits until the status is another than this. */
     internal suspend fun statusAfter(
         known: ClientStatus,
     ): ClientStatus {
-        val answer = call { handle.statusAfter(ponos.ffi.ClientStatus.entries[known.ordinal]) }
-        return ClientStatus.entries[answer.ordinal]
+        val answer = handle.call("client.status_after", known)
+        return answer.asEnum<ClientStatus>()
     }
 
     /**
@@ -342,7 +334,7 @@ public class Client internal constructor(
     public suspend fun advance(
         by: Duration,
     ) {
-        call { handle.advance(by.lower()) }
+        handle.call("client.advance", by)
     }
 
     /**
@@ -372,15 +364,13 @@ public class Client internal constructor(
         watchQueue: Int? = null,
         scope: String = Unset.TEXT,
     ): PonosMap<T> {
-        val arguments = ponos.ffi.ClientMapArguments(
-            name = name,
-            codec = codec.name,
-            ordered = ordered,
-            watchQueue = watchQueue?.toLong(),
-            scope = Unset.orNull(scope),
+        val options = listOf<Any?>(
+            ordered,
+            watchQueue,
+            Unset.orNull(scope),
         )
-        val answer = call { handle.map(arguments) }
-        return PonosMap(answer, codec)
+        val answer = handle.call("client.map", name, codec.name, options)
+        return PonosMap(answer.asHandle(), codec)
     }
 
     /**
@@ -417,18 +407,16 @@ public class Client internal constructor(
         inspect: Boolean = false,
         scope: String = Unset.TEXT,
     ): Stream<T> {
-        val arguments = ponos.ffi.ClientStreamArguments(
-            name = name,
-            codec = codec.name,
-            maxLen = maxLen,
-            maxBytes = maxBytes,
-            maxAge = maxAge?.lower(),
-            whenBehind = whenBehind?.let { ponos.ffi.WhenBehind.entries[it.ordinal] },
-            inspect = inspect,
-            scope = Unset.orNull(scope),
+        val options = listOf<Any?>(
+            maxLen,
+            maxBytes,
+            maxAge,
+            whenBehind,
+            inspect,
+            Unset.orNull(scope),
         )
-        val answer = call { handle.stream(arguments) }
-        return Stream(answer, codec)
+        val answer = handle.call("client.stream", name, codec.name, options)
+        return Stream(answer.asHandle(), codec)
     }
 
     /**
@@ -456,16 +444,14 @@ public class Client internal constructor(
         inspect: Boolean = false,
         scope: String = Unset.TEXT,
     ): Pool<T> {
-        val arguments = ponos.ffi.ClientPoolArguments(
-            name = name,
-            codec = codec.name,
-            slots = slots?.toLong(),
-            lease = lease?.lower(),
-            inspect = inspect,
-            scope = Unset.orNull(scope),
+        val options = listOf<Any?>(
+            slots,
+            lease,
+            inspect,
+            Unset.orNull(scope),
         )
-        val answer = call { handle.pool(arguments) }
-        return Pool(answer, codec)
+        val answer = handle.call("client.pool", name, codec.name, options)
+        return Pool(answer.asHandle(), codec)
     }
 
     /**
@@ -482,11 +468,11 @@ public class Client internal constructor(
         name: String,
         inScope: String? = null,
     ): Boolean {
-        val arguments = ponos.ffi.ClientDestroyMapArguments(
-            name = name,
-            inScope = inScope,
+        val options = listOf<Any?>(
+            inScope,
         )
-        return call { handle.destroyMap(arguments) }
+        val answer = handle.call("client.destroy_map", name, options)
+        return answer.asBoolean()
     }
 
     /**
@@ -504,11 +490,11 @@ public class Client internal constructor(
         name: String,
         inScope: String? = null,
     ): Boolean {
-        val arguments = ponos.ffi.ClientDestroyStreamArguments(
-            name = name,
-            inScope = inScope,
+        val options = listOf<Any?>(
+            inScope,
         )
-        return call { handle.destroyStream(arguments) }
+        val answer = handle.call("client.destroy_stream", name, options)
+        return answer.asBoolean()
     }
 
     /**
@@ -527,11 +513,11 @@ public class Client internal constructor(
         name: String,
         inScope: String? = null,
     ): Boolean {
-        val arguments = ponos.ffi.ClientDestroyPoolArguments(
-            name = name,
-            inScope = inScope,
+        val options = listOf<Any?>(
+            inScope,
         )
-        return call { handle.destroyPool(arguments) }
+        val answer = handle.call("client.destroy_pool", name, options)
+        return answer.asBoolean()
     }
 
     /**
@@ -539,7 +525,7 @@ public class Client internal constructor(
      * A second call does nothing.
      */
     public suspend fun close() {
-        closing(handle) { handle.closeObject() }
+        closing(handle) { handle.call("client.close") }
     }
 
     /**
@@ -550,8 +536,8 @@ public class Client internal constructor(
      * Cost: a round trip for each 1,000 keys of each primary, also those of other programs.
      */
     public suspend fun objects(): Listing {
-        val answer = call { handle.objects() }
-        return answer.lift()
+        val answer = handle.call("client.objects")
+        return answer.asListing()
     }
 
     /**
@@ -563,8 +549,8 @@ public class Client internal constructor(
      * Cost: one round trip to each primary.
      */
     public suspend fun check(): List<Finding> {
-        val answer = call { handle.check() }
-        return answer.map { it.lift() }
+        val answer = handle.call("client.check")
+        return answer.asListOf { it.asFinding() }
     }
 
     /**
@@ -580,12 +566,8 @@ public class Client internal constructor(
         scope: String,
         name: String,
     ): MapInfo {
-        val arguments = ponos.ffi.ClientMapInfoArguments(
-            scope = scope,
-            name = name,
-        )
-        val answer = call { handle.mapInfo(arguments) }
-        return answer.lift()
+        val answer = handle.call("client.map_info", scope, name)
+        return answer.asMapInfo()
     }
 
     /**
@@ -609,15 +591,13 @@ public class Client internal constructor(
         cursor: String? = null,
         max: Int? = null,
     ): MapPage {
-        val arguments = ponos.ffi.ClientMapEntriesArguments(
-            scope = scope,
-            name = name,
-            pattern = pattern,
-            cursor = cursor,
-            max = max?.toLong(),
+        val options = listOf<Any?>(
+            pattern,
+            cursor,
+            max,
         )
-        val answer = call { handle.mapEntries(arguments) }
-        return answer.lift()
+        val answer = handle.call("client.map_entries", scope, name, options)
+        return answer.asMapPage()
     }
 
     /**
@@ -636,12 +616,8 @@ public class Client internal constructor(
         scope: String,
         path: Path,
     ): Transfer {
-        val arguments = ponos.ffi.ClientExportScopeArguments(
-            scope = scope,
-            path = path.toString(),
-        )
-        val answer = call { handle.exportScope(arguments) }
-        return answer.lift()
+        val answer = handle.call("client.export_scope", scope, path.toString())
+        return answer.asTransfer()
     }
 
     /**
@@ -660,14 +636,10 @@ public class Client internal constructor(
         value: ByteArray,
         ttl: Duration? = null,
     ) {
-        val arguments = ponos.ffi.ClientMapSetArguments(
-            scope = scope,
-            name = name,
-            key = key,
-            value = value,
-            ttl = ttl?.lower(),
+        val options = listOf<Any?>(
+            ttl,
         )
-        call { handle.mapSet(arguments) }
+        handle.call("client.map_set", scope, name, key, value, options)
     }
 
     /**
@@ -682,12 +654,8 @@ public class Client internal constructor(
         name: String,
         key: String,
     ): Boolean {
-        val arguments = ponos.ffi.ClientMapDeleteArguments(
-            scope = scope,
-            name = name,
-            key = key,
-        )
-        return call { handle.mapDelete(arguments) }
+        val answer = handle.call("client.map_delete", scope, name, key)
+        return answer.asBoolean()
     }
 
     /**
@@ -709,13 +677,11 @@ public class Client internal constructor(
         path: Path,
         force: Boolean = false,
     ): Transfer {
-        val arguments = ponos.ffi.ClientImportScopeArguments(
-            scope = scope,
-            path = path.toString(),
-            force = force,
+        val options = listOf<Any?>(
+            force,
         )
-        val answer = call { handle.importScope(arguments) }
-        return answer.lift()
+        val answer = handle.call("client.import_scope", scope, path.toString(), options)
+        return answer.asTransfer()
     }
 
     /**
@@ -734,11 +700,12 @@ public class Client internal constructor(
         server: Boolean = false,
         tenants: Boolean = false,
     ): String {
-        val arguments = ponos.ffi.ClientMetricsArguments(
-            server = server,
-            tenants = tenants,
+        val options = listOf<Any?>(
+            server,
+            tenants,
         )
-        return call { handle.metrics(arguments) }
+        val answer = handle.call("client.metrics", options)
+        return answer.asText()
     }
 
     /**
@@ -756,18 +723,18 @@ public class Client internal constructor(
         server: Boolean = false,
         tenants: Boolean = false,
     ): String {
-        val arguments = ponos.ffi.ClientServeMetricsArguments(
-            listen = listen,
-            server = server,
-            tenants = tenants,
+        val options = listOf<Any?>(
+            server,
+            tenants,
         )
-        return call { handle.serveMetrics(arguments) }
+        val answer = handle.call("client.serve_metrics", listen, options)
+        return answer.asText()
     }
 
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Client) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Client" else "Client(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Client" else "Client(${handle.name})"
 }
 
 /**
@@ -784,11 +751,11 @@ public class Client internal constructor(
  * Cost: one round trip; on Redis, concurrent writes share it.
  */
 public class PonosMap<T : Any> internal constructor(
-    internal val handle: ponos.ffi.MapHandle,
+    internal val handle: Handle,
     codec: Codec<T>,
-) : MapReads<T>(handle.asReads(), codec) {
+) : MapReads<T>(handle, codec) {
     /** The name that it was opened with. */
-    public val name: String get() = handle.objectName()
+    public val name: String get() = handle.name
 
     /**
      * Sets a key. An earlier time to live of the key ends, unless a new one is given.
@@ -811,17 +778,15 @@ public class PonosMap<T : Any> internal constructor(
         ifAbsent: Boolean = false,
         ttl: Duration? = null,
     ): Written<T> {
-        val arguments = ponos.ffi.MapSetArguments(
-            key = key,
-            value = codec.write(value),
-            ifPresent = ifPresent,
-            ifRevision = Unset.orNull(ifRevision),
-            ifValue = ifValue?.let { codec.write(it) },
-            ifAbsent = ifAbsent,
-            ttl = ttl?.lower(),
+        val options = listOf<Any?>(
+            ifPresent,
+            Unset.orNull(ifRevision),
+            ifValue?.let { codec.write(it) },
+            ifAbsent,
+            ttl,
         )
-        val answer = call { handle.set(arguments) }
-        return answer.lift(codec)
+        val answer = handle.call("map.set", key, codec.write(value), options)
+        return answer.asWritten(codec)
     }
 
     /**
@@ -839,14 +804,13 @@ public class PonosMap<T : Any> internal constructor(
         ifRevision: Long = Unset.NUMBER,
         ifValue: T? = null,
     ): Written<T> {
-        val arguments = ponos.ffi.MapDeleteArguments(
-            key = key,
-            ifPresent = ifPresent,
-            ifRevision = Unset.orNull(ifRevision),
-            ifValue = ifValue?.let { codec.write(it) },
+        val options = listOf<Any?>(
+            ifPresent,
+            Unset.orNull(ifRevision),
+            ifValue?.let { codec.write(it) },
         )
-        val answer = call { handle.delete(arguments) }
-        return answer.lift(codec)
+        val answer = handle.call("map.delete", key, options)
+        return answer.asWritten(codec)
     }
 
     /**
@@ -865,14 +829,12 @@ public class PonosMap<T : Any> internal constructor(
         min: Long? = null,
         max: Long? = null,
     ): Counted {
-        val arguments = ponos.ffi.MapIncrArguments(
-            key = key,
-            by = by,
-            min = min,
-            max = max,
+        val options = listOf<Any?>(
+            min,
+            max,
         )
-        val answer = call { handle.incr(arguments) }
-        return answer.lift()
+        val answer = handle.call("map.incr", key, by, options)
+        return answer.asCounted()
     }
 
     /**
@@ -891,14 +853,12 @@ public class PonosMap<T : Any> internal constructor(
         min: Double? = null,
         max: Double? = null,
     ): CountedFloat {
-        val arguments = ponos.ffi.MapIncrFloatArguments(
-            key = key,
-            by = by,
-            min = min,
-            max = max,
+        val options = listOf<Any?>(
+            min,
+            max,
         )
-        val answer = call { handle.incrFloat(arguments) }
-        return answer.lift()
+        val answer = handle.call("map.incr_float", key, by, options)
+        return answer.asCountedFloat()
     }
 
     /**
@@ -911,12 +871,8 @@ public class PonosMap<T : Any> internal constructor(
         key: String,
         items: List<T>,
     ): Edited {
-        val arguments = ponos.ffi.MapListAppendArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        val answer = call { handle.listAppend(arguments) }
-        return answer.lift()
+        val answer = handle.call("map.list_append", key, items.map { codec.write(it) })
+        return answer.asEdited()
     }
 
     /**
@@ -928,12 +884,8 @@ public class PonosMap<T : Any> internal constructor(
         key: String,
         items: List<T>,
     ): Edited {
-        val arguments = ponos.ffi.MapListAppendUniqueArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        val answer = call { handle.listAppendUnique(arguments) }
-        return answer.lift()
+        val answer = handle.call("map.list_append_unique", key, items.map { codec.write(it) })
+        return answer.asEdited()
     }
 
     /**
@@ -947,12 +899,8 @@ public class PonosMap<T : Any> internal constructor(
         key: String,
         items: List<T>,
     ): Edited {
-        val arguments = ponos.ffi.MapListRemoveArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        val answer = call { handle.listRemove(arguments) }
-        return answer.lift()
+        val answer = handle.call("map.list_remove", key, items.map { codec.write(it) })
+        return answer.asEdited()
     }
 
     /**
@@ -965,12 +913,8 @@ public class PonosMap<T : Any> internal constructor(
         key: String,
         items: List<T>,
     ): Edited {
-        val arguments = ponos.ffi.MapSetAddArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        val answer = call { handle.setAdd(arguments) }
-        return answer.lift()
+        val answer = handle.call("map.set_add", key, items.map { codec.write(it) })
+        return answer.asEdited()
     }
 
     /**
@@ -984,12 +928,8 @@ public class PonosMap<T : Any> internal constructor(
         key: String,
         items: List<T>,
     ): Edited {
-        val arguments = ponos.ffi.MapSetRemoveArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        val answer = call { handle.setRemove(arguments) }
-        return answer.lift()
+        val answer = handle.call("map.set_remove", key, items.map { codec.write(it) })
+        return answer.asEdited()
     }
 
     /**
@@ -1000,18 +940,14 @@ public class PonosMap<T : Any> internal constructor(
         key: String,
         ttl: Duration? = null,
     ): Written<T> {
-        val arguments = ponos.ffi.MapTouchArguments(
-            key = key,
-            ttl = ttl?.lower(),
-        )
-        val answer = call { handle.touch(arguments) }
-        return answer.lift(codec)
+        val answer = handle.call("map.touch", key, ttl)
+        return answer.asWritten(codec)
     }
 
     /** Removes all keys in one atomic step. */
     public suspend fun clear(): Written<T> {
-        val answer = call { handle.clear() }
-        return answer.lift(codec)
+        val answer = handle.call("map.clear")
+        return answer.asWritten(codec)
     }
 
     /**
@@ -1019,8 +955,8 @@ public class PonosMap<T : Any> internal constructor(
      * again, with a new generation. Maps that are open stay usable.
      */
     public suspend fun destroy(): Written<T> {
-        val answer = call { handle.destroyObject() }
-        return answer.lift(codec)
+        val answer = handle.call("map.destroy")
+        return answer.asWritten(codec)
     }
 
     /**
@@ -1036,13 +972,8 @@ public class PonosMap<T : Any> internal constructor(
         build: Txn<T>.() -> Unit,
     ): TxnDone {
         val txn = Txn(codec).apply(build)
-        val arguments = ponos.ffi.MapTxnArguments(
-            compare = txn.compare,
-            then = txn.then,
-            otherwise = txn.otherwise,
-        )
-        val answer = call { handle.txn(arguments) }
-        return answer.lift()
+        val answer = handle.call("map.txn", txn.compare, txn.then, txn.otherwise)
+        return answer.asTxnDone()
     }
 
     /**
@@ -1058,8 +989,8 @@ public class PonosMap<T : Any> internal constructor(
     public suspend fun getLatest(
         key: String,
     ): Entry<T>? {
-        val answer = call { handle.getLatest(key) }
-        return answer?.lift(codec)
+        val answer = handle.call("map.get_latest", key)
+        return answer?.asEntry(codec)
     }
 
     /**
@@ -1073,7 +1004,8 @@ public class PonosMap<T : Any> internal constructor(
      * Cost: one round trip, more if changes were missed.
      */
     public suspend fun sync(): Long {
-        return call { handle.sync() }
+        val answer = handle.call("map.sync")
+        return answer.asUnsigned()
     }
 
     /**
@@ -1087,7 +1019,8 @@ public class PonosMap<T : Any> internal constructor(
     public suspend fun waitFor(
         revision: Long,
     ): Long {
-        return call { handle.waitFor(revision) }
+        val answer = handle.call("map.wait_for", revision)
+        return answer.asUnsigned()
     }
 
     /**
@@ -1095,7 +1028,7 @@ public class PonosMap<T : Any> internal constructor(
      * the last state. This closes the map everywhere in this client. A second call does nothing.
      */
     public suspend fun close() {
-        closing(handle) { handle.closeObject() }
+        closing(handle) { handle.call("map.close") }
     }
 
     /**
@@ -1113,17 +1046,16 @@ public class PonosMap<T : Any> internal constructor(
         filter: KeyFilter = KeyFilter.ALL,
         from: WatchStart? = null,
     ): Watcher<T> {
-        val arguments = ponos.ffi.MapWatchArguments(
-            filter = filter.parts,
-            start = from?.raw,
+        val options = listOf<Any?>(
+            from?.raw,
         )
-        val answer = now { handle.watch(arguments) }
-        return Watcher(answer, codec)
+        val answer = handle.now("map.watch", filter.parts, options)
+        return Watcher(answer.asHandle(), codec)
     }
 
     /** Returns whether the local copy is up to date. */
     public val status: Status
-        get() = now { handle.status() }.lift()
+        get() = handle.now("map.status").asStatus()
 
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): PonosMap<V> = PonosMap(handle, codec.inPlaceOf(this.codec))
@@ -1131,7 +1063,7 @@ public class PonosMap<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (PonosMap<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "PonosMap" else "PonosMap(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "PonosMap" else "PonosMap(${handle.name})"
 }
 
 /**
@@ -1142,7 +1074,7 @@ public class PonosMap<T : Any> internal constructor(
  * Cost: no round trip.
  */
 public open class MapReads<T : Any> internal constructor(
-    private val handle: ponos.ffi.ReadsHandle,
+    private val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
@@ -1152,8 +1084,8 @@ public open class MapReads<T : Any> internal constructor(
      * Cost: O(1), but the snapshot keeps its entries in memory.
      */
     public fun snapshot(): MapReads<T> {
-        val answer = now { handle.snapshot() }
-        return MapReads(answer, codec)
+        val answer = handle.now("map.snapshot")
+        return MapReads(answer.asHandle(), codec)
     }
 
     /**
@@ -1161,15 +1093,15 @@ public open class MapReads<T : Any> internal constructor(
      * in another process, gets all later changes.
      */
     public val position: String
-        get() = now { handle.position() }.lift()
+        get() = handle.now("map.position").asPosition()
 
     /** The generation. A new one begins when the map is deleted, or when the server may have lost changes. */
     public val generation: Long
-        get() = now { handle.position() }.generation
+        get() = handle.now("map.position").asFields()[0].asUnsigned()
 
     /** The last change of that generation. */
     public val revision: Long
-        get() = now { handle.position() }.revision
+        get() = handle.now("map.position").asFields()[1].asUnsigned()
 
     /**
      * Returns the value of a key, or nothing if it is absent. Each language has a faster way of its own
@@ -1178,8 +1110,8 @@ public open class MapReads<T : Any> internal constructor(
     public operator fun get(
         key: String,
     ): T? {
-        val answer = now { handle.get(key) }
-        return answer?.let { codec.read(it) }
+        val answer = handle.now("map.get", key)
+        return answer?.asPlainValue(codec)
     }
 
     /**
@@ -1189,28 +1121,29 @@ public open class MapReads<T : Any> internal constructor(
     public fun entry(
         key: String,
     ): Entry<T>? {
-        val answer = now { handle.entry(key) }
-        return answer?.lift(codec)
+        val answer = handle.now("map.entry", key)
+        return answer?.asEntry(codec)
     }
 
     /** Returns whether a key is present. */
     public operator fun contains(
         key: String,
     ): Boolean {
-        return now { handle.contains(key) }
+        val answer = handle.now("map.contains", key)
+        return answer.asBoolean()
     }
 
     /** Returns the number of keys. */
     public val size: Int
-        get() = now { handle.size() }.asCount()
+        get() = handle.now("map.len").asCount()
 
     /** Returns all keys, in no particular order. */
     public val keys: List<String>
-        get() = now { handle.keys() }
+        get() = handle.now("map.keys").asListOf { it.asText() }
 
     /** Returns all entries, in no particular order. */
     public val entries: Map<String, Entry<T>>
-        get() = now { handle.entries() }.lift(codec)
+        get() = handle.now("map.entries").asEntries(codec)
 
     /**
      * Returns the entries whose keys begin with a prefix, sorted by key.
@@ -1222,8 +1155,8 @@ public open class MapReads<T : Any> internal constructor(
     public fun prefix(
         prefix: String,
     ): Map<String, Entry<T>> {
-        val answer = now { handle.prefix(prefix) }
-        return answer.lift(codec)
+        val answer = handle.now("map.prefix", prefix)
+        return answer.asEntries(codec)
     }
 
     /**
@@ -1234,15 +1167,11 @@ public open class MapReads<T : Any> internal constructor(
         start: String? = null,
         end: String? = null,
     ): Map<String, Entry<T>> {
-        val arguments = ponos.ffi.MapRangeArguments(
-            start = start,
-            end = end,
-        )
-        val answer = now { handle.range(arguments) }
-        return answer.lift(codec)
+        val answer = handle.now("map.range", start, end)
+        return answer.asEntries(codec)
     }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "MapReads" else "MapReads(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "MapReads" else "MapReads(${handle.name})"
 }
 
 /**
@@ -1254,7 +1183,7 @@ public open class MapReads<T : Any> internal constructor(
  * lost silently.
  */
 public class Watcher<T : Any> internal constructor(
-    internal val handle: ponos.ffi.WatcherHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) : Feed<Event<T>>(readsAhead = true) {
@@ -1262,27 +1191,27 @@ public class Watcher<T : Any> internal constructor(
     override suspend fun wait(
         max: Int,
     ) {
-        call { handle.wait(max.toLong()) }
+        handle.call("watch.wait", max)
     }
 
     /** Returns the events that are there, without waiting; nothing at the end. */
     override fun take(
         max: Int,
     ): List<Event<T>>? {
-        val answer = now { handle.take(max.toLong()) }
-        return answer?.map { it.lift(codec) }
+        val answer = handle.now("watch.take", max)
+        return answer?.asEvents(codec)
     }
 
     /** Stops watching. */
     public fun close() {
         isClosed = true
-        now { handle.closeObject() }
+        handle.now("watch.close")
     }
 
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Watcher<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Watcher" else "Watcher(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Watcher" else "Watcher(${handle.name})"
 }
 
 /**
@@ -1297,12 +1226,12 @@ public class Watcher<T : Any> internal constructor(
  * writes, and nothing of them is lost when it heals.
  */
 public class Multistore<T : Any> internal constructor(
-    internal val handle: ponos.ffi.MultistoreHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
     /** The name that it was opened with. */
-    public val name: String get() = handle.objectName()
+    public val name: String get() = handle.name
 
     /**
      * Returns the values of a key, each once; none if it is absent.
@@ -1326,14 +1255,13 @@ public class Multistore<T : Any> internal constructor(
         level: Consistency? = null,
         timeout: Duration? = null,
     ): List<T> {
-        val arguments = ponos.ffi.MultistoreGetArguments(
-            key = key,
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            timeout,
         )
-        val answer = call { handle.get(arguments) }
-        return answer.map { codec.read(it) }
+        val answer = handle.call("multistore.get", key, options)
+        return answer.asListOf { it.asValue(codec) }
     }
 
     /**
@@ -1358,14 +1286,13 @@ public class Multistore<T : Any> internal constructor(
         level: Consistency? = null,
         timeout: Duration? = null,
     ): List<StoreEntry<T>> {
-        val arguments = ponos.ffi.MultistoreEntriesArguments(
-            key = key,
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            timeout,
         )
-        val answer = call { handle.entries(arguments) }
-        return answer.map { it.lift(codec) }
+        val answer = handle.call("multistore.entries", key, options)
+        return answer.asListOf { it.asStoreEntry(codec) }
     }
 
     /**
@@ -1389,13 +1316,13 @@ public class Multistore<T : Any> internal constructor(
         level: Consistency? = null,
         timeout: Duration? = null,
     ): Long {
-        val arguments = ponos.ffi.MultistoreCountArguments(
-            key = key,
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            timeout,
         )
-        return call { handle.count(arguments) }
+        val answer = handle.call("multistore.count", key, options)
+        return answer.asSigned()
     }
 
     /**
@@ -1413,8 +1340,8 @@ public class Multistore<T : Any> internal constructor(
     public suspend fun page(
         after: String,
     ): List<StoreEntry<T>> {
-        val answer = call { handle.page(after) }
-        return answer.map { it.lift(codec) }
+        val answer = handle.call("multistore.page", after)
+        return answer.asListOf { it.asStoreEntry(codec) }
     }
 
     /**
@@ -1450,18 +1377,16 @@ public class Multistore<T : Any> internal constructor(
         standIn: Boolean = false,
         timeout: Duration? = null,
     ): Kept {
-        val arguments = ponos.ffi.MultistoreSetArguments(
-            key = key,
-            value = codec.write(value),
-            ttl = ttl?.lower(),
-            seen = Unset.orNull(seen),
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            standIn = standIn,
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            ttl,
+            Unset.orNull(seen),
+            answers,
+            level,
+            standIn,
+            timeout,
         )
-        val answer = call { handle.set(arguments) }
-        return answer.lift()
+        val answer = handle.call("multistore.set", key, codec.write(value), options)
+        return answer.asKept()
     }
 
     /**
@@ -1490,16 +1415,15 @@ public class Multistore<T : Any> internal constructor(
         standIn: Boolean = false,
         timeout: Duration? = null,
     ): Kept {
-        val arguments = ponos.ffi.MultistoreDeleteArguments(
-            key = key,
-            seen = Unset.orNull(seen),
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            standIn = standIn,
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            Unset.orNull(seen),
+            answers,
+            level,
+            standIn,
+            timeout,
         )
-        val answer = call { handle.delete(arguments) }
-        return answer.lift()
+        val answer = handle.call("multistore.delete", key, options)
+        return answer.asKept()
     }
 
     /**
@@ -1526,16 +1450,14 @@ public class Multistore<T : Any> internal constructor(
         standIn: Boolean = false,
         timeout: Duration? = null,
     ): Kept {
-        val arguments = ponos.ffi.MultistoreAddArguments(
-            key = key,
-            value = codec.write(value),
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            standIn = standIn,
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            standIn,
+            timeout,
         )
-        val answer = call { handle.add(arguments) }
-        return answer.lift()
+        val answer = handle.call("multistore.add", key, codec.write(value), options)
+        return answer.asKept()
     }
 
     /**
@@ -1568,15 +1490,14 @@ public class Multistore<T : Any> internal constructor(
         standIn: Boolean = false,
         timeout: Duration? = null,
     ): Long {
-        val arguments = ponos.ffi.MultistoreIncrArguments(
-            key = key,
-            by = by,
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            standIn = standIn,
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            standIn,
+            timeout,
         )
-        return call { handle.incr(arguments) }
+        val answer = handle.call("multistore.incr", key, by, options)
+        return answer.asSigned()
     }
 
     /**
@@ -1603,22 +1524,20 @@ public class Multistore<T : Any> internal constructor(
         standIn: Boolean = false,
         timeout: Duration? = null,
     ): Kept {
-        val arguments = ponos.ffi.MultistoreRemoveArguments(
-            key = key,
-            value = codec.write(value),
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            standIn = standIn,
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            standIn,
+            timeout,
         )
-        val answer = call { handle.remove(arguments) }
-        return answer.lift()
+        val answer = handle.call("multistore.remove", key, codec.write(value), options)
+        return answer.asKept()
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Multistore<V> = Multistore(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Multistore" else "Multistore(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Multistore" else "Multistore(${handle.name})"
 }
 
 /**
@@ -1637,12 +1556,12 @@ public class Multistore<T : Any> internal constructor(
  * [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
  */
 public class Pool<T : Any> internal constructor(
-    internal val handle: ponos.ffi.PoolHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
     /** The name that it was opened with. */
-    public val name: String get() = handle.objectName()
+    public val name: String get() = handle.name
 
     /**
      * Adds a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
@@ -1726,36 +1645,34 @@ public class Pool<T : Any> internal constructor(
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
     ): Task<T> {
-        val arguments = ponos.ffi.PoolEnqueueArguments(
-            kind = kind,
-            payload = codec.write(payload),
-            taskId = taskId,
-            key = key,
-            atOnce = atOnce?.toLong(),
-            tenant = tenant,
-            priority = priority?.toLong(),
-            delay = delay?.lower(),
-            notBefore = notBefore?.lower(),
-            expires = expires?.lower(),
-            timeLimit = timeLimit?.lower(),
-            retries = retries?.toLong(),
-            retryAfter = retryAfter?.lower(),
-            unique = unique,
-            uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.lower(),
-            debounce = debounce?.lower(),
-            debounceMax = debounceMax?.lower(),
-            park = park,
-            version = version?.toLong(),
-            waitForRoom = waitForRoom?.lower(),
-            after = after,
-            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
-            anyWorker = anyWorker,
-            headers = headers.lower(),
-            keepResult = keepResult,
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
         )
-        val answer = call { handle.enqueue(arguments) }
-        return Task(answer, codec)
+        val answer = handle.call("pool.enqueue", kind, codec.write(payload), options)
+        return Task(answer.asHandle(), codec)
     }
 
     /** As `enqueue` with a name, for a kind that has types of its own. */
@@ -1898,36 +1815,34 @@ public class Pool<T : Any> internal constructor(
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
     ): Batch {
-        val arguments = ponos.ffi.PoolEnqueueManyArguments(
-            kind = kind,
-            payloads = payloads.map { codec.write(it) },
-            taskId = taskId,
-            key = key,
-            atOnce = atOnce?.toLong(),
-            tenant = tenant,
-            priority = priority?.toLong(),
-            delay = delay?.lower(),
-            notBefore = notBefore?.lower(),
-            expires = expires?.lower(),
-            timeLimit = timeLimit?.lower(),
-            retries = retries?.toLong(),
-            retryAfter = retryAfter?.lower(),
-            unique = unique,
-            uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.lower(),
-            debounce = debounce?.lower(),
-            debounceMax = debounceMax?.lower(),
-            park = park,
-            version = version?.toLong(),
-            waitForRoom = waitForRoom?.lower(),
-            after = after,
-            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
-            anyWorker = anyWorker,
-            headers = headers.lower(),
-            keepResult = keepResult,
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
         )
-        val answer = call { handle.enqueueMany(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.enqueue_many", kind, payloads.map { codec.write(it) }, options)
+        return answer.asBatch()
     }
 
     /**
@@ -2012,38 +1927,34 @@ public class Pool<T : Any> internal constructor(
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
     ): Batch {
-        val arguments = ponos.ffi.PoolEnqueueBatchArguments(
-            kind = kind,
-            payloads = payloads.map { codec.write(it) },
-            then = then,
-            thenPayload = codec.write(thenPayload),
-            taskId = taskId,
-            key = key,
-            atOnce = atOnce?.toLong(),
-            tenant = tenant,
-            priority = priority?.toLong(),
-            delay = delay?.lower(),
-            notBefore = notBefore?.lower(),
-            expires = expires?.lower(),
-            timeLimit = timeLimit?.lower(),
-            retries = retries?.toLong(),
-            retryAfter = retryAfter?.lower(),
-            unique = unique,
-            uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.lower(),
-            debounce = debounce?.lower(),
-            debounceMax = debounceMax?.lower(),
-            park = park,
-            version = version?.toLong(),
-            waitForRoom = waitForRoom?.lower(),
-            after = after,
-            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
-            anyWorker = anyWorker,
-            headers = headers.lower(),
-            keepResult = keepResult,
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
         )
-        val answer = call { handle.enqueueBatch(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.enqueue_batch", kind, payloads.map { codec.write(it) }, then, codec.write(thenPayload), options)
+        return answer.asBatch()
     }
 
     /**
@@ -2058,11 +1969,7 @@ public class Pool<T : Any> internal constructor(
         token: String,
         result: T,
     ) {
-        val arguments = ponos.ffi.PoolCompleteArguments(
-            token = token,
-            result = codec.write(result),
-        )
-        call { handle.complete(arguments) }
+        handle.call("pool.complete", token, codec.write(result))
     }
 
     /**
@@ -2077,11 +1984,7 @@ public class Pool<T : Any> internal constructor(
         token: String,
         reason: String,
     ) {
-        val arguments = ponos.ffi.PoolFailArguments(
-            token = token,
-            reason = reason,
-        )
-        call { handle.fail(arguments) }
+        handle.call("pool.fail", token, reason)
     }
 
     /**
@@ -2122,20 +2025,17 @@ public class Pool<T : Any> internal constructor(
         waitForRoom: Duration? = null,
         waitForStart: Duration? = null,
     ): Task<T> {
-        val arguments = ponos.ffi.PoolDispatchArguments(
-            kind = kind,
-            key = key,
-            payload = codec.write(payload),
-            taskId = taskId,
-            tenant = tenant,
-            retryAfter = retryAfter?.lower(),
-            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
-            version = version?.toLong(),
-            waitForRoom = waitForRoom?.lower(),
-            waitForStart = waitForStart?.lower(),
+        val options = listOf<Any?>(
+            taskId,
+            tenant,
+            retryAfter,
+            moves,
+            version,
+            waitForRoom,
+            waitForStart,
         )
-        val answer = call { handle.dispatch(arguments) }
-        return Task(answer, codec)
+        val answer = handle.call("pool.dispatch", kind, key, codec.write(payload), options)
+        return Task(answer.asHandle(), codec)
     }
 
     /** As `dispatch` with a name, for a kind that has types of its own. */
@@ -2184,14 +2084,11 @@ public class Pool<T : Any> internal constructor(
         payload: T,
         tenant: String? = null,
     ): Reconciled {
-        val arguments = ponos.ffi.PoolReconcileArguments(
-            kind = kind,
-            keys = keys,
-            payload = codec.write(payload),
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        val answer = call { handle.reconcile(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.reconcile", kind, keys, codec.write(payload), options)
+        return answer.asReconciled()
     }
 
     /**
@@ -2212,12 +2109,10 @@ public class Pool<T : Any> internal constructor(
         payload: T,
         tenant: String? = null,
     ) {
-        val arguments = ponos.ffi.PoolNotifyArguments(
-            key = key,
-            payload = codec.write(payload),
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        call { handle.notify(arguments) }
+        handle.call("pool.notify", key, codec.write(payload), options)
     }
 
     /**
@@ -2237,14 +2132,11 @@ public class Pool<T : Any> internal constructor(
         within: Duration,
         tenant: String? = null,
     ): T {
-        val arguments = ponos.ffi.PoolAskArguments(
-            key = key,
-            payload = codec.write(payload),
-            within = within.lower(),
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        val answer = call { handle.ask(arguments) }
-        return codec.read(answer)
+        val answer = handle.call("pool.ask", key, codec.write(payload), within, options)
+        return answer.asValue(codec)
     }
 
     /**
@@ -2262,11 +2154,10 @@ public class Pool<T : Any> internal constructor(
         key: String,
         tenant: String? = null,
     ) {
-        val arguments = ponos.ffi.PoolStopArguments(
-            key = key,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        call { handle.stop(arguments) }
+        handle.call("pool.stop", key, options)
     }
 
     /**
@@ -2379,45 +2270,42 @@ public class Pool<T : Any> internal constructor(
         scheduleVersion: Int? = null,
         paused: Boolean = false,
     ) {
-        val arguments = ponos.ffi.PoolScheduleArguments(
-            name = name,
-            kind = kind,
-            payload = codec.write(payload),
-            taskId = taskId,
-            key = key,
-            atOnce = atOnce?.toLong(),
-            tenant = tenant,
-            priority = priority?.toLong(),
-            delay = delay?.lower(),
-            notBefore = notBefore?.lower(),
-            expires = expires?.lower(),
-            timeLimit = timeLimit?.lower(),
-            retries = retries?.toLong(),
-            retryAfter = retryAfter?.lower(),
-            unique = unique,
-            uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.lower(),
-            debounce = debounce?.lower(),
-            debounceMax = debounceMax?.lower(),
-            park = park,
-            version = version?.toLong(),
-            waitForRoom = waitForRoom?.lower(),
-            after = after,
-            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
-            anyWorker = anyWorker,
-            headers = headers.lower(),
-            keepResult = keepResult,
-            cron = cron,
-            zone = zone,
-            skipMissingHour = skipMissingHour,
-            repeatDoubleHour = repeatDoubleHour,
-            every = every?.lower(),
-            catchUp = catchUp?.let { ponos.ffi.CatchUp.entries[it.ordinal] },
-            overlap = overlap?.let { ponos.ffi.Overlap.entries[it.ordinal] },
-            scheduleVersion = scheduleVersion?.toLong(),
-            paused = paused,
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
+            cron,
+            zone,
+            skipMissingHour,
+            repeatDoubleHour,
+            every,
+            catchUp,
+            overlap,
+            scheduleVersion,
+            paused,
         )
-        call { handle.schedule(arguments) }
+        handle.call("pool.schedule", name, kind, codec.write(payload), options)
     }
 
     /**
@@ -2442,14 +2330,11 @@ public class Pool<T : Any> internal constructor(
         end: Instant,
         tenant: String? = null,
     ): Batch {
-        val arguments = ponos.ffi.PoolBackfillArguments(
-            name = name,
-            start = start.lower(),
-            end = end.lower(),
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        val answer = call { handle.backfill(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.backfill", name, start, end, options)
+        return answer.asBatch()
     }
 
     /**
@@ -2466,11 +2351,10 @@ public class Pool<T : Any> internal constructor(
         name: String,
         tenant: String? = null,
     ) {
-        val arguments = ponos.ffi.PoolUnscheduleArguments(
-            name = name,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        call { handle.unschedule(arguments) }
+        handle.call("pool.unschedule", name, options)
     }
 
     /**
@@ -2501,17 +2385,16 @@ public class Pool<T : Any> internal constructor(
         paused: Boolean = false,
         burst: Int? = null,
     ) {
-        val arguments = ponos.ffi.PoolLimitTenantArguments(
-            tenant = tenant,
-            running = running,
-            waiting = waiting,
-            rate = rate?.toLong(),
-            period = period?.lower(),
-            share = share?.toLong(),
-            paused = paused,
-            burst = burst?.toLong(),
+        val options = listOf<Any?>(
+            running,
+            waiting,
+            rate,
+            period,
+            share,
+            paused,
+            burst,
         )
-        call { handle.limitTenant(arguments) }
+        handle.call("pool.limit_tenant", tenant, options)
     }
 
     /**
@@ -2536,17 +2419,16 @@ public class Pool<T : Any> internal constructor(
         paused: Boolean = false,
         burst: Int? = null,
     ) {
-        val arguments = ponos.ffi.PoolLimitKindArguments(
-            kind = kind,
-            running = running,
-            waiting = waiting,
-            rate = rate?.toLong(),
-            period = period?.lower(),
-            share = share?.toLong(),
-            paused = paused,
-            burst = burst?.toLong(),
+        val options = listOf<Any?>(
+            running,
+            waiting,
+            rate,
+            period,
+            share,
+            paused,
+            burst,
         )
-        call { handle.limitKind(arguments) }
+        handle.call("pool.limit_kind", kind, options)
     }
 
     /**
@@ -2572,17 +2454,16 @@ public class Pool<T : Any> internal constructor(
         paused: Boolean = false,
         burst: Int? = null,
     ) {
-        val arguments = ponos.ffi.PoolLimitKeyArguments(
-            key = key,
-            running = running,
-            waiting = waiting,
-            rate = rate?.toLong(),
-            period = period?.lower(),
-            share = share?.toLong(),
-            paused = paused,
-            burst = burst?.toLong(),
+        val options = listOf<Any?>(
+            running,
+            waiting,
+            rate,
+            period,
+            share,
+            paused,
+            burst,
         )
-        call { handle.limitKey(arguments) }
+        handle.call("pool.limit_key", key, options)
     }
 
     /**
@@ -2598,10 +2479,10 @@ public class Pool<T : Any> internal constructor(
     public suspend fun limitQueue(
         waiting: Long? = null,
     ) {
-        val arguments = ponos.ffi.PoolLimitQueueArguments(
-            waiting = waiting,
+        val options = listOf<Any?>(
+            waiting,
         )
-        call { handle.limitQueue(arguments) }
+        handle.call("pool.limit_queue", options)
     }
 
     /**
@@ -2618,11 +2499,7 @@ public class Pool<T : Any> internal constructor(
         state: TaskState,
         max: Int,
     ): Int {
-        val arguments = ponos.ffi.PoolResumeAllArguments(
-            state = ponos.ffi.TaskState.entries[state.ordinal],
-            max = max.toLong(),
-        )
-        val answer = call { handle.resumeAll(arguments) }
+        val answer = handle.call("pool.resume_all", state, max)
         return answer.asCount()
     }
 
@@ -2642,11 +2519,7 @@ public class Pool<T : Any> internal constructor(
         tenant: String,
         group: String,
     ) {
-        val arguments = ponos.ffi.PoolAssignTenantArguments(
-            tenant = tenant,
-            group = group,
-        )
-        call { handle.assignTenant(arguments) }
+        handle.call("pool.assign_tenant", tenant, group)
     }
 
     /**
@@ -2654,7 +2527,7 @@ public class Pool<T : Any> internal constructor(
      * are kept, and run when there are workers again.
      */
     public suspend fun shutdown() {
-        call { handle.shutdown() }
+        handle.call("pool.shutdown")
     }
 
     /**
@@ -2667,8 +2540,8 @@ public class Pool<T : Any> internal constructor(
     public fun task(
         id: String,
     ): Task<T> {
-        val answer = now { handle.task(id) }
-        return Task(answer, codec)
+        val answer = handle.now("pool.task", id)
+        return Task(answer.asHandle(), codec)
     }
 
     /**
@@ -2686,12 +2559,11 @@ public class Pool<T : Any> internal constructor(
         key: String,
         tenant: String? = null,
     ): Task<T> {
-        val arguments = ponos.ffi.PoolResidentArguments(
-            key = key,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        val answer = call { handle.resident(arguments) }
-        return Task(answer, codec)
+        val answer = handle.call("pool.resident", key, options)
+        return Task(answer.asHandle(), codec)
     }
 
     /**
@@ -2707,12 +2579,8 @@ public class Pool<T : Any> internal constructor(
         state: TaskState,
         max: Int,
     ): List<TaskInfo> {
-        val arguments = ponos.ffi.PoolTasksArguments(
-            state = ponos.ffi.TaskState.entries[state.ordinal],
-            max = max.toLong(),
-        )
-        val answer = call { handle.tasks(arguments) }
-        return answer.map { it.lift() }
+        val answer = handle.call("pool.tasks", state, max)
+        return answer.asListOf { it.asTaskInfo() }
     }
 
     /**
@@ -2730,12 +2598,11 @@ public class Pool<T : Any> internal constructor(
         name: String,
         tenant: String? = null,
     ): ScheduleInfo {
-        val arguments = ponos.ffi.PoolScheduleInfoArguments(
-            name = name,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        val answer = call { handle.scheduleInfo(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.schedule_info", name, options)
+        return answer.asScheduleInfo()
     }
 
     /**
@@ -2748,8 +2615,8 @@ public class Pool<T : Any> internal constructor(
      * Cost: two round trips for some hundreds.
      */
     public suspend fun schedules(): List<ScheduleInfo> {
-        val answer = call { handle.schedules() }
-        return answer.map { it.lift() }
+        val answer = handle.call("pool.schedules")
+        return answer.asListOf { it.asScheduleInfo() }
     }
 
     /**
@@ -2760,8 +2627,8 @@ public class Pool<T : Any> internal constructor(
      * Cost: one round trip.
      */
     public suspend fun counts(): List<TaskCount> {
-        val answer = call { handle.counts() }
-        return answer.map { it.lift() }
+        val answer = handle.call("pool.counts")
+        return answer.asListOf { it.asTaskCount() }
     }
 
     /**
@@ -2776,8 +2643,8 @@ public class Pool<T : Any> internal constructor(
      * round trip.
      */
     public suspend fun backlog(): List<Backlog> {
-        val answer = call { handle.backlog() }
-        return answer.map { it.lift() }
+        val answer = handle.call("pool.backlog")
+        return answer.asListOf { it.asBacklog() }
     }
 
     /**
@@ -2788,8 +2655,8 @@ public class Pool<T : Any> internal constructor(
      * Cost: three round trips.
      */
     public suspend fun workers(): List<WorkerInfo> {
-        val answer = call { handle.workers() }
-        return answer.map { it.lift() }
+        val answer = handle.call("pool.workers")
+        return answer.asListOf { it.asWorkerInfo() }
     }
 
     /**
@@ -2842,21 +2709,22 @@ public class Pool<T : Any> internal constructor(
         handlers: Handlers<PonosJob<T>, T>.() -> Unit,
     ): Worker {
         val table = Handlers(codec) { PonosJob(it, codec) }.apply(handlers)
-        val arguments = ponos.ffi.PoolWorkArguments(
-            kinds = table.names,
-            concurrency = concurrency?.toLong(),
-            grace = grace?.lower(),
-            weight = weight?.toLong(),
-            group = group,
-            versions = versions,
-            keepDone = keepDone?.toLong(),
-            keepDoneFor = keepDoneFor?.lower(),
-            keepDead = keepDead?.toLong(),
-            keepDeadFor = keepDeadFor?.lower(),
-            maxBlocked = maxBlocked?.lower(),
-            defaults = defaults.mapValues { it.value.lower() },
+        val options = listOf<Any?>(
+            concurrency,
+            grace,
+            weight,
+            group,
+            versions,
+            keepDone,
+            keepDoneFor,
+            keepDead,
+            keepDeadFor,
+            maxBlocked,
+            defaults.mapValues { it.value.lower() },
         )
-        return call { Worker(handle.work(arguments).also { runTasks(it, context, table) }) }
+        val worker = handle.call("pool.work", table.names, options).asHandle()
+        runTasks(worker, context, table)
+        return Worker(worker)
     }
 
     /**
@@ -2864,7 +2732,7 @@ public class Pool<T : Any> internal constructor(
      * nothing.
      */
     public suspend fun close() {
-        closing(handle) { handle.closeObject() }
+        closing(handle) { handle.call("pool.close") }
     }
 
     /**
@@ -2875,8 +2743,8 @@ public class Pool<T : Any> internal constructor(
      * Cost: twelve round trips and one for each long queue, however many tasks there are.
      */
     public suspend fun info(): PoolInfo {
-        val answer = call { handle.info() }
-        return answer.lift()
+        val answer = handle.call("pool.info")
+        return answer.asPoolInfo()
     }
 
     /**
@@ -2922,23 +2790,23 @@ public class Pool<T : Any> internal constructor(
         scan: Int? = null,
         max: Int? = null,
     ): TaskPage {
-        val arguments = ponos.ffi.PoolFindArguments(
-            state = state?.let { ponos.ffi.TaskState.entries[it.ordinal] },
-            kind = kind,
-            tenant = tenant,
-            key = key,
-            taskId = taskId,
-            error = error,
-            payload = payload,
-            worker = worker,
-            since = since?.lower(),
-            until = until?.lower(),
-            cursor = cursor,
-            scan = scan?.toLong(),
-            max = max?.toLong(),
+        val options = listOf<Any?>(
+            state,
+            kind,
+            tenant,
+            key,
+            taskId,
+            error,
+            payload,
+            worker,
+            since,
+            until,
+            cursor,
+            scan,
+            max,
         )
-        val answer = call { handle.find(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.find", options)
+        return answer.asTaskPage()
     }
 
     /**
@@ -2959,12 +2827,12 @@ public class Pool<T : Any> internal constructor(
         cursor: String? = null,
         wait: Duration? = null,
     ): TaskPage {
-        val arguments = ponos.ffi.PoolEventsArguments(
-            cursor = cursor,
-            wait = wait?.lower(),
+        val options = listOf<Any?>(
+            cursor,
+            wait,
         )
-        val answer = call { handle.events(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.events", options)
+        return answer.asTaskPage()
     }
 
     /**
@@ -2983,12 +2851,11 @@ public class Pool<T : Any> internal constructor(
         key: String,
         tenant: String? = null,
     ): Why {
-        val arguments = ponos.ffi.PoolWhyKeyArguments(
-            key = key,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        val answer = call { handle.whyKey(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.why_key", key, options)
+        return answer.asWhy()
     }
 
     /**
@@ -2999,8 +2866,8 @@ public class Pool<T : Any> internal constructor(
      * Cost: three round trips for some hundreds.
      */
     public suspend fun limits(): List<LimitInfo> {
-        val answer = call { handle.limits() }
-        return answer.map { it.lift() }
+        val answer = handle.call("pool.limits")
+        return answer.asListOf { it.asLimitInfo() }
     }
 
     /**
@@ -3018,12 +2885,11 @@ public class Pool<T : Any> internal constructor(
         name: String,
         tenant: String? = null,
     ): T {
-        val arguments = ponos.ffi.PoolSchedulePayloadArguments(
-            name = name,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        val answer = call { handle.schedulePayload(arguments) }
-        return codec.read(answer)
+        val answer = handle.call("pool.schedule_payload", name, options)
+        return answer.asValue(codec)
     }
 
     /**
@@ -3068,24 +2934,24 @@ public class Pool<T : Any> internal constructor(
         dryRun: Boolean = false,
         all: Boolean = false,
     ): BulkResult {
-        val arguments = ponos.ffi.PoolResumeWhereArguments(
-            state = state?.let { ponos.ffi.TaskState.entries[it.ordinal] },
-            kind = kind,
-            tenant = tenant,
-            key = key,
-            taskId = taskId,
-            error = error,
-            payload = payload,
-            worker = worker,
-            since = since?.lower(),
-            until = until?.lower(),
-            cursor = cursor,
-            scan = scan?.toLong(),
-            dryRun = dryRun,
-            all = all,
+        val options = listOf<Any?>(
+            state,
+            kind,
+            tenant,
+            key,
+            taskId,
+            error,
+            payload,
+            worker,
+            since,
+            until,
+            cursor,
+            scan,
+            dryRun,
+            all,
         )
-        val answer = call { handle.resumeWhere(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.resume_where", options)
+        return answer.asBulkResult()
     }
 
     /**
@@ -3127,24 +2993,24 @@ public class Pool<T : Any> internal constructor(
         dryRun: Boolean = false,
         all: Boolean = false,
     ): BulkResult {
-        val arguments = ponos.ffi.PoolCancelWhereArguments(
-            state = state?.let { ponos.ffi.TaskState.entries[it.ordinal] },
-            kind = kind,
-            tenant = tenant,
-            key = key,
-            taskId = taskId,
-            error = error,
-            payload = payload,
-            worker = worker,
-            since = since?.lower(),
-            until = until?.lower(),
-            cursor = cursor,
-            scan = scan?.toLong(),
-            dryRun = dryRun,
-            all = all,
+        val options = listOf<Any?>(
+            state,
+            kind,
+            tenant,
+            key,
+            taskId,
+            error,
+            payload,
+            worker,
+            since,
+            until,
+            cursor,
+            scan,
+            dryRun,
+            all,
         )
-        val answer = call { handle.cancelWhere(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.cancel_where", options)
+        return answer.asBulkResult()
     }
 
     /**
@@ -3186,24 +3052,24 @@ public class Pool<T : Any> internal constructor(
         dryRun: Boolean = false,
         all: Boolean = false,
     ): BulkResult {
-        val arguments = ponos.ffi.PoolDeleteWhereArguments(
-            state = state?.let { ponos.ffi.TaskState.entries[it.ordinal] },
-            kind = kind,
-            tenant = tenant,
-            key = key,
-            taskId = taskId,
-            error = error,
-            payload = payload,
-            worker = worker,
-            since = since?.lower(),
-            until = until?.lower(),
-            cursor = cursor,
-            scan = scan?.toLong(),
-            dryRun = dryRun,
-            all = all,
+        val options = listOf<Any?>(
+            state,
+            kind,
+            tenant,
+            key,
+            taskId,
+            error,
+            payload,
+            worker,
+            since,
+            until,
+            cursor,
+            scan,
+            dryRun,
+            all,
         )
-        val answer = call { handle.deleteWhere(arguments) }
-        return answer.lift()
+        val answer = handle.call("pool.delete_where", options)
+        return answer.asBulkResult()
     }
 
     /**
@@ -3221,11 +3087,11 @@ public class Pool<T : Any> internal constructor(
         kind: String? = null,
         tenant: String? = null,
     ) {
-        val arguments = ponos.ffi.PoolPauseArguments(
-            kind = kind,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            kind,
+            tenant,
         )
-        call { handle.pause(arguments) }
+        handle.call("pool.pause", options)
     }
 
     /**
@@ -3239,11 +3105,11 @@ public class Pool<T : Any> internal constructor(
         kind: String? = null,
         tenant: String? = null,
     ) {
-        val arguments = ponos.ffi.PoolResumeArguments(
-            kind = kind,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            kind,
+            tenant,
         )
-        call { handle.resume(arguments) }
+        handle.call("pool.resume", options)
     }
 
     /**
@@ -3258,11 +3124,10 @@ public class Pool<T : Any> internal constructor(
         name: String,
         tenant: String? = null,
     ) {
-        val arguments = ponos.ffi.PoolPauseScheduleArguments(
-            name = name,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        call { handle.pauseSchedule(arguments) }
+        handle.call("pool.pause_schedule", name, options)
     }
 
     /**
@@ -3277,11 +3142,10 @@ public class Pool<T : Any> internal constructor(
         name: String,
         tenant: String? = null,
     ) {
-        val arguments = ponos.ffi.PoolResumeScheduleArguments(
-            name = name,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        call { handle.resumeSchedule(arguments) }
+        handle.call("pool.resume_schedule", name, options)
     }
 
     /**
@@ -3296,12 +3160,11 @@ public class Pool<T : Any> internal constructor(
         name: String,
         tenant: String? = null,
     ): Task<T> {
-        val arguments = ponos.ffi.PoolTriggerArguments(
-            name = name,
-            tenant = tenant,
+        val options = listOf<Any?>(
+            tenant,
         )
-        val answer = call { handle.trigger(arguments) }
-        return Task(answer, codec)
+        val answer = handle.call("pool.trigger", name, options)
+        return Task(answer.asHandle(), codec)
     }
 
     /**
@@ -3313,7 +3176,7 @@ public class Pool<T : Any> internal constructor(
     public suspend fun drain(
         worker: String,
     ) {
-        call { handle.drain(worker) }
+        handle.call("pool.drain", worker)
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
@@ -3322,7 +3185,7 @@ public class Pool<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Pool<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Pool" else "Pool(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Pool" else "Pool(${handle.name})"
 }
 
 /**
@@ -3337,13 +3200,13 @@ public class Pool<T : Any> internal constructor(
  * [PonosException.Timeout], [PonosException.Unavailable].
  */
 public class Task<T : Any> internal constructor(
-    internal val handle: ponos.ffi.TaskHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
     /** Returns its id, the same in all programs. */
     public val id: String
-        get() = now { handle.id() }
+        get() = handle.now("task.id").asText()
 
     /**
      * Returns its state.
@@ -3351,8 +3214,8 @@ public class Task<T : Any> internal constructor(
      * Cost: one round trip; up to four if it waits, has failed or has reported progress.
      */
     public suspend fun info(): TaskInfo {
-        val answer = call { handle.info() }
-        return answer.lift()
+        val answer = handle.call("task.info")
+        return answer.asTaskInfo()
     }
 
     /**
@@ -3366,7 +3229,8 @@ public class Task<T : Any> internal constructor(
     public suspend fun nextProgress(
         seen: String,
     ): String {
-        return call { handle.nextProgress(seen) }
+        val answer = handle.call("task.next_progress", seen)
+        return answer.asText()
     }
 
     /**
@@ -3375,8 +3239,8 @@ public class Task<T : Any> internal constructor(
      * Errors: [PonosException.NotFound] if it is done: then only its result is kept.
      */
     public suspend fun payload(): T {
-        val answer = call { handle.payload() }
-        return codec.read(answer)
+        val answer = handle.call("task.payload")
+        return answer.asValue(codec)
     }
 
     /**
@@ -3393,11 +3257,11 @@ public class Task<T : Any> internal constructor(
     public suspend fun result(
         timeout: Duration? = null,
     ): T? {
-        val arguments = ponos.ffi.TaskResultArguments(
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            timeout,
         )
-        val answer = call { handle.result(arguments) }
-        return answer?.let { codec.read(it) }
+        val answer = handle.call("task.result", options)
+        return answer?.asValue(codec)
     }
 
     /**
@@ -3405,7 +3269,7 @@ public class Task<T : Any> internal constructor(
      * retried.
      */
     public suspend fun cancel() {
-        call { handle.cancel() }
+        handle.call("task.cancel")
     }
 
     /**
@@ -3414,14 +3278,14 @@ public class Task<T : Any> internal constructor(
      * Errors: [PonosException.Conflict] if it was not given up.
      */
     public suspend fun resume() {
-        call { handle.resume() }
+        handle.call("task.resume")
     }
 
     /** Starts it again as `resume` does, with another payload. */
     public suspend fun resumeWith(
         payload: T,
     ) {
-        call { handle.resumeWith(codec.write(payload)) }
+        handle.call("task.resume_with", codec.write(payload))
     }
 
     /**
@@ -3434,8 +3298,8 @@ public class Task<T : Any> internal constructor(
      * Cost: about ten round trips.
      */
     public suspend fun why(): Why {
-        val answer = call { handle.why() }
-        return answer.lift()
+        val answer = handle.call("task.why")
+        return answer.asWhy()
     }
 
     /**
@@ -3447,8 +3311,8 @@ public class Task<T : Any> internal constructor(
      * Cost: one round trip.
      */
     public suspend fun headers(): Headers {
-        val answer = call { handle.headers() }
-        return answer.let(::Headers)
+        val answer = handle.call("task.headers")
+        return answer.asHeaders()
     }
 
     /**
@@ -3461,8 +3325,8 @@ public class Task<T : Any> internal constructor(
      * Cost: two round trips.
      */
     public suspend fun attempts(): List<Attempt> {
-        val answer = call { handle.attempts() }
-        return answer.map { it.lift() }
+        val answer = handle.call("task.attempts")
+        return answer.asListOf { it.asAttempt() }
     }
 
     /**
@@ -3471,7 +3335,7 @@ public class Task<T : Any> internal constructor(
      * Errors: [PonosException.Conflict] if it is neither delayed nor retrying.
      */
     public suspend fun runNow() {
-        call { handle.runNow() }
+        handle.call("task.run_now")
     }
 
     /**
@@ -3481,13 +3345,13 @@ public class Task<T : Any> internal constructor(
      * Errors: [PonosException.Conflict] if it runs.
      */
     public suspend fun delete() {
-        call { handle.delete() }
+        handle.call("task.delete")
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Task<V> = Task(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Task" else "Task($id)"
+    override fun toString(): String = if (handle.isFreed) "Task" else "Task($id)"
 }
 
 /**
@@ -3495,7 +3359,7 @@ public class Task<T : Any> internal constructor(
  * Peers can come, go and die while the ring works: the others make new copies.
  */
 public class Ring internal constructor(
-    internal val handle: ponos.ffi.RingHandle,
+    internal val handle: Handle,
 ) {
     /**
      * Opens a store of this name: a part of the ring's keys with names of its own.
@@ -3519,15 +3383,13 @@ public class Ring internal constructor(
         level: Consistency? = null,
         copies: Int? = null,
     ): Store<T> {
-        val arguments = ponos.ffi.RingStoreArguments(
-            name = name,
-            codec = codec.name,
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            copies = copies?.toLong(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            copies,
         )
-        val answer = call { handle.store(arguments) }
-        return Store(answer, codec)
+        val answer = handle.call("ring.store", name, codec.name, options)
+        return Store(answer.asHandle(), codec)
     }
 
     /**
@@ -3559,16 +3421,17 @@ public class Ring internal constructor(
         pathPrefix: String? = null,
         proxyHost: String? = null,
     ): String {
-        val arguments = ponos.ffi.RingDashboardArguments(
-            listen = listen,
-            user = user,
-            password = password,
-            readOnly = readOnly,
-            hidePayloads = hidePayloads,
-            pathPrefix = pathPrefix,
-            proxyHost = proxyHost,
+        val options = listOf<Any?>(
+            listen,
+            user,
+            password,
+            readOnly,
+            hidePayloads,
+            pathPrefix,
+            proxyHost,
         )
-        return call { handle.dashboard(arguments) }
+        val answer = handle.call("ring.dashboard", options)
+        return answer.asText()
     }
 
     /**
@@ -3594,15 +3457,13 @@ public class Ring internal constructor(
         level: Consistency? = null,
         copies: Int? = null,
     ): Multistore<T> {
-        val arguments = ponos.ffi.RingMultistoreArguments(
-            name = name,
-            codec = codec.name,
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            copies = copies?.toLong(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            copies,
         )
-        val answer = call { handle.multistore(arguments) }
-        return Multistore(answer, codec)
+        val answer = handle.call("ring.multistore", name, codec.name, options)
+        return Multistore(answer.asHandle(), codec)
     }
 
     /**
@@ -3610,7 +3471,7 @@ public class Ring internal constructor(
      * none: "".
      */
     public val address: String
-        get() = now { handle.address() }
+        get() = handle.now("ring.address").asText()
 
     /**
      * Returns who is in the ring, and how much this peer has.
@@ -3620,8 +3481,8 @@ public class Ring internal constructor(
      * Cost: none.
      */
     public suspend fun status(): RingStatus {
-        val answer = call { handle.status() }
-        return answer.lift()
+        val answer = handle.call("ring.status")
+        return answer.asRingStatus()
     }
 
     /**
@@ -3638,8 +3499,8 @@ public class Ring internal constructor(
     public suspend fun events(
         after: Long,
     ): List<RingEvent> {
-        val answer = call { handle.events(after) }
-        return answer.map { it.lift() }
+        val answer = handle.call("ring.events", after)
+        return answer.asListOf { it.asRingEvent() }
     }
 
     /**
@@ -3653,8 +3514,8 @@ public class Ring internal constructor(
      * Cost: none.
      */
     public suspend fun layout(): List<Owners> {
-        val answer = call { handle.layout() }
-        return answer.map { it.lift() }
+        val answer = handle.call("ring.layout")
+        return answer.asListOf { it.asOwners() }
     }
 
     /**
@@ -3678,7 +3539,7 @@ public class Ring internal constructor(
     public suspend fun declareLost(
         peers: List<String>,
     ) {
-        call { handle.declareLost(peers) }
+        handle.call("ring.declare_lost", peers)
     }
 
     /**
@@ -3693,7 +3554,7 @@ public class Ring internal constructor(
      * that the ring can do without.
      */
     public suspend fun leave() {
-        call { handle.leave() }
+        handle.call("ring.leave")
     }
 
     /**
@@ -3701,7 +3562,7 @@ public class Ring internal constructor(
      * logged.
      */
     public suspend fun quit() {
-        closing(handle) { handle.quit() }
+        closing(handle) { handle.call("ring.quit") }
     }
 
     /**
@@ -3709,7 +3570,7 @@ public class Ring internal constructor(
      * seconds. A second call does nothing.
      */
     public suspend fun close() {
-        closing(handle) { handle.closeObject() }
+        closing(handle) { handle.call("ring.close") }
     }
 
     /**
@@ -3725,12 +3586,8 @@ public class Ring internal constructor(
         name: String,
         codec: Codec<T>,
     ): PonosChannel<T> {
-        val arguments = ponos.ffi.RingChannelArguments(
-            name = name,
-            codec = codec.name,
-        )
-        val answer = call { handle.channel(arguments) }
-        return PonosChannel(answer, codec)
+        val answer = handle.call("ring.channel", name, codec.name)
+        return PonosChannel(answer.asHandle(), codec)
     }
 
     /**
@@ -3759,18 +3616,15 @@ public class Ring internal constructor(
         whenDown: WhenDown? = null,
         timeout: Duration? = null,
     ): Limiter {
-        val arguments = ponos.ffi.RingLimiterArguments(
-            name = name,
-            count = count.toLong(),
-            per = per.lower(),
-            burst = burst?.toLong(),
-            mode = mode?.let { ponos.ffi.Mode.entries[it.ordinal] },
-            lease = lease,
-            whenDown = whenDown?.let { ponos.ffi.WhenDown.entries[it.ordinal] },
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            burst,
+            mode,
+            lease,
+            whenDown,
+            timeout,
         )
-        val answer = call { handle.limiter(arguments) }
-        return Limiter(answer)
+        val answer = handle.call("ring.limiter", name, count, per, options)
+        return Limiter(answer.asHandle())
     }
 
     /**
@@ -3787,8 +3641,8 @@ public class Ring internal constructor(
     public suspend fun takeAll(
         parts: List<Take>,
     ): Decision {
-        val answer = call { handle.takeAll(parts.map { it.raw }) }
-        return answer.lift()
+        val answer = handle.call("ring.take_all", parts.map { it.raw })
+        return answer.asDecision()
     }
 
     /**
@@ -3803,12 +3657,8 @@ public class Ring internal constructor(
         name: String,
         codec: Codec<T>,
     ): PubSub<T> {
-        val arguments = ponos.ffi.RingPubsubArguments(
-            name = name,
-            codec = codec.name,
-        )
-        val answer = call { handle.pubsub(arguments) }
-        return PubSub(answer, codec)
+        val answer = handle.call("ring.pubsub", name, codec.name)
+        return PubSub(answer.asHandle(), codec)
     }
 
     /**
@@ -3819,7 +3669,8 @@ public class Ring internal constructor(
      * Cost: none.
      */
     public suspend fun metrics(): String {
-        return call { handle.metrics() }
+        val answer = handle.call("ring.metrics")
+        return answer.asText()
     }
 
     /**
@@ -3830,13 +3681,14 @@ public class Ring internal constructor(
     public suspend fun serveMetrics(
         listen: String,
     ): String {
-        return call { handle.serveMetrics(listen) }
+        val answer = handle.call("ring.serve_metrics", listen)
+        return answer.asText()
     }
 
     /** Runs [block], and then [quit], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Ring) -> R): R = endAfter({ quit() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Ring" else "Ring($address)"
+    override fun toString(): String = if (handle.isFreed) "Ring" else "Ring($address)"
 }
 
 /**
@@ -3847,12 +3699,12 @@ public class Ring internal constructor(
  * that has it does.
  */
 public class Store<T : Any> internal constructor(
-    internal val handle: ponos.ffi.StoreHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
     /** The name that it was opened with. */
-    public val name: String get() = handle.objectName()
+    public val name: String get() = handle.name
 
     /**
      * Returns the value of a key; nothing if it is absent.
@@ -3882,15 +3734,14 @@ public class Store<T : Any> internal constructor(
         level: Consistency? = null,
         timeout: Duration? = null,
     ): T? {
-        val arguments = ponos.ffi.StoreGetArguments(
-            key = key,
-            minVersion = minVersion,
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            minVersion,
+            answers,
+            level,
+            timeout,
         )
-        val answer = call { handle.get(arguments) }
-        return answer?.let { codec.read(it) }
+        val answer = handle.call("store.get", key, options)
+        return answer?.asValue(codec)
     }
 
     /**
@@ -3920,15 +3771,14 @@ public class Store<T : Any> internal constructor(
         level: Consistency? = null,
         timeout: Duration? = null,
     ): StoreEntry<T>? {
-        val arguments = ponos.ffi.StoreEntryArguments(
-            key = key,
-            minVersion = minVersion,
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            minVersion,
+            answers,
+            level,
+            timeout,
         )
-        val answer = call { handle.entry(arguments) }
-        return answer?.lift(codec)
+        val answer = handle.call("store.entry", key, options)
+        return answer?.asStoreEntry(codec)
     }
 
     /**
@@ -3947,12 +3797,11 @@ public class Store<T : Any> internal constructor(
         key: String,
         live: Boolean? = null,
     ): Owners {
-        val arguments = ponos.ffi.StoreOwnersArguments(
-            key = key,
-            live = live,
+        val options = listOf<Any?>(
+            live,
         )
-        val answer = call { handle.owners(arguments) }
-        return answer.lift()
+        val answer = handle.call("store.owners", key, options)
+        return answer.asOwners()
     }
 
     /**
@@ -3976,14 +3825,13 @@ public class Store<T : Any> internal constructor(
         level: Consistency? = null,
         timeout: Duration? = null,
     ): List<StoreEntry<T>> {
-        val arguments = ponos.ffi.StoreGetManyArguments(
-            keys = keys,
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            timeout,
         )
-        val answer = call { handle.getMany(arguments) }
-        return answer.map { it.lift(codec) }
+        val answer = handle.call("store.get_many", keys, options)
+        return answer.asListOf { it.asStoreEntry(codec) }
     }
 
     /**
@@ -3996,7 +3844,7 @@ public class Store<T : Any> internal constructor(
      * Cost: it lists all keys, with one round trip to all peers for each 1,000.
      */
     public suspend fun count(): Int {
-        val answer = call { handle.count() }
+        val answer = handle.call("store.count")
         return answer.asCount()
     }
 
@@ -4011,7 +3859,8 @@ public class Store<T : Any> internal constructor(
      * Cost: it reads all values, with one round trip to all peers for each 1,000 keys or megabyte.
      */
     public suspend fun totalBytes(): Long {
-        return call { handle.totalBytes() }
+        val answer = handle.call("store.total_bytes")
+        return answer.asUnsigned()
     }
 
     /**
@@ -4029,8 +3878,8 @@ public class Store<T : Any> internal constructor(
     public suspend fun page(
         after: String,
     ): List<StoreEntry<T>> {
-        val answer = call { handle.page(after) }
-        return answer.map { it.lift(codec) }
+        val answer = handle.call("store.page", after)
+        return answer.asListOf { it.asStoreEntry(codec) }
     }
 
     /**
@@ -4073,21 +3922,19 @@ public class Store<T : Any> internal constructor(
         standIn: Boolean = false,
         timeout: Duration? = null,
     ): Kept {
-        val arguments = ponos.ffi.StoreSetArguments(
-            key = key,
-            value = codec.write(value),
-            ifAbsent = ifAbsent,
-            ttl = ttl?.lower(),
-            ifPresent = ifPresent,
-            ifVersion = Unset.orNull(ifVersion),
-            ifValue = ifValue?.let { codec.write(it) },
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            standIn = standIn,
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            ifAbsent,
+            ttl,
+            ifPresent,
+            Unset.orNull(ifVersion),
+            ifValue?.let { codec.write(it) },
+            answers,
+            level,
+            standIn,
+            timeout,
         )
-        val answer = call { handle.set(arguments) }
-        return answer.lift()
+        val answer = handle.call("store.set", key, codec.write(value), options)
+        return answer.asKept()
     }
 
     /**
@@ -4126,21 +3973,19 @@ public class Store<T : Any> internal constructor(
         standIn: Boolean = false,
         timeout: Duration? = null,
     ): List<SetResult> {
-        val arguments = ponos.ffi.StoreSetManyArguments(
-            keys = keys,
-            values = values.map { codec.write(it) },
-            ifAbsent = ifAbsent,
-            ttl = ttl?.lower(),
-            ifPresent = ifPresent,
-            ifVersion = Unset.orNull(ifVersion),
-            ifValue = ifValue?.let { codec.write(it) },
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            standIn = standIn,
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            ifAbsent,
+            ttl,
+            ifPresent,
+            Unset.orNull(ifVersion),
+            ifValue?.let { codec.write(it) },
+            answers,
+            level,
+            standIn,
+            timeout,
         )
-        val answer = call { handle.setMany(arguments) }
-        return answer.map { it.lift() }
+        val answer = handle.call("store.set_many", keys, values.map { codec.write(it) }, options)
+        return answer.asListOf { it.asSetResult() }
     }
 
     /**
@@ -4170,18 +4015,17 @@ public class Store<T : Any> internal constructor(
         standIn: Boolean = false,
         timeout: Duration? = null,
     ): Kept {
-        val arguments = ponos.ffi.StoreDeleteArguments(
-            key = key,
-            ifPresent = ifPresent,
-            ifVersion = Unset.orNull(ifVersion),
-            ifValue = ifValue?.let { codec.write(it) },
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            standIn = standIn,
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            ifPresent,
+            Unset.orNull(ifVersion),
+            ifValue?.let { codec.write(it) },
+            answers,
+            level,
+            standIn,
+            timeout,
         )
-        val answer = call { handle.delete(arguments) }
-        return answer.lift()
+        val answer = handle.call("store.delete", key, options)
+        return answer.asKept()
     }
 
     /**
@@ -4210,14 +4054,13 @@ public class Store<T : Any> internal constructor(
         max: Long? = null,
         ttl: Duration? = null,
     ): Long {
-        val arguments = ponos.ffi.StoreIncrArguments(
-            key = key,
-            by = by,
-            min = min,
-            max = max,
-            ttl = ttl?.lower(),
+        val options = listOf<Any?>(
+            min,
+            max,
+            ttl,
         )
-        return call { handle.incr(arguments) }
+        val answer = handle.call("store.incr", key, by, options)
+        return answer.asSigned()
     }
 
     /**
@@ -4242,11 +4085,12 @@ public class Store<T : Any> internal constructor(
         handlers: Handlers<Invocation<T>, T>.() -> Unit,
     ): Worker {
         val table = Handlers(codec) { Invocation(it, codec) }.apply(handlers)
-        val arguments = ponos.ffi.StoreRegisterArguments(
-            kinds = table.names,
-            concurrency = concurrency?.toLong(),
+        val options = listOf<Any?>(
+            concurrency,
         )
-        return call { Worker(handle.register(arguments).also { runTasks(it, context, table) }) }
+        val worker = handle.call("store.register", table.names, options).asHandle()
+        runTasks(worker, context, table)
+        return Worker(worker)
     }
 
     /**
@@ -4281,17 +4125,14 @@ public class Store<T : Any> internal constructor(
         fanout: Int? = null,
         timeout: Duration? = null,
     ): List<T> {
-        val arguments = ponos.ffi.StoreExecuteArguments(
-            name = name,
-            key = key,
-            payload = codec.write(payload),
-            answers = answers?.toLong(),
-            level = level?.let { ponos.ffi.Consistency.entries[it.ordinal] },
-            fanout = fanout?.toLong(),
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            answers,
+            level,
+            fanout,
+            timeout,
         )
-        val answer = call { handle.execute(arguments) }
-        return answer.map { codec.read(it) }
+        val answer = handle.call("store.execute", name, key, codec.write(payload), options)
+        return answer.asListOf { it.asValue(codec) }
     }
 
     /**
@@ -4316,13 +4157,14 @@ public class Store<T : Any> internal constructor(
         context: CoroutineContext = EmptyCoroutineContext,
         handlers: Handlers<Command<T>, T>.() -> Unit,
     ): Worker {
-        val table = Handlers(codec) { Command(it.asCommand(), codec) }.apply(handlers)
-        val arguments = ponos.ffi.StoreDefineArguments(
-            commands = table.names,
-            mode = mode?.let { ponos.ffi.Mode.entries[it.ordinal] },
-            concurrency = concurrency?.toLong(),
+        val table = Handlers(codec) { Command(it.leftToCollector(), codec) }.apply(handlers)
+        val options = listOf<Any?>(
+            mode,
+            concurrency,
         )
-        return call { Worker(handle.define(arguments).also { runTasks(it, context, table) }) }
+        val worker = handle.call("store.define", table.names, options).asHandle()
+        runTasks(worker, context, table)
+        return Worker(worker)
     }
 
     /**
@@ -4348,20 +4190,17 @@ public class Store<T : Any> internal constructor(
         payload: T,
         timeout: Duration? = null,
     ): T? {
-        val arguments = ponos.ffi.StoreApplyArguments(
-            name = name,
-            key = key,
-            payload = codec.write(payload),
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            timeout,
         )
-        val answer = call { handle.apply(arguments) }
-        return answer?.let { codec.read(it) }
+        val answer = handle.call("store.apply", name, key, codec.write(payload), options)
+        return answer?.asValue(codec)
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Store<V> = Store(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Store" else "Store(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Store" else "Store(${handle.name})"
 }
 
 /**
@@ -4370,12 +4209,12 @@ public class Store<T : Any> internal constructor(
  * until the peer withdraws it or leaves the ring.
  */
 public class PonosChannel<T : Any> internal constructor(
-    internal val handle: ponos.ffi.ChannelHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
     /** The name that it was opened with. */
-    public val name: String get() = handle.objectName()
+    public val name: String get() = handle.name
 
     /**
      * Returns the peers of the ring, including this one.
@@ -4387,8 +4226,8 @@ public class PonosChannel<T : Any> internal constructor(
      * Cost: none.
      */
     public suspend fun peers(): List<ChannelPeer> {
-        val answer = call { handle.peers() }
-        return answer.map { it.lift() }
+        val answer = handle.call("channel.peers")
+        return answer.asListOf { it.asChannelPeer() }
     }
 
     /**
@@ -4402,8 +4241,8 @@ public class PonosChannel<T : Any> internal constructor(
      * Cost: none, once this peer has heard from all live ones.
      */
     public suspend fun announcements(): List<Announcement<T>> {
-        val answer = call { handle.announcements() }
-        return answer.map { it.lift(codec) }
+        val answer = handle.call("channel.announcements")
+        return answer.asListOf { it.asAnnouncement(codec) }
     }
 
     /**
@@ -4422,13 +4261,13 @@ public class PonosChannel<T : Any> internal constructor(
 
     /** Waits until there is something to take. */
     internal suspend fun wait() {
-        call { handle.wait() }
+        handle.call("channel.wait")
     }
 
     /** Returns the events that have arrived, without waiting. */
     internal fun take(): List<ChannelEvent<T>> {
-        val answer = now { handle.take() }
-        return answer.map { it.lift(codec) }
+        val answer = handle.now("channel.take")
+        return answer.asListOf { it.asChannelEvent(codec) }
     }
 
     /**
@@ -4446,11 +4285,7 @@ public class PonosChannel<T : Any> internal constructor(
         peer: String,
         payload: T,
     ) {
-        val arguments = ponos.ffi.ChannelSendArguments(
-            peer = peer,
-            payload = codec.write(payload),
-        )
-        call { handle.send(arguments) }
+        handle.call("channel.send", peer, codec.write(payload))
     }
 
     /**
@@ -4468,11 +4303,7 @@ public class PonosChannel<T : Any> internal constructor(
         name: String,
         value: T,
     ) {
-        val arguments = ponos.ffi.ChannelAnnounceArguments(
-            name = name,
-            value = codec.write(value),
-        )
-        call { handle.announce(arguments) }
+        handle.call("channel.announce", name, codec.write(value))
     }
 
     /**
@@ -4487,13 +4318,13 @@ public class PonosChannel<T : Any> internal constructor(
     public suspend fun withdraw(
         name: String,
     ) {
-        call { handle.withdraw(name) }
+        handle.call("channel.withdraw", name)
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): PonosChannel<V> = PonosChannel(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "PonosChannel" else "PonosChannel(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "PonosChannel" else "PonosChannel(${handle.name})"
 }
 
 /**
@@ -4501,7 +4332,7 @@ public class PonosChannel<T : Any> internal constructor(
  * an even rate. A peer that joins or leaves lets nothing extra through.
  */
 public class Limiter internal constructor(
-    internal val handle: ponos.ffi.LimiterHandle,
+    internal val handle: Handle,
 ) {
     /**
      * Returns a limiter with one more limit on each key, such as a daily quota beside a rate. A call takes
@@ -4519,13 +4350,11 @@ public class Limiter internal constructor(
         per: Duration,
         burst: Int? = null,
     ): Limiter {
-        val arguments = ponos.ffi.LimiterAlsoArguments(
-            count = count.toLong(),
-            per = per.lower(),
-            burst = burst?.toLong(),
+        val options = listOf<Any?>(
+            burst,
         )
-        val answer = now { handle.also(arguments) }
-        return Limiter(answer)
+        val answer = handle.now("limiter.also", count, per, options)
+        return Limiter(answer.asHandle())
     }
 
     /**
@@ -4541,12 +4370,11 @@ public class Limiter internal constructor(
         key: String,
         cost: Int? = null,
     ): Decision {
-        val arguments = ponos.ffi.LimiterPeekArguments(
-            key = key,
-            cost = cost?.toLong(),
+        val options = listOf<Any?>(
+            cost,
         )
-        val answer = call { handle.peek(arguments) }
-        return answer.lift()
+        val answer = handle.call("limiter.peek", key, options)
+        return answer.asDecision()
     }
 
     /**
@@ -4566,12 +4394,11 @@ public class Limiter internal constructor(
         key: String,
         cost: Int? = null,
     ): Decision {
-        val arguments = ponos.ffi.LimiterTakeArguments(
-            key = key,
-            cost = cost?.toLong(),
+        val options = listOf<Any?>(
+            cost,
         )
-        val answer = call { handle.take(arguments) }
-        return answer.lift()
+        val answer = handle.call("limiter.take", key, options)
+        return answer.asDecision()
     }
 
     /**
@@ -4592,13 +4419,12 @@ public class Limiter internal constructor(
         cost: Int? = null,
         timeout: Duration? = null,
     ): Decision {
-        val arguments = ponos.ffi.LimiterWaitArguments(
-            key = key,
-            cost = cost?.toLong(),
-            timeout = timeout?.lower(),
+        val options = listOf<Any?>(
+            cost,
+            timeout,
         )
-        val answer = call { handle.wait(arguments) }
-        return answer.lift()
+        val answer = handle.call("limiter.wait", key, options)
+        return answer.asDecision()
     }
 
     /**
@@ -4614,12 +4440,11 @@ public class Limiter internal constructor(
         key: String,
         cost: Int? = null,
     ): Decision {
-        val arguments = ponos.ffi.LimiterRefundArguments(
-            key = key,
-            cost = cost?.toLong(),
+        val options = listOf<Any?>(
+            cost,
         )
-        val answer = call { handle.refund(arguments) }
-        return answer.lift()
+        val answer = handle.call("limiter.refund", key, options)
+        return answer.asDecision()
     }
 
     /**
@@ -4632,10 +4457,10 @@ public class Limiter internal constructor(
     public suspend fun reset(
         key: String,
     ) {
-        call { handle.reset(key) }
+        handle.call("limiter.reset", key)
     }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Limiter" else "Limiter(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Limiter" else "Limiter(${handle.name})"
 }
 
 /**
@@ -4643,12 +4468,12 @@ public class Limiter internal constructor(
  * is not stored.
  */
 public class PubSub<T : Any> internal constructor(
-    internal val handle: ponos.ffi.PubSubHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
     /** The name that it was opened with. */
-    public val name: String get() = handle.objectName()
+    public val name: String get() = handle.name
 
     /**
      * Sends a message to the subscribers of a topic, such as "flights.SFO.late".
@@ -4664,12 +4489,8 @@ public class PubSub<T : Any> internal constructor(
         topic: String,
         payload: T,
     ): Sent {
-        val arguments = ponos.ffi.PubsubPublishArguments(
-            topic = topic,
-            payload = codec.write(payload),
-        )
-        val answer = call { handle.publish(arguments) }
-        return answer.lift()
+        val answer = handle.call("pubsub.publish", topic, codec.write(payload))
+        return answer.asSent()
     }
 
     /**
@@ -4693,19 +4514,18 @@ public class PubSub<T : Any> internal constructor(
         group: String? = null,
         buffer: Int? = null,
     ): Subscription<T> {
-        val arguments = ponos.ffi.PubsubSubscribeArguments(
-            filter = filter,
-            group = group,
-            buffer = buffer?.toLong(),
+        val options = listOf<Any?>(
+            group,
+            buffer,
         )
-        val answer = call { handle.subscribe(arguments) }
-        return Subscription(answer, codec)
+        val answer = handle.call("pubsub.subscribe", filter, options)
+        return Subscription(answer.asHandle(), codec)
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): PubSub<V> = PubSub(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "PubSub" else "PubSub(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "PubSub" else "PubSub(${handle.name})"
 }
 
 /**
@@ -4713,7 +4533,7 @@ public class PubSub<T : Any> internal constructor(
  * message alone. It ends when it is closed, or its peer has ended.
  */
 public class Subscription<T : Any> internal constructor(
-    internal val handle: ponos.ffi.SubscriptionHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) : Feed<TopicEvent<T>>(readsAhead = true) {
@@ -4721,15 +4541,15 @@ public class Subscription<T : Any> internal constructor(
     override suspend fun wait(
         max: Int,
     ) {
-        call { handle.wait(max.toLong()) }
+        handle.call("subscription.wait", max)
     }
 
     /** Returns the events that are there, at most `max`, without waiting; nothing at the end. */
     override fun take(
         max: Int,
     ): List<TopicEvent<T>>? {
-        val answer = now { handle.take(max.toLong()) }
-        return answer?.map { it.lift(codec) }
+        val answer = handle.now("subscription.take", max)
+        return answer?.asListOf { it.asTopicEvent(codec) }
     }
 
     /**
@@ -4738,13 +4558,13 @@ public class Subscription<T : Any> internal constructor(
      */
     public suspend fun close() {
         isClosed = true
-        closing(handle) { handle.closeObject() }
+        closing(handle) { handle.call("subscription.close") }
     }
 
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Subscription<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Subscription" else "Subscription(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Subscription" else "Subscription(${handle.name})"
 }
 
 /**
@@ -4752,39 +4572,39 @@ public class Subscription<T : Any> internal constructor(
  * stored when the handler returns, and dropped if it fails.
  */
 public class Command<T : Any> internal constructor(
-    internal val handle: ponos.ffi.CommandHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
     /** Returns the name that it was defined under. */
     public val name: String
-        get() = now { handle.name() }
+        get() = handle.now("command.name").asText()
 
     /** Returns its key. */
     public val key: String
-        get() = now { handle.key() }
+        get() = handle.now("command.key").asText()
 
     /** Returns the payload that the caller has sent. */
     public val payload: T
-        get() = codec.read(now { handle.payload() })
+        get() = handle.now("command.payload").asValue(codec)
 
     /**
      * Returns the time of the command, to the millisecond. Use it in place of the clock of the machine,
      * which may be behind that of the peer that had the key before.
      */
     public val now: Instant
-        get() = Instant.ofEpochMilli(now { handle.now() })
+        get() = handle.now("command.now").asInstant()
 
     /**
      * Returns a copy of the state of the key; nothing if the key is absent. Only `keep` and `delete`
      * change the state.
      */
     public val state: T?
-        get() = now { handle.state() }?.let { codec.read(it) }
+        get() = handle.now("command.state")?.asValue(codec)
 
     /** Returns the time until the key expires, if it does. */
     public val ttl: Duration?
-        get() = now { handle.ttl() }?.milliseconds
+        get() = handle.now("command.ttl")?.asDuration()
 
     /**
      * Replaces the state of the key.
@@ -4796,31 +4616,30 @@ public class Command<T : Any> internal constructor(
         state: T,
         ttl: Duration? = null,
     ) {
-        val arguments = ponos.ffi.CommandKeepArguments(
-            state = codec.write(state),
-            ttl = ttl?.lower(),
+        val options = listOf<Any?>(
+            ttl,
         )
-        now { handle.keep(arguments) }
+        handle.now("command.keep", codec.write(state), options)
     }
 
     /** Removes the key, and its time to live. */
     public fun delete() {
-        now { handle.delete() }
+        handle.now("command.delete")
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Command<V> = Command(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Command" else "Command($name $key)"
+    override fun toString(): String = if (handle.isFreed) "Command" else "Command($name $key)"
 }
 
 /** A group whose events go to a handler, until this is closed. */
 public class Serving internal constructor(
-    internal val handle: ponos.ffi.ServingHandle,
+    internal val handle: Handle,
 ) {
     /** Returns how many events are being processed, were done, and failed. */
     public val counts: ServeCounts
-        get() = now { handle.counts() }.lift()
+        get() = handle.now("serving.counts").asServeCounts()
 
     /**
      * Changes how many events may be processed at the same time. Handlers that are already running
@@ -4829,7 +4648,7 @@ public class Serving internal constructor(
     public fun setConcurrency(
         events: Int,
     ) {
-        now { handle.setConcurrency(events.toLong()) }
+        handle.now("serving.set_concurrency", events)
     }
 
     /**
@@ -4838,7 +4657,7 @@ public class Serving internal constructor(
      * Errors: the error that ended it, or that prevented it from leaving the group.
      */
     public suspend fun ended() {
-        call { handle.ended() }
+        handle.call("serving.ended")
     }
 
     /**
@@ -4849,13 +4668,13 @@ public class Serving internal constructor(
      * Errors: as `ended`.
      */
     public suspend fun close() {
-        closing(handle) { handle.closeObject() }
+        closing(handle) { handle.call("serving.close") }
     }
 
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Serving) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Serving" else "Serving(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Serving" else "Serving(${handle.name})"
 }
 
 /**
@@ -4874,7 +4693,7 @@ public class Serving internal constructor(
  * Cost: one round trip; concurrent calls share it.
  */
 public class Sink<T : Any> internal constructor(
-    internal val handle: ponos.ffi.SinkHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) : Feed<SinkItem<T>>(readsAhead = false) {
@@ -4889,22 +4708,22 @@ public class Sink<T : Any> internal constructor(
     public suspend fun ack(
         events: Iterable<SinkItem<*>>,
     ) {
-        call { handle.ack(events.tickets()) }
+        handle.call("sink.ack", events.tickets())
     }
 
     /** Waits until there is something to take, or the end. */
     override suspend fun wait(
         max: Int,
     ) {
-        call { handle.wait(max.toLong()) }
+        handle.call("sink.wait", max)
     }
 
     /** Returns the events that are there, at most `max`, without waiting; nothing at the end. */
     override fun take(
         max: Int,
     ): List<SinkItem<T>>? {
-        val answer = now { handle.take(max.toLong()) }
-        return answer?.map { it.lift(codec, handle) }
+        val answer = handle.now("sink.take", max)
+        return answer?.asSinkItems(codec, handle)
     }
 
     /**
@@ -4916,13 +4735,13 @@ public class Sink<T : Any> internal constructor(
      */
     public suspend fun close() {
         isClosed = true
-        closing(handle) { handle.closeObject() }
+        closing(handle) { handle.call("sink.close") }
     }
 
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Sink<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Sink" else "Sink(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Sink" else "Sink(${handle.name})"
 }
 
 /**
@@ -4935,12 +4754,12 @@ public class Sink<T : Any> internal constructor(
  * Cost: one round trip; concurrent calls share it.
  */
 public class Stream<T : Any> internal constructor(
-    internal val handle: ponos.ffi.StreamHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
     /** The name that it was opened with. */
-    public val name: String get() = handle.objectName()
+    public val name: String get() = handle.name
 
     /**
      * Publishes an event. If the client has to retry, the event is still published only once. The `topic`
@@ -4972,18 +4791,16 @@ public class Stream<T : Any> internal constructor(
         expectLast: Long = Unset.NUMBER,
         ifExists: Boolean = false,
     ): Published {
-        val arguments = ponos.ffi.StreamPublishArguments(
-            topic = topic,
-            payload = codec.write(payload),
-            key = key,
-            headers = headers.lower(),
-            dedupId = dedupId,
-            delay = delay?.lower(),
-            expectLast = Unset.orNull(expectLast),
-            ifExists = ifExists,
+        val options = listOf<Any?>(
+            key,
+            headers.lower(),
+            dedupId,
+            delay,
+            Unset.orNull(expectLast),
+            ifExists,
         )
-        val answer = call { handle.publish(arguments) }
-        return answer.lift()
+        val answer = handle.call("stream.publish", topic, codec.write(payload), options)
+        return answer.asPublished()
     }
 
     /**
@@ -4999,13 +4816,12 @@ public class Stream<T : Any> internal constructor(
         expectLast: Long = Unset.NUMBER,
         ifExists: Boolean = false,
     ): List<Published> {
-        val arguments = ponos.ffi.StreamPublishBatchArguments(
-            messages = messages.map { it.lower(codec) },
-            expectLast = Unset.orNull(expectLast),
-            ifExists = ifExists,
+        val options = listOf<Any?>(
+            Unset.orNull(expectLast),
+            ifExists,
         )
-        val answer = call { handle.publishBatch(arguments) }
-        return answer.map { it.lift() }
+        val answer = handle.call("stream.publish_batch", messages.map { it.lower(codec) }, options)
+        return answer.asListOf { it.asPublished() }
     }
 
     /**
@@ -5024,13 +4840,11 @@ public class Stream<T : Any> internal constructor(
         payload: T,
         timeout: Duration,
     ): T {
-        val arguments = ponos.ffi.StreamRequestArguments(
-            topic = topic,
-            payload = codec.write(payload),
-            timeout = timeout.lower(),
+        val options = listOf<Any?>(
+            timeout,
         )
-        val answer = call { handle.request(arguments) }
-        return codec.read(answer)
+        val answer = handle.call("stream.request", topic, codec.write(payload), options)
+        return answer.asValue(codec)
     }
 
     /**
@@ -5046,11 +4860,8 @@ public class Stream<T : Any> internal constructor(
         event: StreamEvent<*>,
         payload: T,
     ): Boolean {
-        val arguments = ponos.ffi.StreamReplyArguments(
-            event = event.headers.lower(),
-            payload = codec.write(payload),
-        )
-        return call { handle.reply(arguments) }
+        val answer = handle.call("stream.reply", event.headers.lower(), codec.write(payload))
+        return answer.asBoolean()
     }
 
     /**
@@ -5064,7 +4875,8 @@ public class Stream<T : Any> internal constructor(
     public suspend fun remove(
         id: String,
     ): Boolean {
-        return call { handle.remove(id) }
+        val answer = handle.call("stream.remove", id)
+        return answer.asBoolean()
     }
 
     /**
@@ -5075,7 +4887,8 @@ public class Stream<T : Any> internal constructor(
      * Cost: two round trips, and one for each 500 groups after the first 500.
      */
     public suspend fun destroy(): Boolean {
-        return call { handle.destroyObject() }
+        val answer = handle.call("stream.destroy")
+        return answer.asBoolean()
     }
 
     /**
@@ -5087,7 +4900,8 @@ public class Stream<T : Any> internal constructor(
     public suspend fun deleteGroup(
         group: String,
     ): Boolean {
-        return call { handle.deleteGroup(group) }
+        val answer = handle.call("stream.delete_group", group)
+        return answer.asBoolean()
     }
 
     /**
@@ -5099,7 +4913,8 @@ public class Stream<T : Any> internal constructor(
     public suspend fun disband(
         group: String,
     ): Boolean {
-        return call { handle.disband(group) }
+        val answer = handle.call("stream.disband", group)
+        return answer.asBoolean()
     }
 
     /**
@@ -5121,13 +4936,13 @@ public class Stream<T : Any> internal constructor(
         topics: List<String> = emptyList(),
         replay: Double? = null,
     ): Reader<T> {
-        val arguments = ponos.ffi.StreamReaderArguments(
-            from = from?.raw,
-            topics = topics,
-            replay = replay,
+        val options = listOf<Any?>(
+            from?.raw,
+            topics,
+            replay,
         )
-        val answer = call { handle.reader(arguments) }
-        return Reader(answer, codec)
+        val answer = handle.call("stream.reader", options)
+        return Reader(answer.asHandle(), codec)
     }
 
     /**
@@ -5178,21 +4993,20 @@ public class Stream<T : Any> internal constructor(
         maxInFlight: Int? = null,
         prefetch: Int? = null,
     ): Sink<T> {
-        val arguments = ponos.ffi.StreamSinkArguments(
-            group = group,
-            from = from?.raw,
-            topics = topics,
-            order = order?.let { ponos.ffi.Ordering.entries[it.ordinal] },
-            partitions = partitions?.toLong(),
-            ackWait = ackWait?.lower(),
-            backoff = backoff.map { it.lower() },
-            maxDeliver = maxDeliver?.toLong(),
-            deadLetter = deadLetter,
-            maxInFlight = maxInFlight?.toLong(),
-            prefetch = prefetch?.toLong(),
+        val options = listOf<Any?>(
+            from?.raw,
+            topics,
+            order,
+            partitions,
+            ackWait,
+            backoff,
+            maxDeliver,
+            deadLetter,
+            maxInFlight,
+            prefetch,
         )
-        val answer = call { handle.sink(arguments) }
-        return Sink(answer, codec)
+        val answer = handle.call("stream.sink", group, options)
+        return Sink(answer.asHandle(), codec)
     }
 
     /**
@@ -5254,22 +5068,23 @@ public class Stream<T : Any> internal constructor(
         context: CoroutineContext = EmptyCoroutineContext,
         handler: suspend (Delivery<T>) -> Unit,
     ): Serving {
-        val arguments = ponos.ffi.StreamServeArguments(
-            group = group,
-            from = from?.raw,
-            topics = topics,
-            order = order?.let { ponos.ffi.Ordering.entries[it.ordinal] },
-            partitions = partitions?.toLong(),
-            ackWait = ackWait?.lower(),
-            backoff = backoff.map { it.lower() },
-            maxDeliver = maxDeliver?.toLong(),
-            deadLetter = deadLetter,
-            maxInFlight = maxInFlight?.toLong(),
-            prefetch = prefetch?.toLong(),
-            concurrency = concurrency?.toLong(),
-            grace = grace?.lower(),
+        val options = listOf<Any?>(
+            from?.raw,
+            topics,
+            order,
+            partitions,
+            ackWait,
+            backoff,
+            maxDeliver,
+            deadLetter,
+            maxInFlight,
+            prefetch,
+            concurrency,
+            grace,
         )
-        return call { Serving(handle.serve(arguments).also { serveEvents(it, name, context, codec, handler) }) }
+        val serving = handle.call("stream.serve", group, options).asHandle()
+        serveEvents(serving, name, context, codec, handler)
+        return Serving(serving)
     }
 
     /**
@@ -5277,8 +5092,8 @@ public class Stream<T : Any> internal constructor(
      * exist.
      */
     public suspend fun info(): StreamInfo? {
-        val answer = call { handle.info() }
-        return answer?.lift()
+        val answer = handle.call("stream.info")
+        return answer?.asStreamInfo()
     }
 
     /**
@@ -5286,7 +5101,7 @@ public class Stream<T : Any> internal constructor(
      * itself stays at the engine. A second call does nothing.
      */
     public suspend fun close() {
-        closing(handle) { handle.closeObject() }
+        closing(handle) { handle.call("stream.close") }
     }
 
     /**
@@ -5294,7 +5109,7 @@ public class Stream<T : Any> internal constructor(
      * opened with.
      */
     public val storedCodec: String
-        get() = now { handle.storedCodec() }
+        get() = handle.now("stream.stored_codec").asText()
 
     /**
      * Reads a page of up to `max` events or about 16 MiB, without waiting for new ones. The next page
@@ -5308,12 +5123,8 @@ public class Stream<T : Any> internal constructor(
         start: Start,
         max: Int,
     ): List<StoredEvent> {
-        val arguments = ponos.ffi.StreamEventsArguments(
-            start = start.raw,
-            max = max.toLong(),
-        )
-        val answer = call { handle.events(arguments) }
-        return answer.map { it.lift() }
+        val answer = handle.call("stream.events", start.raw, max)
+        return answer.asListOf { it.asStoredEvent() }
     }
 
     /**
@@ -5326,8 +5137,8 @@ public class Stream<T : Any> internal constructor(
     public suspend fun group(
         group: String,
     ): GroupDetails {
-        val answer = call { handle.group(group) }
-        return answer.lift()
+        val answer = handle.call("stream.group", group)
+        return answer.asGroupDetails()
     }
 
     /**
@@ -5342,12 +5153,8 @@ public class Stream<T : Any> internal constructor(
         group: String,
         max: Int,
     ): List<PendingEvent> {
-        val arguments = ponos.ffi.StreamPendingArguments(
-            group = group,
-            max = max.toLong(),
-        )
-        val answer = call { handle.pending(arguments) }
-        return answer.map { it.lift() }
+        val answer = handle.call("stream.pending", group, max)
+        return answer.asListOf { it.asPendingEvent() }
     }
 
     /**
@@ -5363,12 +5170,11 @@ public class Stream<T : Any> internal constructor(
         group: String,
         event: String? = null,
     ): Why {
-        val arguments = ponos.ffi.StreamWhyArguments(
-            group = group,
-            event = event,
+        val options = listOf<Any?>(
+            event,
         )
-        val answer = call { handle.why(arguments) }
-        return answer.lift()
+        val answer = handle.call("stream.why", group, options)
+        return answer.asWhy()
     }
 
     /**
@@ -5392,14 +5198,13 @@ public class Stream<T : Any> internal constructor(
         maxDeliver: Int? = null,
         deadLetter: String? = null,
     ) {
-        val arguments = ponos.ffi.StreamEditGroupArguments(
-            group = group,
-            ackWait = ackWait?.lower(),
-            backoff = backoff.map { it.lower() },
-            maxDeliver = maxDeliver?.toLong(),
-            deadLetter = deadLetter,
+        val options = listOf<Any?>(
+            ackWait,
+            backoff,
+            maxDeliver,
+            deadLetter,
         )
-        call { handle.editGroup(arguments) }
+        handle.call("stream.edit_group", group, options)
     }
 
     /**
@@ -5410,7 +5215,7 @@ public class Stream<T : Any> internal constructor(
     public suspend fun pause(
         group: String,
     ) {
-        call { handle.pause(group) }
+        handle.call("stream.pause", group)
     }
 
     /**
@@ -5421,7 +5226,7 @@ public class Stream<T : Any> internal constructor(
     public suspend fun resume(
         group: String,
     ) {
-        call { handle.resume(group) }
+        handle.call("stream.resume", group)
     }
 
     /**
@@ -5436,11 +5241,7 @@ public class Stream<T : Any> internal constructor(
         group: String,
         start: Start,
     ) {
-        val arguments = ponos.ffi.StreamSeekArguments(
-            group = group,
-            start = start.raw,
-        )
-        call { handle.seek(arguments) }
+        handle.call("stream.seek", group, start.raw)
     }
 
     /**
@@ -5455,11 +5256,8 @@ public class Stream<T : Any> internal constructor(
         group: String,
         id: String,
     ): Boolean {
-        val arguments = ponos.ffi.StreamSkipArguments(
-            group = group,
-            id = id,
-        )
-        return call { handle.skip(arguments) }
+        val answer = handle.call("stream.skip", group, id)
+        return answer.asBoolean()
     }
 
     /**
@@ -5481,13 +5279,12 @@ public class Stream<T : Any> internal constructor(
         event: String? = null,
         max: Int? = null,
     ): Redriven {
-        val arguments = ponos.ffi.StreamRedriveArguments(
-            group = group,
-            event = event,
-            max = max?.toLong(),
+        val options = listOf<Any?>(
+            event,
+            max,
         )
-        val answer = call { handle.redrive(arguments) }
-        return answer.lift()
+        val answer = handle.call("stream.redrive", group, options)
+        return answer.asRedriven()
     }
 
     /**
@@ -5495,7 +5292,7 @@ public class Stream<T : Any> internal constructor(
      * get a gap for the events that they had not fetched.
      */
     public suspend fun purge(): Int {
-        val answer = call { handle.purge() }
+        val answer = handle.call("stream.purge")
         return answer.asCount()
     }
 
@@ -5505,7 +5302,7 @@ public class Stream<T : Any> internal constructor(
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Stream<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Stream" else "Stream(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Stream" else "Stream(${handle.name})"
 }
 
 /**
@@ -5517,7 +5314,7 @@ public class Stream<T : Any> internal constructor(
  * reader is closed.
  */
 public class Reader<T : Any> internal constructor(
-    internal val handle: ponos.ffi.ReaderHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) : Feed<StreamItem<T>>(readsAhead = true) {
@@ -5525,15 +5322,15 @@ public class Reader<T : Any> internal constructor(
     override suspend fun wait(
         max: Int,
     ) {
-        call { handle.wait(max.toLong()) }
+        handle.call("reader.wait", max)
     }
 
     /** Returns the events that are there, at most `max`, without waiting; nothing at the end. */
     override fun take(
         max: Int,
     ): List<StreamItem<T>>? {
-        val answer = now { handle.take(max.toLong()) }
-        return answer?.map { it.lift(codec) }
+        val answer = handle.now("reader.take", max)
+        return answer?.asStreamItems(codec)
     }
 
     /**
@@ -5541,18 +5338,18 @@ public class Reader<T : Any> internal constructor(
      * that this one has returned.
      */
     public val position: String
-        get() = now { handle.position(buffered) }
+        get() = handle.now("reader.position", buffered).asText()
 
     /** Closes the reader. */
     public fun close() {
         isClosed = true
-        now { handle.closeObject() }
+        handle.now("reader.close")
     }
 
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Reader<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Reader" else "Reader(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Reader" else "Reader(${handle.name})"
 }
 
 /**
@@ -5561,34 +5358,34 @@ public class Reader<T : Any> internal constructor(
  * when all streams are closed, or when this reader is.
  */
 public class MergedReader<T : Any> internal constructor(
-    internal val handle: ponos.ffi.MergedReaderHandle,
+    internal val handle: Handle,
     private val codecs: List<Codec<out T>>,
 ) : Feed<Merged<T>>(readsAhead = true) {
     /** Waits until there is something to take, or the end. */
     override suspend fun wait(
         max: Int,
     ) {
-        call { handle.wait(max.toLong()) }
+        handle.call("merged.wait", max)
     }
 
     /** Returns the events that are there, at most `max`, without waiting; nothing at the end. */
     override fun take(
         max: Int,
     ): List<Merged<T>>? {
-        val answer = now { handle.take(max.toLong()) }
-        return answer?.map { it.lift(codecs) }
+        val answer = handle.now("merged.take", max)
+        return answer?.asMergedItems(codecs)
     }
 
     /** Closes the reader. */
     public fun close() {
         isClosed = true
-        now { handle.closeObject() }
+        handle.now("merged.close")
     }
 
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (MergedReader<T>) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "MergedReader" else "MergedReader(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "MergedReader" else "MergedReader(${handle.name})"
 }
 
 /**
@@ -5597,35 +5394,36 @@ public class MergedReader<T : Any> internal constructor(
  * If the task is not done when the handler returns, call `giveUp`, `postpone` or `leaveOpen` before.
  */
 public class PonosJob<T : Any> internal constructor(
-    internal val handle: ponos.ffi.JobHandle,
+    internal val handle: Handle,
     /** The codec of its values. */
     public val codec: Codec<T>,
 ) {
     /** Returns the id of its task. */
     public val id: String
-        get() = now { handle.id() }
+        get() = handle.now("job.id").asText()
 
     /** Returns its kind. */
     public val kind: String
-        get() = now { handle.kind() }
+        get() = handle.now("job.kind").asText()
 
     /** Returns its kind, under the name that an `Invocation` of a command has for it. */
     public val name: String
-        get() = now { handle.name() }
+        get() = handle.now("job.name").asText()
 
     /** Returns its payload. */
     public val payload: T
-        get() = codec.read(now { handle.payload() })
+        get() = handle.now("job.payload").asValue(codec)
 
     /** Returns the version of its payload. */
     public val version: Int
-        get() = now { handle.version() }.asCount()
+        get() = handle.now("job.version").asCount()
 
     /** Returns whether this run or an earlier one has stored a result under this name, by `remember`. */
     public fun remembers(
         name: String,
     ): Boolean {
-        return now { handle.remembers(name) }
+        val answer = handle.now("job.remembers", name)
+        return answer.asBoolean()
     }
 
     /**
@@ -5636,32 +5434,32 @@ public class PonosJob<T : Any> internal constructor(
     public fun recall(
         name: String,
     ): T {
-        val answer = now { handle.recall(name) }
-        return codec.read(answer)
+        val answer = handle.now("job.recall", name)
+        return answer.asValue(codec)
     }
 
     /** Returns its key; empty if it has none. */
     public val key: String
-        get() = now { handle.key() }
+        get() = handle.now("job.key").asText()
 
     /** Returns its tenant; empty if it has none. */
     public val tenant: String
-        get() = now { handle.tenant() }
+        get() = handle.now("job.tenant").asText()
 
     /** Returns the number of this attempt, from 1: one more than the number of failures. */
     public val attempt: Int
-        get() = now { handle.attempt() }.asCount()
+        get() = handle.now("job.attempt").asCount()
 
     /** Returns how many tasks of the batch succeeded, if this task was added to run after them. */
     public val batchSucceeded: Long
-        get() = now { handle.batchSucceeded() }
+        get() = handle.now("job.batch_succeeded").asUnsigned()
 
     /**
      * Returns how many tasks of the batch failed or were cancelled, if this task was added to run after
      * them.
      */
     public val batchFailed: Long
-        get() = now { handle.batchFailed() }
+        get() = handle.now("job.batch_failed").asUnsigned()
 
     /**
      * Returns a fencing token: a number that is higher for each later run in the pool. Send it with writes
@@ -5669,22 +5467,23 @@ public class PonosJob<T : Any> internal constructor(
      * worker that has lost the task.
      */
     public val fence: Long
-        get() = now { handle.fence() }
+        get() = handle.now("job.fence").asUnsigned()
 
     /** Returns the headers that its task was added with, sorted by name. */
     public val headers: Headers
-        get() = now { handle.headers() }.let(::Headers)
+        get() = handle.now("job.headers").asHeaders()
 
     /** Returns the header of this name as text; empty if there is none. */
     public fun header(
         name: String,
     ): String {
-        return now { handle.header(name) }
+        val answer = handle.now("job.header", name)
+        return answer.asText()
     }
 
     /** Returns the time until its `timeLimit` ends, if it has one. */
     public val timeLeft: Duration?
-        get() = now { handle.timeLeft() }?.milliseconds
+        get() = handle.now("job.time_left")?.asDuration()
 
     /**
      * Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"),
@@ -5695,11 +5494,11 @@ public class PonosJob<T : Any> internal constructor(
      * effect that must not be repeated.
      */
     public val stopReason: CancelLevel?
-        get() = now { handle.stopReason() }?.let { CancelLevel.entries[it.ordinal] }
+        get() = handle.now("job.stop_reason")?.asEnum<CancelLevel>()
 
     /** Fails with the error that a handler is cancelled with, if it has to stop. */
     internal fun check() {
-        now { handle.check() }
+        handle.now("job.check")
     }
 
     /**
@@ -5712,8 +5511,8 @@ public class PonosJob<T : Any> internal constructor(
      * Cost: one round trip.
      */
     public suspend fun results(): List<T?> {
-        val answer = call { handle.results() }
-        return answer.map { it?.let { codec.read(it) } }
+        val answer = handle.call("job.results")
+        return answer.asListOf { it?.asValue(codec) }
     }
 
     /**
@@ -5728,7 +5527,7 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun progress(
         text: String,
     ) {
-        call { handle.progress(text) }
+        handle.call("job.progress", text)
     }
 
     /**
@@ -5814,35 +5613,34 @@ public class PonosJob<T : Any> internal constructor(
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
     ): String {
-        val arguments = ponos.ffi.JobEnqueueArguments(
-            kind = kind,
-            payload = codec.write(payload),
-            taskId = taskId,
-            key = key,
-            atOnce = atOnce?.toLong(),
-            tenant = tenant,
-            priority = priority?.toLong(),
-            delay = delay?.lower(),
-            notBefore = notBefore?.lower(),
-            expires = expires?.lower(),
-            timeLimit = timeLimit?.lower(),
-            retries = retries?.toLong(),
-            retryAfter = retryAfter?.lower(),
-            unique = unique,
-            uniqueUntilStart = uniqueUntilStart,
-            uniqueFor = uniqueFor?.lower(),
-            debounce = debounce?.lower(),
-            debounceMax = debounceMax?.lower(),
-            park = park,
-            version = version?.toLong(),
-            waitForRoom = waitForRoom?.lower(),
-            after = after,
-            moves = moves?.let { ponos.ffi.Moves.entries[it.ordinal] },
-            anyWorker = anyWorker,
-            headers = headers.lower(),
-            keepResult = keepResult,
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
         )
-        return call { handle.enqueue(arguments) }
+        val answer = handle.call("job.enqueue", kind, codec.write(payload), options)
+        return answer.asText()
     }
 
     /**
@@ -5860,11 +5658,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         result: T,
     ) {
-        val arguments = ponos.ffi.JobRememberArguments(
-            name = name,
-            result = codec.write(result),
-        )
-        call { handle.remember(arguments) }
+        handle.call("job.remember", name, codec.write(result))
     }
 
     /**
@@ -5881,7 +5675,8 @@ public class PonosJob<T : Any> internal constructor(
      * Cost: one round trip, which concurrent calls share.
      */
     public suspend fun receive(): Boolean {
-        return call { handle.receive() }
+        val answer = handle.call("job.receive")
+        return answer.asBoolean()
     }
 
     /**
@@ -5901,11 +5696,7 @@ public class PonosJob<T : Any> internal constructor(
         result: T,
         step: Step,
     ) {
-        val arguments = ponos.ffi.JobDoneWithArguments(
-            result = codec.write(result),
-            step = step.parts,
-        )
-        call { handle.doneWith(arguments) }
+        handle.call("job.done_with", codec.write(result), step.parts)
     }
 
     /**
@@ -5917,16 +5708,16 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun ackWith(
         step: Step,
     ) {
-        call { handle.ackWith(step.parts) }
+        handle.call("job.ack_with", step.parts)
     }
 
     /** Returns the payload of the last message to the resident. */
     public val message: T
-        get() = codec.read(now { handle.message() })
+        get() = handle.now("job.message").asValue(codec)
 
     /** Returns whether the last message is a request, which the resident has to `answer`. */
     public val asks: Boolean
-        get() = now { handle.asks() }
+        get() = handle.now("job.asks").asBoolean()
 
     /**
      * Answers the last message, if it was a request. The caller gets the answer when the handler receives
@@ -5935,7 +5726,7 @@ public class PonosJob<T : Any> internal constructor(
     public fun answer(
         payload: T,
     ) {
-        now { handle.answer(codec.write(payload)) }
+        handle.now("job.answer", codec.write(payload))
     }
 
     /**
@@ -5945,25 +5736,25 @@ public class PonosJob<T : Any> internal constructor(
     public fun keep(
         state: T,
     ) {
-        now { handle.keep(codec.write(state)) }
+        handle.now("job.keep", codec.write(state))
     }
 
     /** Returns the state that the resident has kept last, also in an earlier run; nothing if there is none. */
     public val kept: T?
-        get() = now { handle.kept() }?.let { codec.read(it) }
+        get() = handle.now("job.kept")?.asValue(codec)
 
     /** Gives the task up for this reason when the handler returns or fails: it is not retried. */
     public fun giveUp(
         reason: String,
     ) {
-        now { handle.giveUp(reason) }
+        handle.now("job.give_up", reason)
     }
 
     /** Runs the task again after this time, when the handler has returned. This does not count as a retry. */
     public fun postpone(
         pause: Duration,
     ) {
-        now { handle.postpone(pause.lower()) }
+        handle.now("job.postpone", pause)
     }
 
     /**
@@ -5974,26 +5765,27 @@ public class PonosJob<T : Any> internal constructor(
     public fun leaveOpen(
         within: Duration,
     ): String {
-        return now { handle.leaveOpen(within.lower()) }
+        val answer = handle.now("job.leave_open", within)
+        return answer.asText()
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): PonosJob<V> = PonosJob(handle, codec.inPlaceOf(this.codec))
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "PonosJob" else "PonosJob($kind $id)"
+    override fun toString(): String = if (handle.isFreed) "PonosJob" else "PonosJob($kind $id)"
 }
 
 /** A worker of a pool in this program. */
 public class Worker internal constructor(
-    internal val handle: ponos.ffi.WorkerHandle,
+    internal val handle: Handle,
 ) {
     /** Returns how many tasks it is running. */
     public val running: Int
-        get() = now { handle.running() }.asCount()
+        get() = handle.now("worker.running").asCount()
 
     /** Waits until it has ended, because the worker, its pool or its client was closed. */
     public suspend fun ended() {
-        call { handle.ended() }
+        handle.call("worker.ended")
     }
 
     /**
@@ -6001,26 +5793,24 @@ public class Worker internal constructor(
      * they are cancelled and run elsewhere, which does not count as a retry.
      */
     public suspend fun close() {
-        closing(handle) { handle.closeObject() }
+        closing(handle) { handle.call("worker.close") }
     }
 
     /** Runs [block], and then [close], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Worker) -> R): R = endAfter({ close() }) { block(this) }
 
-    override fun toString(): String = if (handle.uniffiIsDestroyed) "Worker" else "Worker(${handle.objectName()})"
+    override fun toString(): String = if (handle.isFreed) "Worker" else "Worker(${handle.name})"
 }
 
 /** An event that a group has given to this consumer. Answer it once. */
 public class Delivery<out T : Any> internal constructor(
-    item: ponos.ffi.Item.Delivered,
+    raw: List<Any?>,
     codec: Codec<out T>,
-    private val handle: ponos.ffi.SinkHandle,
-) : StreamEvent<T>(item.event, codec), SinkItem<T> {
-    internal val ticket: ByteArray = item.ticket
-
+    private val handle: Handle,
+    internal val ticket: ByteArray,
     /** How often it has been delivered, this time included. */
-    public val count: Int = item.count.asCount()
-
+    public val count: Int,
+) : StreamEvent<T>(raw, codec), SinkItem<T> {
     /**
      * Gives an event back, because it could not be processed: it is delivered again.
      *
@@ -6029,11 +5819,10 @@ public class Delivery<out T : Any> internal constructor(
     public suspend fun nack(
         delay: Duration? = null,
     ) {
-        val arguments = ponos.ffi.SinkNackArguments(
-            event = ticket,
-            delay = delay?.lower(),
+        val options = listOf<Any?>(
+            delay,
         )
-        call { handle.nack(arguments) }
+        handle.call("sink.nack", ticket, options)
     }
 
     /**
@@ -6043,11 +5832,7 @@ public class Delivery<out T : Any> internal constructor(
     public suspend fun term(
         reason: String,
     ) {
-        val arguments = ponos.ffi.SinkTermArguments(
-            event = ticket,
-            reason = reason,
-        )
-        call { handle.term(arguments) }
+        handle.call("sink.term", ticket, reason)
     }
 
     /**
@@ -6062,11 +5847,7 @@ public class Delivery<out T : Any> internal constructor(
     public suspend fun ackWith(
         step: Step,
     ) {
-        val arguments = ponos.ffi.SinkAckWithArguments(
-            event = ticket,
-            step = step.parts,
-        )
-        call { handle.ackWith(arguments) }
+        handle.call("sink.ack_with", ticket, step.parts)
     }
 
     /**
@@ -6075,11 +5856,13 @@ public class Delivery<out T : Any> internal constructor(
      * Cost: no round trip.
      */
     public fun progress() {
-        now { handle.progress(ticket) }
+        handle.now("sink.progress", ticket)
     }
 
     /** Acknowledges the event: when this returns, it is not delivered again. */
-    public suspend fun ack(): Unit = call { handle.ack(listOf(ticket)) }
+    public suspend fun ack() {
+        handle.call("sink.ack", listOf(ticket))
+    }
 }
 
 /**
@@ -6106,14 +5889,13 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         value: T? = null,
         absent: Boolean = false,
     ) {
-        val arguments = ponos.ffi.TxnWhenArguments(
-            key = key,
-            present = present,
-            revision = Unset.orNull(revision),
-            value = value?.let { codec.write(it) },
-            absent = absent,
+        val options = listOf<Any?>(
+            present,
+            Unset.orNull(revision),
+            value?.let { codec.write(it) },
+            absent,
         )
-        compare += arguments
+        compare.add(listOf(key, options))
     }
 
     /**
@@ -6135,16 +5917,14 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         ifAbsent: Boolean = false,
         ttl: Duration? = null,
     ) {
-        val arguments = ponos.ffi.TxnSetArguments(
-            key = key,
-            value = codec.write(value),
-            ifPresent = ifPresent,
-            ifRevision = Unset.orNull(ifRevision),
-            ifValue = ifValue?.let { codec.write(it) },
-            ifAbsent = ifAbsent,
-            ttl = ttl?.lower(),
+        val options = listOf<Any?>(
+            ifPresent,
+            Unset.orNull(ifRevision),
+            ifValue?.let { codec.write(it) },
+            ifAbsent,
+            ttl,
         )
-        branch.add(ponos.ffi.Part.Set(arguments))
+        branch.add(listOf("set", key, codec.write(value), options))
     }
 
     /**
@@ -6160,13 +5940,12 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         ifRevision: Long = Unset.NUMBER,
         ifValue: T? = null,
     ) {
-        val arguments = ponos.ffi.TxnDeleteArguments(
-            key = key,
-            ifPresent = ifPresent,
-            ifRevision = Unset.orNull(ifRevision),
-            ifValue = ifValue?.let { codec.write(it) },
+        val options = listOf<Any?>(
+            ifPresent,
+            Unset.orNull(ifRevision),
+            ifValue?.let { codec.write(it) },
         )
-        branch.add(ponos.ffi.Part.Delete(arguments))
+        branch.add(listOf("delete", key, options))
     }
 
     /**
@@ -6181,13 +5960,11 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         min: Long? = null,
         max: Long? = null,
     ) {
-        val arguments = ponos.ffi.TxnIncrArguments(
-            key = key,
-            by = by,
-            min = min,
-            max = max,
+        val options = listOf<Any?>(
+            min,
+            max,
         )
-        branch.add(ponos.ffi.Part.Incr(arguments))
+        branch.add(listOf("incr", key, by, options))
     }
 
     /**
@@ -6202,13 +5979,11 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         min: Double? = null,
         max: Double? = null,
     ) {
-        val arguments = ponos.ffi.TxnIncrFloatArguments(
-            key = key,
-            by = by,
-            min = min,
-            max = max,
+        val options = listOf<Any?>(
+            min,
+            max,
         )
-        branch.add(ponos.ffi.Part.IncrFloat(arguments))
+        branch.add(listOf("incr_float", key, by, options))
     }
 
     /** Appends items to a list. */
@@ -6216,11 +5991,7 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         key: String,
         items: List<T>,
     ) {
-        val arguments = ponos.ffi.TxnListAppendArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        branch.add(ponos.ffi.Part.ListAppend(arguments))
+        branch.add(listOf("list_append", key, items.map { codec.write(it) }))
     }
 
     /** Appends only those items that the list does not contain yet. */
@@ -6228,11 +5999,7 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         key: String,
         items: List<T>,
     ) {
-        val arguments = ponos.ffi.TxnListAppendUniqueArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        branch.add(ponos.ffi.Part.ListAppendUnique(arguments))
+        branch.add(listOf("list_append_unique", key, items.map { codec.write(it) }))
     }
 
     /** Removes every occurrence of the items from a list. */
@@ -6240,11 +6007,7 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         key: String,
         items: List<T>,
     ) {
-        val arguments = ponos.ffi.TxnListRemoveArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        branch.add(ponos.ffi.Part.ListRemove(arguments))
+        branch.add(listOf("list_remove", key, items.map { codec.write(it) }))
     }
 
     /** Adds members to a set. */
@@ -6252,11 +6015,7 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         key: String,
         items: List<T>,
     ) {
-        val arguments = ponos.ffi.TxnSetAddArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        branch.add(ponos.ffi.Part.SetAdd(arguments))
+        branch.add(listOf("set_add", key, items.map { codec.write(it) }))
     }
 
     /** Removes members from a set. */
@@ -6264,11 +6023,7 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         key: String,
         items: List<T>,
     ) {
-        val arguments = ponos.ffi.TxnSetRemoveArguments(
-            key = key,
-            items = items.map { codec.write(it) },
-        )
-        branch.add(ponos.ffi.Part.SetRemove(arguments))
+        branch.add(listOf("set_remove", key, items.map { codec.write(it) }))
     }
 
     /** Gives an entry a new time to live, counted from now, or none. */
@@ -6276,11 +6031,7 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
         key: String,
         ttl: Duration? = null,
     ) {
-        val arguments = ponos.ffi.TxnTouchArguments(
-            key = key,
-            ttl = ttl?.lower(),
-        )
-        branch.add(ponos.ffi.Part.Touch(arguments))
+        branch.add(listOf("touch", key, ttl))
     }
 }
 
@@ -6302,15 +6053,17 @@ public class Message<T : Any>(
     public val dedupId: String? = null,
     public val delay: Duration? = null,
 ) {
-    internal fun lower(codec: Codec<T>): ponos.ffi.StreamPublishArguments =
-        ponos.ffi.StreamPublishArguments(
-            topic = topic,
-            payload = codec.write(payload),
-            key = key,
-            headers = headers.lower(),
-            dedupId = dedupId,
-            delay = delay?.lower(),
+    internal fun lower(codec: Codec<T>): List<Any?> {
+        val options = listOf<Any?>(
+            key,
+            headers.lower(),
+            dedupId,
+            delay,
+            null,
+            null,
         )
+        return listOf(topic, codec.write(payload), options)
+    }
 }
 
 /**
@@ -6327,11 +6080,10 @@ public class KindOptions(
     public val timeLimit: Duration? = null,
     public val keepResult: Boolean? = null,
 ) {
-    internal fun lower(): ponos.ffi.KindOptions =
-        ponos.ffi.KindOptions(
-            retries = retries?.toLong(),
-            retryAfter = retryAfter?.lower(),
-            timeLimit = timeLimit?.lower(),
-            keepResult = keepResult,
-        )
+    internal fun lower(): Map<String, Any?> = mapOf(
+        "retries" to retries,
+        "retry_after" to retryAfter,
+        "time_limit" to timeLimit,
+        "keep_result" to keepResult,
+    )
 }

@@ -4,7 +4,6 @@ package ponos
 
 import java.time.Instant
 import kotlin.time.Duration
-import kotlin.time.Duration.Companion.milliseconds
 
 /**
  * A change of a map.
@@ -13,105 +12,125 @@ import kotlin.time.Duration.Companion.milliseconds
  * their number, and `old` is the value before the first of them.
  */
 public class Event<out T : Any> internal constructor(
-    private val raw: ponos.ffi.Event,
+    private val raw: List<Any?>,
     private val codec: Codec<out T>,
 ) {
     /**
      * What happened. After `synced` the watcher gets changes as they happen. `resynced` means that changes
      * were missed, and that the events up to the next change are the difference.
      */
-    public val kind: EventKind get() = EventKind.entries[raw.kind.ordinal]
+    public val kind: EventKind get() = raw[0].asEnum<EventKind>()
 
     /** The key; nothing for events about the whole map. */
-    public val key: String? get() = raw.key
+    public val key: String? get() = raw[1]?.asText()
 
     /** The new value of a `set`. */
-    public val value: T? by lazy { raw.value?.let { codec.read(it) } }
+    public val value: T? by lazy { raw[2]?.asPlainValue(codec) }
 
     /** The items of [value] if that is a list or a set; otherwise null. */
-    public val items: List<T>? get() = codec.readItems(raw.value)
+    public val items: List<T>? get() = raw[2].asItemsOrNull(codec)
 
     /** Whether the new value is plain, a list or a set. */
-    public val shape: Shape? get() = raw.shape?.let { Shape.entries[it.ordinal] }
+    public val shape: Shape? get() = raw[3]?.asEnum<Shape>()
 
     /** The value before the change, if it is known. */
-    public val old: T? by lazy { raw.old?.let { codec.read(it) } }
+    public val old: T? by lazy { raw[4]?.asPlainValue(codec) }
 
     /** The items of [old] if that is a list or a set; otherwise null. */
-    public val oldItems: List<T>? get() = codec.readItems(raw.old)
+    public val oldItems: List<T>? get() = raw[4].asItemsOrNull(codec)
 
     /** The revision of the change. */
-    public val revision: Long get() = raw.revision
+    public val revision: Long get() = raw[5].asUnsigned()
 
     /** How many changes the event stands for; 0 for `synced` and `resynced`. */
-    public val coalesced: Int get() = raw.coalesced.asCount()
+    public val coalesced: Int get() = raw[6].asCount()
 
     /** Why the map was `resynced`. */
-    public val reason: Reason? get() = raw.reason?.let { Reason.entries[it.ordinal] }
+    public val reason: Reason? get() = raw[7]?.asEnum<Reason>()
 
     override fun toString(): String =
         "${javaClass.simpleName}(kind=$kind, key=$key, shape=$shape, revision=$revision, coalesced=$coalesced, reason=$reason)"
 }
 
-internal fun <T : Any> ponos.ffi.Event.lift(codec: Codec<T>): Event<T> = Event(this, codec)
+internal fun fieldsOfEvent(
+    kind: Any?,
+    key: Any?,
+    value: Any?,
+    shape: Any?,
+    old: Any?,
+    revision: Any?,
+    coalesced: Any?,
+    reason: Any?,
+): List<Any?> = listOf(kind, key, value, shape, old, revision, coalesced, reason)
 
 /** An event of a stream. */
 public open class StreamEvent<out T : Any> internal constructor(
-    private val raw: ponos.ffi.StreamEvent,
+    private val raw: List<Any?>,
     private val codec: Codec<out T>,
 ) : StreamItem<T> {
     /**
      * Its id: a generation of the stream and a number, such as "1700000000000-7". It is never used for
      * another event.
      */
-    public val id: String get() = raw.id
+    public val id: String get() = raw[0].asText()
 
     /** The topic that it was published to. */
-    public val topic: String get() = raw.topic
+    public val topic: String get() = raw[1].asText()
 
     /** The ordering key that it was published with. */
-    public val key: String? get() = raw.key
+    public val key: String? get() = raw[2]?.asText()
 
     /** Names and values that were published with the payload. */
-    public val headers: Headers get() = raw.headers.let(::Headers)
+    public val headers: Headers get() = raw[3].asHeaders()
 
     /** The payload, decoded by the codec of the stream. */
-    public val value: T by lazy { codec.read(raw.value) }
+    public val value: T by lazy { raw[4].asValue(codec) }
 
     /** When it was published, by the engine's clock. For a delayed event, that is the end of its delay. */
-    public val at: Instant get() = Instant.ofEpochMilli(raw.at)
+    public val at: Instant get() = raw[5].asInstant()
 
     /** Its number in the stream. Numbers are contiguous, and start at 1 again if the stream is deleted. */
-    public val seq: Long get() = raw.seq
+    public val seq: Long get() = raw[6].asUnsigned()
 
     /** The payload as bytes. */
-    public val payload: ByteArray get() = raw.value
+    public val payload: ByteArray get() = raw[4].asBytes()
 
     override fun toString(): String =
         "${javaClass.simpleName}(id=$id, topic=$topic, key=$key, headers=$headers, at=$at, seq=$seq)"
 }
 
-internal fun <T : Any> ponos.ffi.StreamEvent.lift(codec: Codec<T>): StreamEvent<T> = StreamEvent(this, codec)
+internal fun fieldsOfStreamEvent(
+    id: Any?,
+    topic: Any?,
+    key: Any?,
+    headers: Any?,
+    value: Any?,
+    at: Any?,
+    seq: Any?,
+): List<Any?> = listOf(id, topic, key, headers, value, at, seq)
 
 /** A value that a peer has announced. */
 public class Announcement<out T : Any> internal constructor(
-    private val raw: ponos.ffi.Announcement,
+    private val raw: List<Any?>,
     private val codec: Codec<out T>,
 ) {
     /** The id of the peer. */
-    public val peer: String get() = raw.peer
+    public val peer: String get() = raw[0].asText()
 
     /** The name of the announcement. */
-    public val name: String get() = raw.name
+    public val name: String get() = raw[1].asText()
 
     /** The announced value. */
-    public val value: T by lazy { codec.read(raw.value) }
+    public val value: T by lazy { raw[2].asValue(codec) }
 
     override fun toString(): String =
         "${javaClass.simpleName}(peer=$peer, name=$name)"
 }
 
-internal fun <T : Any> ponos.ffi.Announcement.lift(codec: Codec<T>): Announcement<T> = Announcement(this, codec)
+internal fun <T : Any> Any?.asAnnouncement(codec: Codec<T>): Announcement<T> {
+    val raw = asFields()
+    return Announcement(raw, codec)
+}
 
 /** One run of a task. */
 @ConsistentCopyVisibility
@@ -128,18 +147,19 @@ public data class Attempt internal constructor(
     val outcome: AttemptOutcome,
     /** Its error, with the stack if the handler's language has one. */
     val error: String?,
-) {
-    internal constructor(raw: ponos.ffi.Attempt) : this(
-        raw.number.asCount(),
-        raw.started?.let { Instant.ofEpochMilli(it) },
-        raw.ended?.let { Instant.ofEpochMilli(it) },
-        raw.worker,
-        AttemptOutcome.entries[raw.outcome.ordinal],
-        raw.error,
+)
+
+internal fun Any?.asAttempt(): Attempt {
+    val raw = asFields()
+    return Attempt(
+        number = raw[0].asCount(),
+        started = raw[1]?.asInstant(),
+        ended = raw[2]?.asInstant(),
+        worker = raw[3].asText(),
+        outcome = raw[4].asEnum<AttemptOutcome>(),
+        error = raw[5]?.asText(),
     )
 }
-
-internal fun ponos.ffi.Attempt.lift(): Attempt = Attempt(this)
 
 /** The tasks of one tenant, kind and priority that are due and have not started. */
 @ConsistentCopyVisibility
@@ -157,17 +177,18 @@ public data class Backlog internal constructor(
      * retry ended.
      */
     val oldest: Duration,
-) {
-    internal constructor(raw: ponos.ffi.Backlog) : this(
-        raw.tenant,
-        raw.kind,
-        raw.priority.asCount(),
-        raw.tasks,
-        raw.oldest.milliseconds,
+)
+
+internal fun Any?.asBacklog(): Backlog {
+    val raw = asFields()
+    return Backlog(
+        tenant = raw[0].asText(),
+        kind = raw[1].asText(),
+        priority = raw[2].asCount(),
+        tasks = raw[3].asUnsigned(),
+        oldest = raw[4].asDuration(),
     )
 }
-
-internal fun ponos.ffi.Backlog.lift(): Backlog = Backlog(this)
 
 /** Tasks that were added together. */
 @ConsistentCopyVisibility
@@ -176,14 +197,15 @@ public data class Batch internal constructor(
     val tasks: List<String>,
     /** The id of the task that starts when all others have ended. */
     val last: String?,
-) {
-    internal constructor(raw: ponos.ffi.Batch) : this(
-        raw.tasks,
-        raw.last,
+)
+
+internal fun Any?.asBatch(): Batch {
+    val raw = asFields()
+    return Batch(
+        tasks = raw[0].asListOf { it.asText() },
+        last = raw[1]?.asText(),
     )
 }
-
-internal fun ponos.ffi.Batch.lift(): Batch = Batch(this)
 
 /** The result of a bulk change. */
 @ConsistentCopyVisibility
@@ -198,17 +220,18 @@ public data class BulkResult internal constructor(
     val total: Long,
     /** Where the next call goes on, if `scan` has stopped this one. */
     val cursor: String?,
-) {
-    internal constructor(raw: ponos.ffi.BulkResult) : this(
-        raw.matched,
-        raw.changed,
-        raw.scanned,
-        raw.total,
-        raw.cursor,
+)
+
+internal fun Any?.asBulkResult(): BulkResult {
+    val raw = asFields()
+    return BulkResult(
+        matched = raw[0].asUnsigned(),
+        changed = raw[1].asUnsigned(),
+        scanned = raw[2].asUnsigned(),
+        total = raw[3].asUnsigned(),
+        cursor = raw[4]?.asText(),
     )
 }
-
-internal fun ponos.ffi.BulkResult.lift(): BulkResult = BulkResult(this)
 
 /** A peer at the other end of a channel, or this one. */
 @ConsistentCopyVisibility
@@ -223,17 +246,18 @@ public data class ChannelPeer internal constructor(
     val member: Boolean,
     /** Whether it is this peer. */
     val here: Boolean,
-) {
-    internal constructor(raw: ponos.ffi.ChannelPeer) : this(
-        raw.id,
-        raw.address,
-        raw.live,
-        raw.member,
-        raw.here,
+)
+
+internal fun Any?.asChannelPeer(): ChannelPeer {
+    val raw = asFields()
+    return ChannelPeer(
+        id = raw[0].asText(),
+        address = raw[1].asText(),
+        live = raw[2].asBoolean(),
+        member = raw[3].asBoolean(),
+        here = raw[4].asBoolean(),
     )
 }
-
-internal fun ponos.ffi.ChannelPeer.lift(): ChannelPeer = ChannelPeer(this)
 
 /** The result of a change of a counter. */
 @ConsistentCopyVisibility
@@ -242,14 +266,15 @@ public data class Counted internal constructor(
     val revision: Long,
     /** The new value of the counter. */
     val value: Long,
-) {
-    internal constructor(raw: ponos.ffi.Counted) : this(
-        raw.revision,
-        raw.value,
+)
+
+internal fun Any?.asCounted(): Counted {
+    val raw = asFields()
+    return Counted(
+        revision = raw[0].asUnsigned(),
+        value = raw[1].asSigned(),
     )
 }
-
-internal fun ponos.ffi.Counted.lift(): Counted = Counted(this)
 
 /** The result of a change of a counter. */
 @ConsistentCopyVisibility
@@ -258,14 +283,15 @@ public data class CountedFloat internal constructor(
     val revision: Long,
     /** The new value of the counter. */
     val value: Double,
-) {
-    internal constructor(raw: ponos.ffi.CountedFloat) : this(
-        raw.revision,
-        raw.value,
+)
+
+internal fun Any?.asCountedFloat(): CountedFloat {
+    val raw = asFields()
+    return CountedFloat(
+        revision = raw[0].asUnsigned(),
+        value = raw[1].asDouble(),
     )
 }
-
-internal fun ponos.ffi.CountedFloat.lift(): CountedFloat = CountedFloat(this)
 
 /** The answer of a limiter. A refusal is an answer, and no error. */
 @ConsistentCopyVisibility
@@ -284,19 +310,20 @@ public data class Decision internal constructor(
     val retryAfterSeconds: Int,
     /** Whether `whenDown` has decided, because the peers that keep the key could not be reached. */
     val degraded: Boolean,
-) {
-    internal constructor(raw: ponos.ffi.Decision) : this(
-        raw.allowed,
-        raw.limit.asCount(),
-        raw.remaining.asCount(),
-        raw.retryAfter.milliseconds,
-        raw.resetAfter.milliseconds,
-        raw.retryAfterSeconds.asCount(),
-        raw.degraded,
+)
+
+internal fun Any?.asDecision(): Decision {
+    val raw = asFields()
+    return Decision(
+        allowed = raw[0].asBoolean(),
+        limit = raw[1].asCount(),
+        remaining = raw[2].asCount(),
+        retryAfter = raw[3].asDuration(),
+        resetAfter = raw[4].asDuration(),
+        retryAfterSeconds = raw[5].asCount(),
+        degraded = raw[6].asBoolean(),
     )
 }
-
-internal fun ponos.ffi.Decision.lift(): Decision = Decision(this)
 
 /** The stream was deleted. What follows belongs to the new stream of that name. */
 public data object Deleted : StreamItem<Nothing>, SinkItem<Nothing>
@@ -312,16 +339,17 @@ public data class Durability internal constructor(
     val confirmedBy: Int,
     /** The server's "maxmemory-policy"; absent if it does not tell. Only "noeviction" keeps all data. */
     val eviction: String?,
-) {
-    internal constructor(raw: ponos.ffi.Durability) : this(
-        Persistence.entries[raw.persistence.ordinal],
-        raw.replicas?.asCount(),
-        raw.confirmedBy.asCount(),
-        raw.eviction,
+)
+
+internal fun Any?.asDurability(): Durability {
+    val raw = asFields()
+    return Durability(
+        persistence = raw[0].asEnum<Persistence>(),
+        replicas = raw[1]?.asCount(),
+        confirmedBy = raw[2].asCount(),
+        eviction = raw[3]?.asText(),
     )
 }
-
-internal fun ponos.ffi.Durability.lift(): Durability = Durability(this)
 
 /** The result of a change of a list or set. */
 @ConsistentCopyVisibility
@@ -335,41 +363,52 @@ public data class Edited internal constructor(
      * changes by others may be included.
      */
     val len: Int,
-) {
-    internal constructor(raw: ponos.ffi.Edited) : this(
-        raw.revision,
-        raw.changed,
-        raw.len.asCount(),
+)
+
+internal fun Any?.asEdited(): Edited {
+    val raw = asFields()
+    return Edited(
+        revision = raw[0].asUnsigned(),
+        changed = raw[1].asBoolean(),
+        len = raw[2].asCount(),
     )
 }
 
-internal fun ponos.ffi.Edited.lift(): Edited = Edited(this)
-
 /** One key's value, with the revision that last changed it. */
 public class Entry<out T : Any> internal constructor(
-    private val raw: ponos.ffi.Entry,
+    private val raw: List<Any?>,
     private val codec: Codec<out T>,
 ) {
     /** The bytes: for lists and sets the items as `items` frames them. */
-    public val value: T by lazy { codec.read(raw.value) }
+    public val value: T by lazy { raw[0].asPlainValue(codec) }
 
     /** The items of [value] if that is a list or a set; otherwise null. */
-    public val items: List<T>? get() = codec.readItems(raw.value)
+    public val items: List<T>? get() = raw[0].asItemsOrNull(codec)
 
     /** The revision of the last change of this entry. */
-    public val revision: Long get() = raw.revision
+    public val revision: Long get() = raw[1].asUnsigned()
 
     /** When its time to live ends, by the engine's clock. */
-    public val expires: Instant? get() = raw.expires?.let { Instant.ofEpochMilli(it) }
+    public val expires: Instant? get() = raw[2]?.asInstant()
 
     /** Whether the value is plain, a list or a set. */
-    public val shape: Shape get() = Shape.entries[raw.shape.ordinal]
+    public val shape: Shape get() = raw[3].asEnum<Shape>()
 
     override fun toString(): String =
         "${javaClass.simpleName}(revision=$revision, expires=$expires, shape=$shape)"
 }
 
-internal fun <T : Any> ponos.ffi.Entry.lift(codec: Codec<T>): Entry<T> = Entry(this, codec)
+internal fun <T : Any> Any?.asEntry(codec: Codec<T>): Entry<T> {
+    val raw = asFields()
+    return Entry(raw, codec)
+}
+
+internal fun fieldsOfEntry(
+    value: Any?,
+    revision: Any?,
+    expires: Any?,
+    shape: Any?,
+): List<Any?> = listOf(value, revision, expires, shape)
 
 /** The result of checking one setting of one server. */
 @ConsistentCopyVisibility
@@ -387,17 +426,18 @@ public data class Finding internal constructor(
     val message: String,
     /** What to change; empty if nothing. */
     val remedy: String,
-) {
-    internal constructor(raw: ponos.ffi.Finding) : this(
-        raw.server,
-        raw.subject,
-        Severity.entries[raw.severity.ordinal],
-        raw.message,
-        raw.remedy,
+)
+
+internal fun Any?.asFinding(): Finding {
+    val raw = asFields()
+    return Finding(
+        server = raw[0].asText(),
+        subject = raw[1].asText(),
+        severity = raw[2].asEnum<Severity>(),
+        message = raw[3].asText(),
+        remedy = raw[4].asText(),
     )
 }
-
-internal fun ponos.ffi.Finding.lift(): Finding = Finding(this)
 
 /** Events that are not available any more. */
 @ConsistentCopyVisibility
@@ -408,15 +448,7 @@ public data class Gap internal constructor(
     val next: String,
     /** How many events are missing. */
     val count: Long,
-) : StreamItem<Nothing>, SinkItem<Nothing> {
-    internal constructor(raw: ponos.ffi.Gap) : this(
-        raw.firstMissing,
-        raw.next,
-        raw.count,
-    )
-}
-
-internal fun ponos.ffi.Gap.lift(): Gap = Gap(this)
+) : StreamItem<Nothing>, SinkItem<Nothing>
 
 /** The options and the position of a consumer group. */
 @ConsistentCopyVisibility
@@ -441,22 +473,23 @@ public data class GroupDetails internal constructor(
     val paused: Boolean,
     /** Up to which event it has settled all. */
     val position: String,
-) {
-    internal constructor(raw: ponos.ffi.GroupDetails) : this(
-        raw.name,
-        raw.topics,
-        raw.order,
-        raw.partitions.asCount(),
-        raw.ackWait.milliseconds,
-        raw.backoff.map { it.milliseconds },
-        raw.maxDeliver.asCount(),
-        raw.deadLetter,
-        raw.paused,
-        raw.position,
+)
+
+internal fun Any?.asGroupDetails(): GroupDetails {
+    val raw = asFields()
+    return GroupDetails(
+        name = raw[0].asText(),
+        topics = raw[1].asListOf { it.asText() },
+        order = raw[2].asText(),
+        partitions = raw[3].asCount(),
+        ackWait = raw[4].asDuration(),
+        backoff = raw[5].asListOf { it.asDuration() },
+        maxDeliver = raw[6].asCount(),
+        deadLetter = raw[7]?.asText(),
+        paused = raw[8].asBoolean(),
+        position = raw[9].asText(),
     )
 }
-
-internal fun ponos.ffi.GroupDetails.lift(): GroupDetails = GroupDetails(this)
 
 /** The state of a consumer group. */
 @ConsistentCopyVisibility
@@ -471,17 +504,18 @@ public data class GroupInfo internal constructor(
     val oldestPending: Duration?,
     /** How many consumers it has: those with a heartbeat in the last five seconds. */
     val consumers: Int,
-) {
-    internal constructor(raw: ponos.ffi.GroupInfo) : this(
-        raw.name,
-        raw.lag,
-        raw.pending,
-        raw.oldestPending?.milliseconds,
-        raw.consumers.asCount(),
+)
+
+internal fun Any?.asGroupInfo(): GroupInfo {
+    val raw = asFields()
+    return GroupInfo(
+        name = raw[0].asText(),
+        lag = raw[1].asUnsigned(),
+        pending = raw[2].asUnsigned(),
+        oldestPending = raw[3]?.asDuration(),
+        consumers = raw[4].asCount(),
     )
 }
-
-internal fun ponos.ffi.GroupInfo.lift(): GroupInfo = GroupInfo(this)
 
 /** The result of a write to a store. */
 @ConsistentCopyVisibility
@@ -497,16 +531,17 @@ public data class Kept internal constructor(
      * without hints. Then every later read from a majority sees it.
      */
     val strong: Boolean,
-) {
-    internal constructor(raw: ponos.ffi.Kept) : this(
-        raw.version,
-        raw.acks.asCount(),
-        raw.hinted.asCount(),
-        raw.strong,
+)
+
+internal fun Any?.asKept(): Kept {
+    val raw = asFields()
+    return Kept(
+        version = raw[0].asText(),
+        acks = raw[1].asCount(),
+        hinted = raw[2].asCount(),
+        strong = raw[3].asBoolean(),
     )
 }
-
-internal fun ponos.ffi.Kept.lift(): Kept = Kept(this)
 
 /** How many tasks of a kind are in each state, and totals that only rise. */
 @ConsistentCopyVisibility
@@ -548,29 +583,30 @@ public data class KindInfo internal constructor(
     val oldest: Duration,
     /** The id of that task; if none is due, of one that waits for other tasks. */
     val oldestTask: String?,
-) {
-    internal constructor(raw: ponos.ffi.KindInfo) : this(
-        raw.kind,
-        raw.queued,
-        raw.delayed,
-        raw.running,
-        raw.retrying,
-        raw.parked,
-        raw.done,
-        raw.dead,
-        raw.cancelled,
-        raw.enqueuedTotal,
-        raw.startedTotal,
-        raw.doneTotal,
-        raw.failedTotal,
-        raw.crashedTotal,
-        raw.deadTotal,
-        raw.oldest.milliseconds,
-        raw.oldestTask,
+)
+
+internal fun Any?.asKindInfo(): KindInfo {
+    val raw = asFields()
+    return KindInfo(
+        kind = raw[0].asText(),
+        queued = raw[1].asUnsigned(),
+        delayed = raw[2].asUnsigned(),
+        running = raw[3].asUnsigned(),
+        retrying = raw[4].asUnsigned(),
+        parked = raw[5].asUnsigned(),
+        done = raw[6].asUnsigned(),
+        dead = raw[7].asUnsigned(),
+        cancelled = raw[8].asUnsigned(),
+        enqueuedTotal = raw[9].asUnsigned(),
+        startedTotal = raw[10].asUnsigned(),
+        doneTotal = raw[11].asUnsigned(),
+        failedTotal = raw[12].asUnsigned(),
+        crashedTotal = raw[13].asUnsigned(),
+        deadTotal = raw[14].asUnsigned(),
+        oldest = raw[15].asDuration(),
+        oldestTask = raw[16]?.asText(),
     )
 }
-
-internal fun ponos.ffi.KindInfo.lift(): KindInfo = KindInfo(this)
 
 /** A limit or a pause that is set. Without a tenant, a kind and a key it is that of the pool. */
 @ConsistentCopyVisibility
@@ -599,24 +635,25 @@ public data class LimitInfo internal constructor(
     val runningNow: Long,
     /** How many waiting tasks it counts now. */
     val waitingNow: Long,
-) {
-    internal constructor(raw: ponos.ffi.LimitInfo) : this(
-        raw.tenant,
-        raw.kind,
-        raw.key,
-        raw.running?.asCount(),
-        raw.waiting?.asCount(),
-        raw.rate?.asCount(),
-        raw.period?.milliseconds,
-        raw.burst?.asCount(),
-        raw.share.asCount(),
-        raw.paused,
-        raw.runningNow,
-        raw.waitingNow,
+)
+
+internal fun Any?.asLimitInfo(): LimitInfo {
+    val raw = asFields()
+    return LimitInfo(
+        tenant = raw[0]?.asText(),
+        kind = raw[1]?.asText(),
+        key = raw[2]?.asText(),
+        running = raw[3]?.asCount(),
+        waiting = raw[4]?.asCount(),
+        rate = raw[5]?.asCount(),
+        period = raw[6]?.asDuration(),
+        burst = raw[7]?.asCount(),
+        share = raw[8].asCount(),
+        paused = raw[9].asBoolean(),
+        runningNow = raw[10].asUnsigned(),
+        waitingNow = raw[11].asUnsigned(),
     )
 }
-
-internal fun ponos.ffi.LimitInfo.lift(): LimitInfo = LimitInfo(this)
 
 /** The maps, streams and pools of an engine. */
 @ConsistentCopyVisibility
@@ -625,14 +662,15 @@ public data class Listing internal constructor(
     val objects: List<ObjectInfo>,
     /** The addresses of a cluster's primaries that did not answer. Their objects are missing from the list. */
     val unreachable: List<String>,
-) {
-    internal constructor(raw: ponos.ffi.Listing) : this(
-        raw.objects.map { it.lift() },
-        raw.unreachable,
+)
+
+internal fun Any?.asListing(): Listing {
+    val raw = asFields()
+    return Listing(
+        objects = raw[0].asListOf { it.asObjectInfo() },
+        unreachable = raw[1].asListOf { it.asText() },
     )
 }
-
-internal fun ponos.ffi.Listing.lift(): Listing = Listing(this)
 
 /** A key of a map with its stored bytes, which no codec has decoded. */
 @ConsistentCopyVisibility
@@ -647,17 +685,18 @@ public data class MapEntry internal constructor(
     val revision: Long,
     /** When its time to live ends. */
     val expires: Instant?,
-) {
-    internal constructor(raw: ponos.ffi.MapEntry) : this(
-        raw.key,
-        raw.value,
-        raw.items,
-        raw.revision,
-        raw.expires?.let { Instant.ofEpochMilli(it) },
+)
+
+internal fun Any?.asMapEntry(): MapEntry {
+    val raw = asFields()
+    return MapEntry(
+        key = raw[0].asText(),
+        value = raw[1].asBytes(),
+        items = raw[2].asListOf { it.asBytes() },
+        revision = raw[3].asUnsigned(),
+        expires = raw[4]?.asInstant(),
     )
 }
-
-internal fun ponos.ffi.MapEntry.lift(): MapEntry = MapEntry(this)
 
 /** The state of a map at its engine. */
 @ConsistentCopyVisibility
@@ -668,15 +707,16 @@ public data class MapInfo internal constructor(
     val keys: Long,
     /** Its last change, as "generation-revision". */
     val position: String,
-) {
-    internal constructor(raw: ponos.ffi.MapInfo) : this(
-        raw.codec,
-        raw.keys,
-        raw.position,
+)
+
+internal fun Any?.asMapInfo(): MapInfo {
+    val raw = asFields()
+    return MapInfo(
+        codec = raw[0].asText(),
+        keys = raw[1].asUnsigned(),
+        position = raw[2].asText(),
     )
 }
-
-internal fun ponos.ffi.MapInfo.lift(): MapInfo = MapInfo(this)
 
 /** A page of the entries of a map. */
 @ConsistentCopyVisibility
@@ -685,14 +725,15 @@ public data class MapPage internal constructor(
     val entries: List<MapEntry>,
     /** Where the next page begins; absent after the last one. */
     val cursor: String?,
-) {
-    internal constructor(raw: ponos.ffi.MapPage) : this(
-        raw.entries.map { it.lift() },
-        raw.cursor,
+)
+
+internal fun Any?.asMapPage(): MapPage {
+    val raw = asFields()
+    return MapPage(
+        entries = raw[0].asListOf { it.asMapEntry() },
+        cursor = raw[1]?.asText(),
     )
 }
-
-internal fun ponos.ffi.MapPage.lift(): MapPage = MapPage(this)
 
 /** A peer of a ring. */
 @ConsistentCopyVisibility
@@ -718,21 +759,22 @@ public data class MemberInfo internal constructor(
     val incoming: Int,
     /** How many partitions it still has to hand over. */
     val outgoing: Int,
-) {
-    internal constructor(raw: ponos.ffi.MemberInfo) : this(
-        raw.address,
-        raw.live,
-        raw.partitions.asCount(),
-        raw.leaving,
-        raw.keys.asCount(),
-        raw.bytes,
-        raw.hints.asCount(),
-        raw.incoming.asCount(),
-        raw.outgoing.asCount(),
+)
+
+internal fun Any?.asMemberInfo(): MemberInfo {
+    val raw = asFields()
+    return MemberInfo(
+        address = raw[0].asText(),
+        live = raw[1].asBoolean(),
+        partitions = raw[2].asCount(),
+        leaving = raw[3].asBoolean(),
+        keys = raw[4].asCount(),
+        bytes = raw[5].asUnsigned(),
+        hints = raw[6].asCount(),
+        incoming = raw[7].asCount(),
+        outgoing = raw[8].asCount(),
     )
 }
-
-internal fun ponos.ffi.MemberInfo.lift(): MemberInfo = MemberInfo(this)
 
 /** A map, stream or pool that exists. */
 @ConsistentCopyVisibility
@@ -743,15 +785,16 @@ public data class ObjectInfo internal constructor(
     val name: String,
     /** Which primitive it is. */
     val kind: ObjectKind,
-) {
-    internal constructor(raw: ponos.ffi.ObjectInfo) : this(
-        raw.scope,
-        raw.name,
-        ObjectKind.entries[raw.kind.ordinal],
+)
+
+internal fun Any?.asObjectInfo(): ObjectInfo {
+    val raw = asFields()
+    return ObjectInfo(
+        scope = raw[0].asText(),
+        name = raw[1].asText(),
+        kind = raw[2].asEnum<ObjectKind>(),
     )
 }
-
-internal fun ponos.ffi.ObjectInfo.lift(): ObjectInfo = ObjectInfo(this)
 
 /** The peers that keep a key. */
 @ConsistentCopyVisibility
@@ -764,16 +807,17 @@ public data class Owners internal constructor(
     val partition: Int,
     /** While the partition is handed over, the addresses of its old owners; else none. */
     val previous: List<String>,
-) {
-    internal constructor(raw: ponos.ffi.Owners) : this(
-        raw.peers,
-        raw.here,
-        raw.partition.asCount(),
-        raw.previous,
+)
+
+internal fun Any?.asOwners(): Owners {
+    val raw = asFields()
+    return Owners(
+        peers = raw[0].asListOf { it.asText() },
+        here = raw[1].asBoolean(),
+        partition = raw[2].asCount(),
+        previous = raw[3].asListOf { it.asText() },
     )
 }
-
-internal fun ponos.ffi.Owners.lift(): Owners = Owners(this)
 
 /** An event that a group has taken and not settled. */
 @ConsistentCopyVisibility
@@ -796,21 +840,22 @@ public data class PendingEvent internal constructor(
     val held: Duration?,
     /** When its backoff ends. */
     val due: Instant?,
-) {
-    internal constructor(raw: ponos.ffi.PendingEvent) : this(
-        raw.id,
-        raw.topic,
-        raw.key,
-        raw.consumer,
-        raw.error,
-        raw.deliveries.asCount(),
-        raw.age.milliseconds,
-        raw.held?.milliseconds,
-        raw.due?.let { Instant.ofEpochMilli(it) },
+)
+
+internal fun Any?.asPendingEvent(): PendingEvent {
+    val raw = asFields()
+    return PendingEvent(
+        id = raw[0].asText(),
+        topic = raw[1].asText(),
+        key = raw[2]?.asText(),
+        consumer = raw[3]?.asText(),
+        error = raw[4]?.asText(),
+        deliveries = raw[5].asCount(),
+        age = raw[6].asDuration(),
+        held = raw[7]?.asDuration(),
+        due = raw[8]?.asInstant(),
     )
 }
-
-internal fun ponos.ffi.PendingEvent.lift(): PendingEvent = PendingEvent(this)
 
 /** The settings and the numbers of a pool. */
 @ConsistentCopyVisibility
@@ -825,19 +870,23 @@ public data class PoolInfo internal constructor(
     val paused: Boolean,
     /** Each kind that has ever had a task, sorted by name. */
     val kinds: List<KindInfo>,
-) {
-    internal constructor(raw: ponos.ffi.PoolInfo) : this(
-        raw.codec,
-        raw.slots.asCount(),
-        raw.lease.milliseconds,
-        raw.paused,
-        raw.kinds.map { it.lift() },
+)
+
+internal fun Any?.asPoolInfo(): PoolInfo {
+    val raw = asFields()
+    return PoolInfo(
+        codec = raw[0].asText(),
+        slots = raw[1].asCount(),
+        lease = raw[2].asDuration(),
+        paused = raw[3].asBoolean(),
+        kinds = raw[4].asListOf { it.asKindInfo() },
     )
 }
 
-internal fun ponos.ffi.PoolInfo.lift(): PoolInfo = PoolInfo(this)
-
-internal fun ponos.ffi.Position.lift(): String = "$generation-$revision"
+internal fun Any?.asPosition(): String {
+    val raw = asFields()
+    return "${raw[0].asUnsigned()}-${raw[1].asUnsigned()}"
+}
 
 /** The result of publishing an event. */
 @ConsistentCopyVisibility
@@ -846,14 +895,15 @@ public data class Published internal constructor(
     val id: String?,
     /** Whether the stream already had an event with this `dedupId`; then nothing was published. */
     val duplicate: Boolean,
-) {
-    internal constructor(raw: ponos.ffi.Published) : this(
-        raw.id,
-        raw.duplicate,
+)
+
+internal fun Any?.asPublished(): Published {
+    val raw = asFields()
+    return Published(
+        id = raw[0]?.asText(),
+        duplicate = raw[1].asBoolean(),
     )
 }
-
-internal fun ponos.ffi.Published.lift(): Published = Published(this)
 
 /** Which residents were started and stopped. */
 @ConsistentCopyVisibility
@@ -862,14 +912,15 @@ public data class Reconciled internal constructor(
     val started: List<String>,
     /** The keys whose residents were told to stop. */
     val stopped: List<String>,
-) {
-    internal constructor(raw: ponos.ffi.Reconciled) : this(
-        raw.started,
-        raw.stopped,
+)
+
+internal fun Any?.asReconciled(): Reconciled {
+    val raw = asFields()
+    return Reconciled(
+        started = raw[0].asListOf { it.asText() },
+        stopped = raw[1].asListOf { it.asText() },
     )
 }
-
-internal fun ponos.ffi.Reconciled.lift(): Reconciled = Reconciled(this)
 
 /** The result of sending dead letters again. */
 @ConsistentCopyVisibility
@@ -883,15 +934,16 @@ public data class Redriven internal constructor(
     val gone: Long,
     /** Whether there are more than the call was allowed to send. */
     val more: Boolean,
-) {
-    internal constructor(raw: ponos.ffi.Redriven) : this(
-        raw.sent,
-        raw.gone,
-        raw.more,
+)
+
+internal fun Any?.asRedriven(): Redriven {
+    val raw = asFields()
+    return Redriven(
+        sent = raw[0].asUnsigned(),
+        gone = raw[1].asUnsigned(),
+        more = raw[2].asBoolean(),
     )
 }
-
-internal fun ponos.ffi.Redriven.lift(): Redriven = Redriven(this)
 
 /** A change in a ring, as one peer has seen it. */
 @ConsistentCopyVisibility
@@ -909,17 +961,18 @@ public data class RingEvent internal constructor(
      * the partition of a key.
      */
     val lost: List<Int>,
-) {
-    internal constructor(raw: ponos.ffi.RingEvent) : this(
-        raw.number,
-        RingEventKind.entries[raw.kind.ordinal],
-        raw.address,
-        raw.reason,
-        raw.lost.map { it.asCount() },
+)
+
+internal fun Any?.asRingEvent(): RingEvent {
+    val raw = asFields()
+    return RingEvent(
+        number = raw[0].asUnsigned(),
+        kind = raw[1].asEnum<RingEventKind>(),
+        address = raw[2]?.asText(),
+        reason = raw[3]?.asText(),
+        lost = raw[4].asListOf { it.asCount() },
     )
 }
-
-internal fun ponos.ffi.RingEvent.lift(): RingEvent = RingEvent(this)
 
 /** The state of a ring, as this peer knows it. */
 @ConsistentCopyVisibility
@@ -979,29 +1032,30 @@ public data class RingStatus internal constructor(
      * had stopped, and the data is gone.
      */
     val began: Long,
-) {
-    internal constructor(raw: ponos.ffi.RingStatus) : this(
-        raw.members.map { it.lift() },
-        raw.ready,
-        raw.keys.asCount(),
-        raw.bytes,
-        raw.hints.asCount(),
-        raw.incoming.asCount(),
-        raw.outgoing.asCount(),
-        raw.transferred,
-        raw.repaired,
-        raw.waitingFor,
-        raw.ignored,
-        raw.lag.milliseconds,
-        raw.serving,
-        raw.problems,
-        raw.evicted,
-        raw.protocol,
-        raw.began,
+)
+
+internal fun Any?.asRingStatus(): RingStatus {
+    val raw = asFields()
+    return RingStatus(
+        members = raw[0].asListOf { it.asMemberInfo() },
+        ready = raw[1].asBoolean(),
+        keys = raw[2].asCount(),
+        bytes = raw[3].asUnsigned(),
+        hints = raw[4].asCount(),
+        incoming = raw[5].asCount(),
+        outgoing = raw[6].asCount(),
+        transferred = raw[7].asUnsigned(),
+        repaired = raw[8].asUnsigned(),
+        waitingFor = raw[9].asListOf { it.asText() },
+        ignored = raw[10].asUnsigned(),
+        lag = raw[11].asDuration(),
+        serving = raw[12].asBoolean(),
+        problems = raw[13].asListOf { it.asText() },
+        evicted = raw[14].asUnsigned(),
+        protocol = raw[15].asUnsigned(),
+        began = raw[16].asUnsigned(),
     )
 }
-
-internal fun ponos.ffi.RingStatus.lift(): RingStatus = RingStatus(this)
 
 /** The state of a schedule. */
 @ConsistentCopyVisibility
@@ -1026,22 +1080,23 @@ public data class ScheduleInfo internal constructor(
     val every: Duration?,
     /** Its time zone; empty for UTC. */
     val zone: String,
-) {
-    internal constructor(raw: ponos.ffi.ScheduleInfo) : this(
-        raw.name,
-        raw.kind,
-        raw.tenant,
-        raw.next?.let { Instant.ofEpochMilli(it) },
-        raw.last,
-        raw.missed,
-        raw.paused,
-        raw.cron,
-        raw.every?.milliseconds,
-        raw.zone,
+)
+
+internal fun Any?.asScheduleInfo(): ScheduleInfo {
+    val raw = asFields()
+    return ScheduleInfo(
+        name = raw[0].asText(),
+        kind = raw[1].asText(),
+        tenant = raw[2].asText(),
+        next = raw[3]?.asInstant(),
+        last = raw[4]?.asText(),
+        missed = raw[5].asUnsigned(),
+        paused = raw[6].asBoolean(),
+        cron = raw[7]?.asText(),
+        every = raw[8]?.asDuration(),
+        zone = raw[9].asText(),
     )
 }
-
-internal fun ponos.ffi.ScheduleInfo.lift(): ScheduleInfo = ScheduleInfo(this)
 
 /** The result of a publish on a ring. */
 @ConsistentCopyVisibility
@@ -1052,15 +1107,16 @@ public data class Sent internal constructor(
     val silent: Int,
     /** How many subscribers it is for. */
     val subscribers: Int,
-) {
-    internal constructor(raw: ponos.ffi.Sent) : this(
-        raw.peers.asCount(),
-        raw.silent.asCount(),
-        raw.subscribers.asCount(),
+)
+
+internal fun Any?.asSent(): Sent {
+    val raw = asFields()
+    return Sent(
+        peers = raw[0].asCount(),
+        silent = raw[1].asCount(),
+        subscribers = raw[2].asCount(),
     )
 }
-
-internal fun ponos.ffi.Sent.lift(): Sent = Sent(this)
 
 /** How many events are being processed, were done, and failed. */
 @ConsistentCopyVisibility
@@ -1075,17 +1131,18 @@ public data class ServeCounts internal constructor(
     val abandoned: Long,
     /** How often a handler has blocked its event loop for over a second; not in Rust. */
     val blocked: Long,
-) {
-    internal constructor(raw: ponos.ffi.ServeCounts) : this(
-        raw.running.asCount(),
-        raw.done,
-        raw.failed,
-        raw.abandoned,
-        raw.blocked,
+)
+
+internal fun Any?.asServeCounts(): ServeCounts {
+    val raw = asFields()
+    return ServeCounts(
+        running = raw[0].asCount(),
+        done = raw[1].asUnsigned(),
+        failed = raw[2].asUnsigned(),
+        abandoned = raw[3].asUnsigned(),
+        blocked = raw[4].asUnsigned(),
     )
 }
-
-internal fun ponos.ffi.ServeCounts.lift(): ServeCounts = ServeCounts(this)
 
 /** How a key was set together with others. */
 @ConsistentCopyVisibility
@@ -1098,16 +1155,17 @@ public data class SetResult internal constructor(
     val error: String?,
     /** Whether the write may have been applied although it has failed. */
     val maybeApplied: Boolean,
-) {
-    internal constructor(raw: ponos.ffi.SetResult) : this(
-        raw.key,
-        raw.version,
-        raw.error,
-        raw.maybeApplied,
+)
+
+internal fun Any?.asSetResult(): SetResult {
+    val raw = asFields()
+    return SetResult(
+        key = raw[0].asText(),
+        version = raw[1]?.asText(),
+        error = raw[2]?.asText(),
+        maybeApplied = raw[3].asBoolean(),
     )
 }
-
-internal fun ponos.ffi.SetResult.lift(): SetResult = SetResult(this)
 
 /** Whether a map's local copy is up to date. */
 @ConsistentCopyVisibility
@@ -1116,43 +1174,47 @@ public data class Status internal constructor(
     val state: State,
     /** When it became stale, by the local clock. */
     val since: Instant?,
-) {
-    internal constructor(raw: ponos.ffi.Status) : this(
-        State.entries[raw.state.ordinal],
-        raw.since?.let { Instant.ofEpochMilli(it) },
+)
+
+internal fun Any?.asStatus(): Status {
+    val raw = asFields()
+    return Status(
+        state = raw[0].asEnum<State>(),
+        since = raw[1]?.asInstant(),
     )
 }
 
-internal fun ponos.ffi.Status.lift(): Status = Status(this)
-
 /** The value of a key, and what it takes to change it only if nobody else has. */
 public class StoreEntry<out T : Any> internal constructor(
-    private val raw: ponos.ffi.StoreEntry,
+    private val raw: List<Any?>,
     private val codec: Codec<out T>,
 ) {
     /** The key. */
-    public val key: String get() = raw.key
+    public val key: String get() = raw[0].asText()
 
     /** The value. */
-    public val value: T by lazy { codec.read(raw.value) }
+    public val value: T by lazy { raw[1].asPlainValue(codec) }
 
     /** The items of [value] if that is a list or a set; otherwise null. */
-    public val items: List<T>? get() = codec.readItems(raw.value)
+    public val items: List<T>? get() = raw[1].asItemsOrNull(codec)
 
     /** How the value is read. */
-    public val shape: Shape get() = Shape.entries[raw.shape.ordinal]
+    public val shape: Shape get() = raw[2].asEnum<Shape>()
 
     /** The version of the key: another one after each write. Give it as `ifVersion`. */
-    public val version: String get() = raw.version
+    public val version: String get() = raw[3].asText()
 
     /** When the value expires. */
-    public val expires: Instant? get() = raw.expires?.let { Instant.ofEpochMilli(it) }
+    public val expires: Instant? get() = raw[4]?.asInstant()
 
     override fun toString(): String =
         "${javaClass.simpleName}(key=$key, shape=$shape, version=$version, expires=$expires)"
 }
 
-internal fun <T : Any> ponos.ffi.StoreEntry.lift(codec: Codec<T>): StoreEntry<T> = StoreEntry(this, codec)
+internal fun <T : Any> Any?.asStoreEntry(codec: Codec<T>): StoreEntry<T> {
+    val raw = asFields()
+    return StoreEntry(raw, codec)
+}
 
 /** An event with its stored bytes, which no codec has decoded. */
 @ConsistentCopyVisibility
@@ -1169,18 +1231,19 @@ public data class StoredEvent internal constructor(
     val headers: Headers,
     /** Its payload. */
     val payload: ByteArray,
-) {
-    internal constructor(raw: ponos.ffi.StoredEvent) : this(
-        raw.id,
-        raw.at?.let { Instant.ofEpochMilli(it) },
-        raw.topic,
-        raw.key,
-        raw.headers.let(::Headers),
-        raw.payload,
+)
+
+internal fun Any?.asStoredEvent(): StoredEvent {
+    val raw = asFields()
+    return StoredEvent(
+        id = raw[0].asText(),
+        at = raw[1]?.asInstant(),
+        topic = raw[2].asText(),
+        key = raw[3]?.asText(),
+        headers = raw[4].asHeaders(),
+        payload = raw[5].asBytes(),
     )
 }
-
-internal fun ponos.ffi.StoredEvent.lift(): StoredEvent = StoredEvent(this)
 
 /** The state of a stream. */
 @ConsistentCopyVisibility
@@ -1195,17 +1258,18 @@ public data class StreamInfo internal constructor(
     val last: String?,
     /** Its groups, by name. */
     val groups: List<GroupInfo>,
-) {
-    internal constructor(raw: ponos.ffi.StreamInfo) : this(
-        raw.len,
-        raw.bytes,
-        raw.first,
-        raw.last,
-        raw.groups.map { it.lift() },
+)
+
+internal fun Any?.asStreamInfo(): StreamInfo {
+    val raw = asFields()
+    return StreamInfo(
+        len = raw[0].asUnsigned(),
+        bytes = raw[1].asUnsigned(),
+        first = raw[2]?.asText(),
+        last = raw[3]?.asText(),
+        groups = raw[4].asListOf { it.asGroupInfo() },
     )
 }
-
-internal fun ponos.ffi.StreamInfo.lift(): StreamInfo = StreamInfo(this)
 
 /** How many tasks a tenant or a kind has. */
 @ConsistentCopyVisibility
@@ -1218,16 +1282,17 @@ public data class TaskCount internal constructor(
     val waiting: Long,
     /** How many run. */
     val running: Long,
-) {
-    internal constructor(raw: ponos.ffi.TaskCount) : this(
-        raw.tenant,
-        raw.kind,
-        raw.waiting,
-        raw.running,
+)
+
+internal fun Any?.asTaskCount(): TaskCount {
+    val raw = asFields()
+    return TaskCount(
+        tenant = raw[0]?.asText(),
+        kind = raw[1]?.asText(),
+        waiting = raw[2].asUnsigned(),
+        running = raw[3].asUnsigned(),
     )
 }
-
-internal fun ponos.ffi.TaskCount.lift(): TaskCount = TaskCount(this)
 
 /** The state of a task. */
 @ConsistentCopyVisibility
@@ -1271,30 +1336,31 @@ public data class TaskInfo internal constructor(
     val started: Instant?,
     /** When it has ended, or was parked. */
     val ended: Instant?,
-) {
-    internal constructor(raw: ponos.ffi.TaskInfo) : this(
-        raw.id,
-        raw.kind,
-        raw.version.asCount(),
-        raw.key,
-        raw.tenant,
-        TaskState.entries[raw.state.ordinal],
-        raw.unserved,
-        raw.starts,
-        raw.failures.asCount(),
-        raw.crashes.asCount(),
-        raw.error,
-        raw.progress,
-        raw.priority.asCount(),
-        raw.worker,
-        raw.enqueued?.let { Instant.ofEpochMilli(it) },
-        raw.due?.let { Instant.ofEpochMilli(it) },
-        raw.started?.let { Instant.ofEpochMilli(it) },
-        raw.ended?.let { Instant.ofEpochMilli(it) },
+)
+
+internal fun Any?.asTaskInfo(): TaskInfo {
+    val raw = asFields()
+    return TaskInfo(
+        id = raw[0].asText(),
+        kind = raw[1].asText(),
+        version = raw[2].asCount(),
+        key = raw[3]?.asText(),
+        tenant = raw[4].asText(),
+        state = raw[5].asEnum<TaskState>(),
+        unserved = raw[6].asBoolean(),
+        starts = raw[7].asUnsigned(),
+        failures = raw[8].asCount(),
+        crashes = raw[9].asCount(),
+        error = raw[10]?.asText(),
+        progress = raw[11].asText(),
+        priority = raw[12].asCount(),
+        worker = raw[13]?.asText(),
+        enqueued = raw[14]?.asInstant(),
+        due = raw[15]?.asInstant(),
+        started = raw[16]?.asInstant(),
+        ended = raw[17]?.asInstant(),
     )
 }
-
-internal fun ponos.ffi.TaskInfo.lift(): TaskInfo = TaskInfo(this)
 
 /** Some tasks of a search or of the feed. */
 @ConsistentCopyVisibility
@@ -1307,16 +1373,17 @@ public data class TaskPage internal constructor(
     val scanned: Long,
     /** About how many it has to look at in all. */
     val total: Long,
-) {
-    internal constructor(raw: ponos.ffi.TaskPage) : this(
-        raw.tasks.map { it.lift() },
-        raw.cursor,
-        raw.scanned,
-        raw.total,
+)
+
+internal fun Any?.asTaskPage(): TaskPage {
+    val raw = asFields()
+    return TaskPage(
+        tasks = raw[0].asListOf { it.asTaskInfo() },
+        cursor = raw[1]?.asText(),
+        scanned = raw[2].asUnsigned(),
+        total = raw[3].asUnsigned(),
     )
 }
-
-internal fun ponos.ffi.TaskPage.lift(): TaskPage = TaskPage(this)
 
 /** The result of an export or an import. */
 @ConsistentCopyVisibility
@@ -1333,18 +1400,19 @@ public data class Transfer internal constructor(
     val events: Long,
     /** How many tasks its pools have, in any state. */
     val tasks: Long,
-) {
-    internal constructor(raw: ponos.ffi.Transfer) : this(
-        raw.objects.map { it.lift() },
-        raw.bytes,
-        raw.changed.map { it.lift() },
-        raw.keys,
-        raw.events,
-        raw.tasks,
+)
+
+internal fun Any?.asTransfer(): Transfer {
+    val raw = asFields()
+    return Transfer(
+        objects = raw[0].asListOf { it.asObjectInfo() },
+        bytes = raw[1].asUnsigned(),
+        changed = raw[2].asListOf { it.asObjectInfo() },
+        keys = raw[3].asUnsigned(),
+        events = raw[4].asUnsigned(),
+        tasks = raw[5].asUnsigned(),
     )
 }
-
-internal fun ponos.ffi.Transfer.lift(): Transfer = Transfer(this)
 
 /** The result of a transaction. */
 @ConsistentCopyVisibility
@@ -1355,15 +1423,16 @@ public data class TxnDone internal constructor(
     val matched: Boolean,
     /** Whether anything changed. */
     val changed: Boolean,
-) {
-    internal constructor(raw: ponos.ffi.TxnDone) : this(
-        raw.revision,
-        raw.matched,
-        raw.changed,
+)
+
+internal fun Any?.asTxnDone(): TxnDone {
+    val raw = asFields()
+    return TxnDone(
+        revision = raw[0].asUnsigned(),
+        matched = raw[1].asBoolean(),
+        changed = raw[2].asBoolean(),
     )
 }
-
-internal fun ponos.ffi.TxnDone.lift(): TxnDone = TxnDone(this)
 
 /** Why a task or an event waits, and what would end the wait. */
 @ConsistentCopyVisibility
@@ -1385,19 +1454,20 @@ public data class Why internal constructor(
     val limit: Int?,
     /** When the cause ends by itself. */
     val until: Instant?,
-) {
-    internal constructor(raw: ponos.ffi.Why) : this(
-        WaitCause.entries[raw.cause.ordinal],
-        raw.reason,
-        raw.remedy,
-        raw.subject,
-        raw.count?.asCount(),
-        raw.limit?.asCount(),
-        raw.until?.let { Instant.ofEpochMilli(it) },
+)
+
+internal fun Any?.asWhy(): Why {
+    val raw = asFields()
+    return Why(
+        cause = raw[0].asEnum<WaitCause>(),
+        reason = raw[1].asText(),
+        remedy = raw[2].asText(),
+        subject = raw[3]?.asText(),
+        count = raw[4]?.asCount(),
+        limit = raw[5]?.asCount(),
+        until = raw[6]?.asInstant(),
     )
 }
-
-internal fun ponos.ffi.Why.lift(): Why = Why(this)
 
 /** A worker of a pool, in any program. */
 @ConsistentCopyVisibility
@@ -1426,63 +1496,67 @@ public data class WorkerInfo internal constructor(
     val running: Int,
     /** When it joined. */
     val started: Instant?,
-) {
-    internal constructor(raw: ponos.ffi.WorkerInfo) : this(
-        raw.id,
-        raw.kinds,
-        raw.group,
-        raw.slots.asCount(),
-        raw.weight.asCount(),
-        raw.leaving,
-        raw.host,
-        raw.pid.asCount(),
-        raw.version,
-        raw.concurrency.asCount(),
-        raw.running.asCount(),
-        raw.started?.let { Instant.ofEpochMilli(it) },
+)
+
+internal fun Any?.asWorkerInfo(): WorkerInfo {
+    val raw = asFields()
+    return WorkerInfo(
+        id = raw[0].asText(),
+        kinds = raw[1].asListOf { it.asText() },
+        group = raw[2].asText(),
+        slots = raw[3].asCount(),
+        weight = raw[4].asCount(),
+        leaving = raw[5].asBoolean(),
+        host = raw[6].asText(),
+        pid = raw[7].asCount(),
+        version = raw[8].asText(),
+        concurrency = raw[9].asCount(),
+        running = raw[10].asCount(),
+        started = raw[11]?.asInstant(),
     )
 }
 
-internal fun ponos.ffi.WorkerInfo.lift(): WorkerInfo = WorkerInfo(this)
-
 /** The result of a write. */
 public class Written<out T : Any> internal constructor(
-    private val raw: ponos.ffi.Written,
+    private val raw: List<Any?>,
     private val codec: Codec<out T>,
 ) {
     /** The revision of this write. If nothing changed, the revision of the local copy. */
-    public val revision: Long get() = raw.revision
+    public val revision: Long get() = raw[0].asUnsigned()
 
     /** Whether anything changed. */
-    public val changed: Boolean get() = raw.changed
+    public val changed: Boolean get() = raw[1].asBoolean()
 
     /**
      * The value before the write, if there was one. In one rare case it is unknown and also `None`: when
      * the local copy was loaded again during the write, which watchers see as `Resynced`.
      */
-    public val previous: T? by lazy { raw.previous?.let { codec.read(it) } }
+    public val previous: T? by lazy { raw[2]?.asPlainValue(codec) }
 
     /** The items of [previous] if that is a list or a set; otherwise null. */
-    public val previousItems: List<T>? get() = codec.readItems(raw.previous)
+    public val previousItems: List<T>? get() = raw[2].asItemsOrNull(codec)
 
     override fun toString(): String =
         "${javaClass.simpleName}(revision=$revision, changed=$changed)"
 }
 
-internal fun <T : Any> ponos.ffi.Written.lift(codec: Codec<T>): Written<T> = Written(this, codec)
+internal fun <T : Any> Any?.asWritten(codec: Codec<T>): Written<T> {
+    val raw = asFields()
+    return Written(raw, codec)
+}
 
 /** An event of a channel. */
 public sealed interface ChannelEvent<out T : Any> {
     /** A message has arrived. */
     public class Message<out T : Any> internal constructor(
-        private val raw: ponos.ffi.ChannelEvent.Message,
+        private val raw: List<Any?>,
         private val codec: Codec<out T>,
     ) : ChannelEvent<T> {
         /** The id of the peer. */
-        public val peer: String get() = raw.peer
+        public val peer: String get() = raw[0].asText()
 
         /** The payload of the message. */
-        public val payload: T by lazy { codec.read(raw.payload) }
+        public val payload: T by lazy { raw[1].asValue(codec) }
 
         override fun toString(): String =
             "${javaClass.simpleName}(peer=$peer)"
@@ -1495,26 +1569,21 @@ public sealed interface ChannelEvent<out T : Any> {
         val peer: String,
         /** How many messages were lost; nothing if that is unknown. */
         val count: Int?,
-    ) : ChannelEvent<Nothing> {
-        internal constructor(raw: ponos.ffi.ChannelEvent.Gap) : this(
-            raw.peer,
-            raw.count?.asCount(),
-        )
-    }
+    ) : ChannelEvent<Nothing>
 
     /** A peer has announced a value, or changed it. */
     public class Announced<out T : Any> internal constructor(
-        private val raw: ponos.ffi.ChannelEvent.Announced,
+        private val raw: List<Any?>,
         private val codec: Codec<out T>,
     ) : ChannelEvent<T> {
         /** The id of the peer. */
-        public val peer: String get() = raw.peer
+        public val peer: String get() = raw[0].asText()
 
         /** The name of the announcement. */
-        public val name: String get() = raw.name
+        public val name: String get() = raw[1].asText()
 
         /** The announced value. */
-        public val value: T by lazy { codec.read(raw.value) }
+        public val value: T by lazy { raw[2].asValue(codec) }
 
         override fun toString(): String =
             "${javaClass.simpleName}(peer=$peer, name=$name)"
@@ -1527,73 +1596,72 @@ public sealed interface ChannelEvent<out T : Any> {
         val peer: String,
         /** The name of the announcement. */
         val name: String,
-    ) : ChannelEvent<Nothing> {
-        internal constructor(raw: ponos.ffi.ChannelEvent.Withdrawn) : this(
-            raw.peer,
-            raw.name,
-        )
-    }
+    ) : ChannelEvent<Nothing>
 
     /** A peer is live, for the first time or again. */
     @ConsistentCopyVisibility
     public data class Up internal constructor(
         /** The id of the peer. */
         val peer: String,
-    ) : ChannelEvent<Nothing> {
-        internal constructor(raw: ponos.ffi.ChannelEvent.Up) : this(
-            raw.peer,
-        )
-    }
+    ) : ChannelEvent<Nothing>
 
     /** A peer has become silent. It may come back; if it has died, its last messages may be lost. */
     @ConsistentCopyVisibility
     public data class Down internal constructor(
         /** The id of the peer. */
         val peer: String,
-    ) : ChannelEvent<Nothing> {
-        internal constructor(raw: ponos.ffi.ChannelEvent.Down) : this(
-            raw.peer,
-        )
-    }
+    ) : ChannelEvent<Nothing>
 
     /** A peer is gone for good, with its announcements. */
     @ConsistentCopyVisibility
     public data class Left internal constructor(
         /** The id of the peer. */
         val peer: String,
-    ) : ChannelEvent<Nothing> {
-        internal constructor(raw: ponos.ffi.ChannelEvent.Left) : this(
-            raw.peer,
-        )
-    }
+    ) : ChannelEvent<Nothing>
 
     /** Events were lost. Forget all peers and announcements: the current ones follow. */
     public data object Reset : ChannelEvent<Nothing>
 }
 
-internal fun <T : Any> ponos.ffi.ChannelEvent.lift(codec: Codec<T>): ChannelEvent<T> = when (this) {
-    is ponos.ffi.ChannelEvent.Message -> ChannelEvent.Message(this, codec)
-    is ponos.ffi.ChannelEvent.Gap -> ChannelEvent.Gap(this)
-    is ponos.ffi.ChannelEvent.Announced -> ChannelEvent.Announced(this, codec)
-    is ponos.ffi.ChannelEvent.Withdrawn -> ChannelEvent.Withdrawn(this)
-    is ponos.ffi.ChannelEvent.Up -> ChannelEvent.Up(this)
-    is ponos.ffi.ChannelEvent.Down -> ChannelEvent.Down(this)
-    is ponos.ffi.ChannelEvent.Left -> ChannelEvent.Left(this)
-    is ponos.ffi.ChannelEvent.Reset -> ChannelEvent.Reset
+internal fun <T : Any> Any?.asChannelEvent(codec: Codec<T>): ChannelEvent<T> {
+    val raw = asFields().drop(1)
+    return when (val form = asFields().first()) {
+        "message" -> ChannelEvent.Message(raw, codec)
+        "gap" -> ChannelEvent.Gap(
+            peer = raw[0].asText(),
+            count = raw[1]?.asCount(),
+        )
+        "announced" -> ChannelEvent.Announced(raw, codec)
+        "withdrawn" -> ChannelEvent.Withdrawn(
+            peer = raw[0].asText(),
+            name = raw[1].asText(),
+        )
+        "up" -> ChannelEvent.Up(
+            peer = raw[0].asText(),
+        )
+        "down" -> ChannelEvent.Down(
+            peer = raw[0].asText(),
+        )
+        "left" -> ChannelEvent.Left(
+            peer = raw[0].asText(),
+        )
+        "reset" -> ChannelEvent.Reset
+        else -> throw PonosException.Internal("a ChannelEvent has the unknown form $form")
+    }
 }
 
 /** An event of a subscription: a message, or a gap in place of lost ones. */
 public sealed interface TopicEvent<out T : Any> {
     /** A published message. */
     public class Message<out T : Any> internal constructor(
-        private val raw: ponos.ffi.TopicEvent.Message,
+        private val raw: List<Any?>,
         private val codec: Codec<out T>,
     ) : TopicEvent<T> {
         /** The topic of the message. */
-        public val topic: String get() = raw.topic
+        public val topic: String get() = raw[0].asText()
 
         /** The payload of the message. */
-        public val payload: T by lazy { codec.read(raw.payload) }
+        public val payload: T by lazy { raw[1].asValue(codec) }
 
         override fun toString(): String =
             "${javaClass.simpleName}(topic=$topic)"
@@ -1604,16 +1672,18 @@ public sealed interface TopicEvent<out T : Any> {
     public data class Gap internal constructor(
         /** How many messages were lost; nothing if that is unknown. */
         val count: Int?,
-    ) : TopicEvent<Nothing> {
-        internal constructor(raw: ponos.ffi.TopicEvent.Gap) : this(
-            raw.count?.asCount(),
-        )
-    }
+    ) : TopicEvent<Nothing>
 }
 
-internal fun <T : Any> ponos.ffi.TopicEvent.lift(codec: Codec<T>): TopicEvent<T> = when (this) {
-    is ponos.ffi.TopicEvent.Message -> TopicEvent.Message(this, codec)
-    is ponos.ffi.TopicEvent.Gap -> TopicEvent.Gap(this)
+internal fun <T : Any> Any?.asTopicEvent(codec: Codec<T>): TopicEvent<T> {
+    val raw = asFields().drop(1)
+    return when (val form = asFields().first()) {
+        "message" -> TopicEvent.Message(raw, codec)
+        "gap" -> TopicEvent.Gap(
+            count = raw[0]?.asCount(),
+        )
+        else -> throw PonosException.Internal("a TopicEvent has the unknown form $form")
+    }
 }
 
 /** How an attempt has ended. */
@@ -1737,17 +1807,17 @@ public abstract class PonosException private constructor(
         PonosException(message, maybeApplied, cause)
 }
 
-internal fun ponos.ffi.CoreException.lift(): PonosException = when (this) {
-    is ponos.ffi.CoreException.Invalid -> PonosException.Invalid(text, maybeApplied, chain(causes))
-    is ponos.ffi.CoreException.NotFound -> PonosException.NotFound(text, maybeApplied, chain(causes))
-    is ponos.ffi.CoreException.Conflict -> PonosException.Conflict(text, maybeApplied, chain(causes))
-    is ponos.ffi.CoreException.Closed -> PonosException.Closed(text, maybeApplied, chain(causes))
-    is ponos.ffi.CoreException.Timeout -> PonosException.Timeout(text, maybeApplied, chain(causes))
-    is ponos.ffi.CoreException.Unavailable -> PonosException.Unavailable(text, maybeApplied, chain(causes))
-    is ponos.ffi.CoreException.Quorum -> PonosException.Quorum(text, maybeApplied, chain(causes))
-    is ponos.ffi.CoreException.Limited -> PonosException.Limited(text, maybeApplied, chain(causes))
-    is ponos.ffi.CoreException.Fenced -> PonosException.Fenced(text, maybeApplied, chain(causes))
-    is ponos.ffi.CoreException.Internal -> PonosException.Internal(text, maybeApplied, chain(causes))
+internal fun exceptionOf(kind: String, text: String, maybeApplied: Boolean, cause: Throwable?): PonosException = when (kind) {
+    "invalid" -> PonosException.Invalid(text, maybeApplied, cause)
+    "not_found" -> PonosException.NotFound(text, maybeApplied, cause)
+    "conflict" -> PonosException.Conflict(text, maybeApplied, cause)
+    "closed" -> PonosException.Closed(text, maybeApplied, cause)
+    "timeout" -> PonosException.Timeout(text, maybeApplied, cause)
+    "unavailable" -> PonosException.Unavailable(text, maybeApplied, cause)
+    "quorum" -> PonosException.Quorum(text, maybeApplied, cause)
+    "limited" -> PonosException.Limited(text, maybeApplied, cause)
+    "fenced" -> PonosException.Fenced(text, maybeApplied, cause)
+    else -> PonosException.Internal(text, maybeApplied, cause)
 }
 
 /** What happened to a map. */

@@ -1,4 +1,4 @@
-// Calls into the native library: errors, cancellation, and the thread that a call continues on.
+// Calls into the native library: cancellation, closing, and the thread that a call continues on.
 
 package ponos
 
@@ -8,9 +8,9 @@ import kotlinx.coroutines.currentCoroutineContext
 import kotlinx.coroutines.ensureActive
 import kotlinx.coroutines.withContext
 import kotlinx.coroutines.yield
-import ponos.ffi.CoreException
 import java.util.concurrent.ConcurrentHashMap
 import kotlin.coroutines.ContinuationInterceptor
+import kotlin.coroutines.cancellation.CancellationException
 
 /** How long a thread may work on calls that are ready at once, before its other coroutines run. */
 private const val TURN_NANOS = 5_000_000L
@@ -18,39 +18,31 @@ private const val TURN_NANOS = 5_000_000L
 private val turnBegan: ThreadLocal<LongArray> = ThreadLocal.withInitial { longArrayOf(System.nanoTime()) }
 
 /** A peer serves its ring even if the program never uses it again, so the garbage collector must not end it. */
-private val connections: MutableSet<Any> = ConcurrentHashMap.newKeySet()
+private val connections: MutableSet<Handle> = ConcurrentHashMap.newKeySet()
 
 /** Does an operation that never waits. */
-internal inline fun <R> now(operation: () -> R): R {
-    loadLibrary()
-    try {
-        return operation()
-    } catch (error: CoreException) {
-        throw error.lift()
-    } catch (error: CharacterCodingException) {
-        throw PonosException.Invalid("a text has half of a surrogate pair: give valid Unicode", cause = error)
-    } catch (error: IllegalStateException) {
-        throw explainFreed(error)
-    }
-}
-
-/** uniffi has no class for the use of a freed handle. Only jobs are freed while a program can still refer to them. */
-internal fun explainFreed(error: IllegalStateException): Exception = when (error.message) {
-    "JobHandle object has already been destroyed" ->
-        PonosException.Closed("the handler of this job has ended: copy what you need before it returns")
-
-    else -> error
+internal fun Handle.now(operation: String, vararg arguments: Any?): Any? {
+    val call = NativeCall(this, operation, arguments)
+    if (!call.submit()) throw PonosException.Internal("$operation waits")
+    return call.result()
 }
 
 /** Does an operation that may wait. A coroutine that is already cancelled does not begin it. */
-internal suspend fun <R> call(operation: suspend () -> R): R {
+internal suspend fun Handle.call(operation: String, vararg arguments: Any?): Any? {
     cooperate()
-    return when (currentCoroutineContext()[ContinuationInterceptor]) {
-        // Such a coroutine would continue on the thread that wakes all callers, and might block it.
-        null, Dispatchers.Unconfined -> withContext(Dispatchers.IO) { now { operation() } }
+    val call = NativeCall(this, operation, arguments)
+    try {
+        when (currentCoroutineContext()[ContinuationInterceptor]) {
+            // Such a coroutine would continue on the thread that wakes all callers, and might block it.
+            null, Dispatchers.Unconfined -> withContext(Dispatchers.IO) { call.complete() }
 
-        else -> now { operation() }
+            else -> call.complete()
+        }
+    } catch (cancelled: CancellationException) {
+        call.discard()
+        throw cancelled
     }
+    return call.result()
 }
 
 /** Lets the other coroutines of this thread run, also in a loop of calls that never suspend. */
@@ -64,13 +56,13 @@ internal suspend fun cooperate() {
     }
 }
 
-internal fun <H : Any> keptUntilClosed(handle: H): H = handle.also(connections::add)
+internal fun keptUntilClosed(handle: Handle): Handle = handle.also(connections::add)
 
 /** Closes an object, also from the `finally` of a cancelled coroutine. The core limits how long that takes. */
-internal suspend fun closing(handle: Any, close: suspend () -> Unit) {
+internal suspend fun closing(handle: Handle, close: suspend () -> Unit) {
     try {
         withContext(NonCancellable) {
-            call(close)
+            close()
             awaitCancelledHandlers(handle)
         }
     } finally {
@@ -91,8 +83,3 @@ internal inline fun <R> endAfter(end: () -> Unit, block: () -> R): R {
         runCatching(end).onFailure { failure?.addSuppressed(it) ?: throw it }
     }
 }
-
-/** The causes of an error of the core. They have no stack on the JVM. */
-internal fun chain(causes: List<String>): Throwable? = causes.foldRight(null, ::Cause)
-
-private class Cause(text: String, cause: Throwable?) : RuntimeException(text, cause, false, false)

@@ -6,6 +6,7 @@ import kotlin.system.exitProcess
 internal object Cli {
     @JvmStatic
     fun main(words: Array<String>) {
-        exitProcess(now { ponos.ffi.command(ponos.ffi.CommandArguments(words.toList(), hasWorker = false)) }.toInt())
+        val hasWorker = false
+        exitProcess(library.now("command", words.toList(), hasWorker).asCount())
     }
 }

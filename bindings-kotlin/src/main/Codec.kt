@@ -3,7 +3,6 @@ package ponos
 import kotlinx.serialization.KSerializer
 import kotlinx.serialization.json.Json
 import kotlinx.serialization.serializer
-import ponos.ffi.Shaped
 
 /** Turns values into bytes and back. */
 public interface Codec<T : Any> {
@@ -22,7 +21,7 @@ public interface Codec<T : Any> {
         /** UTF-8. */
         public val text: Codec<String> = of(
             "text",
-            { it.encodeToByteArray(throwOnInvalidSequence = true) },
+            { it.toUtf8() },
             { it.decodeToString(throwOnInvalidSequence = true) },
         )
 
@@ -67,13 +66,6 @@ private inline fun <R> Codec<*>.attempt(verb: String, convert: () -> R): R = try
 internal fun <T : Any> Codec<T>.write(value: T): ByteArray = attempt("write") { encode(value) }
 
 internal fun <T : Any> Codec<T>.read(bytes: ByteArray): T = attempt("read") { decode(bytes) }
-
-internal fun <T : Any> Codec<T>.read(value: Shaped): T = when (value) {
-    is Shaped.One -> read(value.value)
-    is Shaped.Many -> throw PonosException.Invalid("the value is a list or a set: read it by itemsOf(key) or by items")
-}
-
-internal fun <T : Any> Codec<T>.readItems(value: Shaped?): List<T>? = (value as? Shaped.Many)?.items?.map { read(it) }
 
 internal fun <T : Any> Codec<T>.inPlaceOf(opened: Codec<*>): Codec<T> = also {
     if (name != opened.name) {

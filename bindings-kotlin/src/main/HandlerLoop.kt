@@ -12,12 +12,6 @@ import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.isActive
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.withTimeoutOrNull
-import ponos.ffi.CallEnd
-import ponos.ffi.Item
-import ponos.ffi.JobHandle
-import ponos.ffi.ServingHandle
-import ponos.ffi.Stop
-import ponos.ffi.WorkerHandle
 import java.lang.System.Logger.Level
 import java.util.concurrent.ConcurrentHashMap
 import java.util.concurrent.ConcurrentLinkedQueue
@@ -43,9 +37,6 @@ internal suspend fun awaitCancelledHandlers(handle: Any) {
     val handlers = workers[handle] ?: return
     withTimeoutOrNull(cleanUpTime) { handlers.join() }
 }
-
-/** The calls that begin, numbered from [first], and the notices to running ones. */
-private class Turn<G>(val first: Long, val begun: List<G>, val stops: List<Stop>)
 
 /** Starts a coroutine for each task or event, cancels it when the core says so, and reports how it has ended. */
 private class HandlerLoop<G>(
@@ -74,7 +65,7 @@ private class HandlerLoop<G>(
             val ends = generateSequence(ended::poll).onEach { running.remove(it.call) }.toList()
             val next = turn(ends) ?: break
             next.begun.forEachIndexed { index, given -> begin(next.first + index, given) }
-            for (notice in next.stops) notice.reason?.let { stop(notice.call, it.text) }
+            for (notice in next.stops) notice.reason?.let { stop(notice.call, it) }
             if (next.begun.isEmpty()) {
                 idle.send(Unit)
                 news.receive()
@@ -108,7 +99,7 @@ private class HandlerLoop<G>(
         coroutine.invokeOnCompletion { cause ->
             // A job holds its payload outside the heap, where it brings no garbage collection. A cancelled job stays
             // valid for threads that have yet to read its stopReason.
-            if (cause == null) (given as? JobHandle)?.destroy()
+            if (cause == null) (given as? Handle)?.free()
             ended.add(end ?: CallEnd(call, null, "it did not begin: ${cause?.let(::describe)}"))
             news.trySend(Unit)
         }
@@ -122,14 +113,12 @@ internal fun describe(error: Throwable): String = runCatching { error.stackTrace
     .encodeToByteArray()
     .decodeToString()
 
-internal fun runTasks(worker: WorkerHandle, context: CoroutineContext, handlers: Handlers<*, *>) {
-    val parent = HandlerLoop<JobHandle>(
+internal fun runTasks(worker: Handle, context: CoroutineContext, handlers: Handlers<*, *>) {
+    val parent = HandlerLoop<Handle>(
         context,
-        turn = { ends ->
-            worker.turn(ponos.ffi.WorkerTurnArguments(BATCH.toLong(), ends))?.run { Turn(first, jobs, stops) }
-        },
-        wait = { worker.wait() },
-        name = { "${it.kind()} ${it.id()}" },
+        turn = { ends -> worker.turn("worker.turn", ends) { jobs -> jobs.asListOf { it.asHandle() } } },
+        wait = { worker.call("worker.wait") },
+        name = { "${it.now("job.kind")} ${it.now("job.id")}" },
         handler = handlers::run,
     ).start()
     workers[worker] = parent
@@ -137,21 +126,19 @@ internal fun runTasks(worker: WorkerHandle, context: CoroutineContext, handlers:
 }
 
 internal fun <T : Any> serveEvents(
-    serving: ServingHandle,
+    serving: Handle,
     stream: String,
     context: CoroutineContext,
     codec: Codec<T>,
     handler: suspend (Delivery<T>) -> Unit,
 ) {
-    val sink = serving.asSink()
     HandlerLoop<Delivery<T>>(
         context,
         turn = { ends ->
-            serving.turn(ponos.ffi.ServingTurnArguments(BATCH.toLong(), ends))
-                ?.run { Turn(first, events.map { Delivery(it as Item.Delivered, codec, sink) }, stops) }
+            serving.turn("serving.turn", ends) { it.asSinkItems(codec, serving).filterIsInstance<Delivery<T>>() }
         },
-        wait = { serving.wait() },
-        name = { "event ${it.id} (stream $stream, group ${serving.objectName()}, delivery ${it.count})" },
+        wait = { serving.call("serving.wait") },
+        name = { "event ${it.id} (stream $stream, group ${serving.name}, delivery ${it.count})" },
         handler = {
             handler(it)
             null

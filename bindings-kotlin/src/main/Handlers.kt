@@ -2,33 +2,29 @@
 
 package ponos
 
-import ponos.ffi.JobHandle
 import java.lang.System.Logger.Level
 
 /** The handlers of a worker. Each gets a [J], and returns a [T] or null. */
-public class Handlers<J, T : Any> internal constructor(
-    internal val codec: Codec<T>,
-    private val view: (JobHandle) -> J,
-) {
-    private val table: MutableMap<String, suspend (JobHandle) -> ByteArray?> = LinkedHashMap()
+public class Handlers<J, T : Any> internal constructor(internal val codec: Codec<T>, private val view: (Handle) -> J) {
+    private val table: MutableMap<String, suspend (Handle) -> ByteArray?> = LinkedHashMap()
 
     internal val names: List<String> get() = table.keys.toList()
 
     /** Adds the handler of a kind of task, or of a command. It returns the result, or null for none. */
     public fun on(name: String, handler: suspend (J) -> T?): Unit = add(name, codec) { handler(view(it)) }
 
-    internal fun <R : Any> add(name: String, codec: Codec<R>, handler: suspend (JobHandle) -> R?) {
+    internal fun <R : Any> add(name: String, codec: Codec<R>, handler: suspend (Handle) -> R?) {
         if (name in table) throw PonosException.Invalid("there are two handlers for \"$name\": give one")
         table[name] = { job -> handler(job)?.takeUnless { it == Unit }?.let { encode(job, codec, it) } }
     }
 
-    internal suspend fun run(job: JobHandle): ByteArray? = table.getValue(now { job.kind() })(job)
+    internal suspend fun run(job: Handle): ByteArray? = table.getValue(job.now("job.kind").asText())(job)
 
     /** Gives the task up if the codec fails: a retry would repeat work that has succeeded. */
-    private fun <R : Any> encode(job: JobHandle, codec: Codec<R>, result: R): ByteArray? = try {
+    private fun <R : Any> encode(job: Handle, codec: Codec<R>, result: R): ByteArray? = try {
         codec.write(result)
     } catch (error: PonosException) {
-        now { job.giveUp("its result cannot be encoded: ${describe(error)}") }
+        job.now("job.give_up", "its result cannot be encoded: ${describe(error)}")
         Log.write(Level.ERROR, error) { "the result of a handler cannot be encoded" }
         null
     }
@@ -59,7 +55,7 @@ public fun <T : Any, P : Any, R : Any> Handlers<PonosJob<T>, T>.on(
 }
 
 /** A call of a command that was added by [Store.register]. */
-public class Invocation<T : Any> internal constructor(handle: JobHandle, codec: Codec<T>) {
+public class Invocation<T : Any> internal constructor(handle: Handle, codec: Codec<T>) {
     private val job: PonosJob<T> = PonosJob(handle, codec)
 
     /** The name of the command. */

@@ -1,6 +1,6 @@
 package ponos
 
-import ponos.ffi.Header
+internal class Header(val name: String, val value: ByteArray)
 
 /** Names and values that travel with a payload. As a map it shows the first value of each name, as UTF-8. */
 public class Headers internal constructor(internal val raw: List<Header>) : AbstractMap<String, String>() {
@@ -20,5 +20,5 @@ public class Headers internal constructor(internal val raw: List<Header>) : Abst
     }
 }
 
-internal fun Map<String, String>.lower(): List<Header> =
-    if (this is Headers) raw else map { Header(it.key, Codec.text.write(it.value)) }
+internal fun Map<String, String>.lower(): List<List<Any>> =
+    if (this is Headers) raw.map { listOf(it.name, it.value) } else map { listOf(it.key, Codec.text.write(it.value)) }

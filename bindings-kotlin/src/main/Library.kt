@@ -5,9 +5,10 @@ package ponos
 import com.sun.jna.Platform
 import kotlin.concurrent.thread
 
-private val library: Lazy<Unit> = lazy {
+/** The target of the operations that have no object. A program begins with one of them, which loads the library. */
+internal val library: Handle by lazy {
     try {
-        ponos.ffi.speakKotlin()
+        ponos.ffi.start()
     } catch (error: LinkageError) {
         throw IllegalStateException(
             "the native library of Ponos cannot be loaded on ${Platform.RESOURCE_PREFIX}: it needs a jar that is " +
@@ -15,8 +16,6 @@ private val library: Lazy<Unit> = lazy {
             error,
         )
     }
-    thread(name = "ponos-wake", isDaemon = true) { ponos.ffi.wakeCallers() }
-    Log.forwardCore()
+    thread(name = "ponos-wake", isDaemon = true) { LateAnswers.pull() }
+    Handle(0u).also(Log::forwardCore)
 }
-
-internal fun loadLibrary(): Unit = library.value

@@ -23,11 +23,14 @@ internal object Log {
     }
 
     /** Passes on the records of the core, from the level that the logger has now. */
-    fun forwardCore() {
+    fun forwardCore(library: Handle) {
         val lowest = levels.entries.find { logger.isLoggable(it.value) } ?: return
-        val core = ponos.ffi.log(lowest.key)
+        val core = library.now("log", lowest.key).asHandle()
         CoroutineScope(Dispatchers.IO).launch {
-            while (true) core.next().forEach { write(levels.getValue(it.level), null, it::text) }
+            while (true) {
+                val records = core.call("log.next").asListOf { it.asFields() }
+                for ((level, _, text) in records) write(levels.getValue(level.asText()), null) { text.asText() }
+            }
         }
     }
 }

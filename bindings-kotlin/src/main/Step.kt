@@ -2,16 +2,12 @@
 
 package ponos
 
-import ponos.ffi.Part
-import ponos.ffi.StepPart
-import ponos.ffi.TxnWhenArguments
-
 /** The two branches of a [Txn]. */
 public sealed class Branches {
-    internal val compare: MutableList<TxnWhenArguments> = mutableListOf()
-    internal val then: MutableList<Part> = mutableListOf()
-    internal val otherwise: MutableList<Part> = mutableListOf()
-    internal var branch: MutableList<Part> = then
+    internal val compare: MutableList<List<Any?>> = mutableListOf()
+    internal val then: MutableList<List<Any?>> = mutableListOf()
+    internal val otherwise: MutableList<List<Any?>> = mutableListOf()
+    internal var branch: MutableList<List<Any?>> = then
 
     /** The operations in [block] are done in place of the others, if a condition does not hold. */
     public fun otherwise(block: () -> Unit) {
@@ -27,7 +23,7 @@ public sealed class Branches {
  * [Delivery.ackWith] or [PonosJob.doneWith]. A map or stream has one part at most.
  */
 public class Step(build: Step.() -> Unit) {
-    internal val parts: MutableList<StepPart> = mutableListOf()
+    internal val parts: MutableList<List<Any?>> = mutableListOf()
 
     init {
         build()
@@ -36,12 +32,12 @@ public class Step(build: Step.() -> Unit) {
     /** Adds a transaction without `otherwise`. Its conditions are conditions of the step. */
     public fun <T : Any> map(map: PonosMap<T>, build: Txn<T>.() -> Unit) {
         val txn = Txn(map.codec).apply(build)
-        parts += StepPart.Txn(map.handle, txn.compare, txn.then, txn.otherwise)
+        parts.add(listOf(map.handle, txn.compare, txn.then, txn.otherwise))
     }
 
     /** Adds events to publish. */
     public fun <T : Any> publish(stream: Stream<T>, vararg messages: Message<T>) {
-        parts += StepPart.Messages(stream.handle, messages.map { it.lower(stream.codec) })
+        parts.add(listOf(stream.handle, messages.map { it.lower(stream.codec) }))
     }
 
     /**
@@ -50,5 +46,7 @@ public class Step(build: Step.() -> Unit) {
      * Errors: [PonosException.Conflict] if a condition does not hold; [PonosException.Invalid] if the step is empty,
      * leaves its scope or has a bad part.
      */
-    public suspend fun commit(): Unit = call { ponos.ffi.stepCommit(parts) }
+    public suspend fun commit() {
+        library.call("step.commit", parts)
+    }
 }

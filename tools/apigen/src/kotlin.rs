@@ -1,11 +1,17 @@
-//! The classes that Kotlin programs use. They add codecs, named arguments and documentation to what uniffi generates.
+//! The classes that Kotlin programs use. Each method names its operation, passes its arguments, and gives the answer its type.
 
 mod classes;
+mod interface;
+mod kind;
+mod layout;
 mod records;
 mod types;
 
+use minijinja::Value;
+
 use crate::docs::{Words, camel, paragraphs, spoken, wrapped};
-use crate::uniffi::interface::{Field, Interface};
+use crate::surface::Surface;
+use interface::{Field, Interface};
 
 pub(crate) use types::class;
 
@@ -15,11 +21,18 @@ const FOLDER: &str = "bindings-kotlin/src/generated";
 const WIDTH: usize = 100;
 
 /// The paths and the texts of the files.
-pub(crate) fn files(all: &Interface<'_>) -> Result<[(String, String); 2], String> {
+pub(crate) fn files(surface: &Surface) -> Result<[(String, String); 3], String> {
+    let all = Interface::new(surface)?;
     Ok([
-        (format!("{FOLDER}/Classes.kt"), classes::classes(all)?),
-        (format!("{FOLDER}/Records.kt"), records::records(all)),
+        (format!("{FOLDER}/Classes.kt"), classes::classes(&all)?),
+        (format!("{FOLDER}/Layout.kt"), layout::layout(&surface.layout)?),
+        (format!("{FOLDER}/Records.kt"), records::records(&all)),
     ])
+}
+
+/// A list for a template.
+fn each<T>(items: impl IntoIterator<Item = T>, view: impl FnMut(T) -> Value) -> Vec<Value> {
+    items.into_iter().map(view).collect()
 }
 
 struct Kotlin;

@@ -23,7 +23,6 @@ mod rust;
 mod surface;
 mod template;
 mod types;
-mod uniffi;
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -121,8 +120,7 @@ fn has_scenarios(root: &Path, surface: &Surface) -> Result<(), Vec<String>> {
 fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
     let names = Names::read(surface, root)?;
     let packages = python::files(surface, root)?.into_iter().chain(node::files(surface, root)?);
-    let interface = uniffi::interface::Interface::new(surface)?;
-    let packages = packages.chain(kotlin::files(&interface)?);
+    let packages = packages.chain(kotlin::files(surface)?);
     let others = [
         ("bindings-core/src/generated.rs", rust::surface(surface, root)?),
         ("bindings-core/src/names.rs", rust::names(surface, root)?),
@@ -134,7 +132,6 @@ fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
         ("bindings-go/options_gen.go", go::options(surface)?),
         ("bindings-go/records_gen.go", go::records(surface)?),
         ("tests/drivers/go/options.go", go::driver(surface)?),
-        ("bindings-uniffi/src/generated.rs", uniffi::generated(&interface, root)?),
         ("docs/api.md", names.page()),
         ("tests/operations.json", drivers::table(surface, &names)),
     ];

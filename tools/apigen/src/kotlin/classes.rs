@@ -2,20 +2,22 @@
 
 use minijinja::{Value, context};
 
+use super::interface::{Call, Field, Interface};
+use super::kind::Kind;
 use super::types::{default, lower, parameter_name};
-use super::{docs, docs_with};
+use super::{docs, docs_with, each};
 use crate::docs::camel;
 use crate::surface::Object;
 use crate::template::render;
-use crate::uniffi::each;
-use crate::uniffi::interface::{Call, Field, Interface};
-use crate::uniffi::kind::Kind;
 
 const TICKET: Kind = Kind::Written("Ticket");
 
+/// The operation whose arguments are those of a `Message`.
+const PUBLISH: &str = "stream.publish";
+
 pub(super) fn classes(all: &Interface<'_>) -> Result<String, String> {
     let is_public = |calls: &[Call<'_>]| calls.iter().any(|call| call.operation.public);
-    let publish = all.calls().find(|call| call.record() == Some(Kind::Written("Message").rust()));
+    let publish = all.calls().find(|call| call.operation.id == PUBLISH);
     let batch = all.calls().find(|call| takes(call, &Kind::Written("Message")));
     let (publish, batch) = publish.zip(batch).ok_or("no operation publishes messages")?;
     // A batch has the conditions, and its messages have all other options.
@@ -26,6 +28,7 @@ pub(super) fn classes(all: &Interface<'_>) -> Result<String, String> {
     let functions =
         all.functions.iter().filter(|it| it.operation.public && !takes(it, &Kind::Written("Step")));
     let ack = all.calls().find(|call| takes(call, &Kind::Written("Tickets")));
+    let ack = ack.ok_or("no operation takes tickets")?.operation;
     let method = |call| method(all, None, call);
     Ok(render!(
         "kotlin/Classes.kt",
@@ -34,11 +37,12 @@ pub(super) fn classes(all: &Interface<'_>) -> Result<String, String> {
             all, it, calls
         )),
         answers = each(all.calls().filter(|call| takes(call, &TICKET)), method),
-        ack = docs(ack.ok_or("no operation takes tickets")?.operation.docs_for_one()),
+        ack = context! { id => ack.id.clone(), docs => docs(ack.docs_for_one()) },
         txn = docs(&txn.docs.replace("`commit`", "its block has ended")),
         parts = each(&all.parts, method),
         conditions = each(&all.conditions, method),
         message = constructor(all, "An event to be published in a batch or a step.", &message),
+        publish = method(publish),
         defaults = constructor(all, &all.defaults.docs, &all.defaults.fields),
     ))
 }
@@ -62,13 +66,11 @@ fn class(all: &Interface<'_>, object: &Object, calls: &[Call<'_>]) -> Value {
     };
     context! {
         name => super::class(all.surface, &object.name),
-        handle => object.name.clone(),
         docs => docs(&[std::slice::from_ref(&object.docs), &object.blocks].concat().join("\n\n")),
         is_coded => all.is_coded(&this),
         is_named => all.calls().any(|call| call.result == this && call.operation.opens()),
         is_base => all.surface.heir(object).is_some(),
         base => object.marks.get("extends").map(|base| super::class(all.surface, base)).unwrap_or_default(),
-        base_handle => object.marks.get("extends").unwrap_or_default(),
         item => item.map(|item| all.kotlin_type(item)).unwrap_or_default(),
         delivers => object.marks.has("delivers"),
         merges => item == Some(&Kind::Written("Merged")),
@@ -92,7 +94,14 @@ fn parameter(all: &Interface<'_>, field: &Field, has_handlers: bool) -> Value {
         (_, kind, Kind::Object(_)) => (all.kotlin_type(kind).replace("<T>", "<out T>"), lower(kind, &name)),
         (_, kind, _) => (all.kotlin_type(kind), lower(kind, &name)),
     };
-    context! { name, field => camel(&field.name), kind, lowered, default => default(field) }
+    context! {
+        word => field.name.clone(),
+        is_option => field.is_option,
+        default => default(field),
+        name,
+        kind,
+        lowered,
+    }
 }
 
 /// The shape of a method's body, which the template chooses by.
@@ -136,15 +145,12 @@ fn method(all: &Interface<'_>, object: Option<&Object>, call: &Call<'_>) -> Valu
         () if operation.marks.has("middleware") => "PonosJob",
         () => "Invocation",
     };
-    let text = all
-        .records
-        .iter()
-        .filter(|it| it.name == operation.result && all.surface.marks(&it.name).has("text"));
+    let text =
+        all.records.iter().find(|it| it.name == operation.result && all.surface.marks(&it.name).has("text"));
     context! {
         name => camel(&operation.function),
-        function => camel(&call.function()),
-        variant => camel(&format!("_{}", operation.function)),
-        record => call.record().unwrap_or_default(),
+        id => operation.id.clone(),
+        word => operation.function.clone(),
         docs => docs_with(&operation.docs, &call.parameters),
         deprecated => docs(operation.deprecated.as_deref().unwrap_or_default()).join(" "),
         public => operation.public,
@@ -155,7 +161,7 @@ fn method(all: &Interface<'_>, object: Option<&Object>, call: &Call<'_>) -> Valu
         parameters => each(&call.parameters, |field| parameter(all, field, form == "work")),
         result => all.result_type(&call.result),
         lifted => all.lift(&call.result, "answer"),
-        properties => each(text.flat_map(|it| &it.fields), |field| super::records::field(all, field)),
+        properties => text.map(|it| super::records::fields(all, it)).unwrap_or_default(),
         form,
         given,
     }

@@ -2,13 +2,15 @@
 
 use minijinja::{Value, context};
 
-use super::docs;
+use super::interface::{Field, Interface, Record};
+use super::kind::Kind;
+use super::{docs, each};
 use crate::docs::camel;
 use crate::surface::snake;
 use crate::template::render;
-use crate::uniffi::interface::{Field, Interface, Record};
-use crate::uniffi::kind::Kind;
-use crate::uniffi::{ERROR_KIND, each};
+
+/// The choice whose words are the classes of exceptions.
+const ERROR_KIND: &str = "ErrorKind";
 
 pub(super) fn records(all: &Interface<'_>) -> String {
     let choices = each(&all.surface.choices, |(name, choice)| {
@@ -30,21 +32,28 @@ fn record(all: &Interface<'_>, record: &Record) -> Value {
         name => record.name.clone(),
         docs => docs(&record.docs),
         is_coded => all.has_values(record),
+        word => snake(&record.name),
+        is_event => all.is_event(&record.name),
         is_text => all.surface.marks(&record.name).has("text"),
         is_item => all.surface.records.get(&record.name).is_some_and(|it| it.kind.is_some()),
         payloads => each(more.filter(|it| it.kind == "Bytes"), |it| context! { name => camel(&it.name), docs => docs(&it.docs) }),
-        fields => each(&record.fields, |it| field(all, it)),
+        fields => fields(all, record),
     }
 }
 
-pub(super) fn field(all: &Interface<'_>, field: &Field) -> Value {
-    let name = camel(&field.name);
+/// The fields of a record, each read from its place in the list `raw`.
+pub(super) fn fields(all: &Interface<'_>, record: &Record) -> Vec<Value> {
+    each(record.fields.iter().enumerate(), |(index, it)| field(all, it, &format!("raw[{index}]")))
+}
+
+fn field(all: &Interface<'_>, field: &Field, raw: &str) -> Value {
     context! {
         docs => docs(&field.docs),
         kind => all.result_type(&field.kind),
-        lifted => all.lift(&field.kind, &format!("raw.{name}")),
+        lifted => all.lift(&field.kind, raw),
         is_coded => all.is_coded(&field.kind),
         is_shaped => *field.kind.innermost() == Kind::Shaped,
-        name,
+        name => camel(&field.name),
+        raw,
     }
 }

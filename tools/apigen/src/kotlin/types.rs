@@ -1,24 +1,25 @@
-//! Kotlin's types, and the expressions that convert between them and those of uniffi.
+//! Kotlin's types, and the expressions that convert between them and the untyped values that are packed.
 
+use super::interface::{Field, Interface, Record};
+use super::kind::Kind;
 use crate::docs::camel;
 use crate::surface::Surface;
-use crate::uniffi::interface::{Field, Interface, Record};
-use crate::uniffi::kind::Kind;
 
 /// Classes of Kotlin and of its coroutines that most programs import.
 const TAKEN: [&str; 3] = ["Channel", "Job", "Map"];
 
 /// The types that are written by hand: the name in the description, the type in Kotlin, and what follows a value to lower or lift it.
+/// Items only come many at once, so they are lifted as a list.
 const WRITTEN: [(&str, &str, &str, &str); 14] = [
     ("Asker", "StreamEvent<*>", ".headers.lower()", ""),
     ("Defaults", "Map<String, KindOptions>", ".mapValues { it.value.lower() }", ""),
     ("File", "Path", ".toString()", ""),
     ("Filter", "KeyFilter", ".parts", ""),
     ("From", "WatchStart", ".raw", ""),
-    ("Headers", "Map<String, String>", ".lower()", ".let(::Headers)"),
-    ("Item", "StreamItem<T>", "", ".lift(codec)"),
-    ("Item<Delivery>", "SinkItem<T>", "", ".lift(codec, handle)"),
-    ("Merged", "Merged<T>", "", ".lift(codecs)"),
+    ("Headers", "Map<String, String>", ".lower()", ".asHeaders()"),
+    ("Item", "StreamItem<T>", "", ".asStreamItems(codec)"),
+    ("Item<Delivery>", "SinkItem<T>", "", ".asSinkItems(codec, handle)"),
+    ("Merged", "Merged<T>", "", ".asMergedItems(codecs)"),
     ("Message", "Message<T>", ".lower(codec)", ""),
     ("Start", "Start", ".raw", ""),
     ("Step", "Step", ".parts", ""),
@@ -40,9 +41,9 @@ pub(super) fn default(field: &Field) -> &'static str {
     match &field.kind {
         Kind::Optional(_) => "null",
         Kind::Written("Filter") => "KeyFilter.ALL",
-        Kind::Long if field.name == "by" => "1",
+        Kind::Signed if field.name == "by" => "1",
         _ if !field.has_default => "",
-        Kind::Needed(inner) if **inner == Kind::Long => "Unset.NUMBER",
+        Kind::Needed(inner) if matches!(**inner, Kind::Signed | Kind::Unsigned) => "Unset.NUMBER",
         Kind::Needed(inner) if **inner == Kind::Text => "Unset.TEXT",
         Kind::Needed(_) => "Unset.LIST",
         Kind::Bool => "false",
@@ -62,16 +63,13 @@ fn optional(value: &str, inner: &str) -> String {
         .map_or_else(|| within(value, "?.let", inner), |member| format!("{value}?.{member}"))
 }
 
-/// A value of the program as uniffi takes it.
+/// A value of the program as `Packer` takes it.
 pub(super) fn lower(kind: &Kind, value: &str) -> String {
     match kind {
         Kind::Optional(inner) => optional(value, &lower(inner, "it")),
         Kind::Many(inner) => within(value, ".map", &lower(inner, "it")),
         Kind::Needed(_) => format!("Unset.orNull({value})"),
-        Kind::Int => format!("{value}.toLong()"),
         Kind::Value => format!("codec.write({value})"),
-        Kind::Duration | Kind::Moment => format!("{value}.lower()"),
-        Kind::Choice(name) => format!("ponos.ffi.{name}.entries[{value}.ordinal]"),
         Kind::Object(_) => format!("{value}.handle"),
         Kind::Written(name) => format!("{value}{}", written(name).2),
         _ => value.to_owned(),
@@ -134,7 +132,7 @@ impl Interface<'_> {
             Kind::Unit => "Unit",
             Kind::Bool => "Boolean",
             Kind::Int => "Int",
-            Kind::Long => "Long",
+            Kind::Signed | Kind::Unsigned => "Long",
             Kind::Float => "Double",
             Kind::Text => "String",
             Kind::Bytes => "ByteArray",
@@ -146,22 +144,42 @@ impl Interface<'_> {
         name.to_owned()
     }
 
-    /// A value of uniffi as the program gets it.
+    /// An unpacked value as the program gets it.
     pub(super) fn lift(&self, kind: &Kind, value: &str) -> String {
         let codec = if self.is_coded(kind) { "codec" } else { "" };
+        let cast = |name: &str| format!("{value}.as{name}({codec})");
         match kind {
-            Kind::Optional(inner) => optional(value, &self.lift(inner, "it")),
-            Kind::Many(inner) => within(value, ".map", &self.lift(inner, "it")),
-            Kind::Int => format!("{value}.asCount()"),
-            Kind::Value | Kind::Shaped => format!("codec.read({value})"),
-            Kind::Duration => format!("{value}.milliseconds"),
-            Kind::Moment => format!("Instant.ofEpochMilli({value})"),
-            Kind::Choice(name) => format!("{name}.entries[{value}.ordinal]"),
-            Kind::Record(_) | Kind::Entries => format!("{value}.lift({codec})"),
-            Kind::Object(name) if codec.is_empty() => format!("{}({value})", class(self.surface, name)),
-            Kind::Object(name) => format!("{}({value}, codec)", class(self.surface, name)),
+            Kind::Unit => value.to_owned(),
+            Kind::Optional(inner) | Kind::Needed(inner) => optional(value, &self.lift(inner, "it")),
+            Kind::Many(inner) => match &**inner {
+                Kind::Written("Item" | "Item<Delivery>" | "Merged") => self.lift(inner, value),
+                Kind::Record(name) if self.is_event(name) => cast(&format!("{name}s")),
+                _ => within(value, ".asListOf", &self.lift(inner, "it")),
+            },
+            Kind::Bool => cast("Boolean"),
+            Kind::Int => cast("Count"),
+            Kind::Signed => cast("Signed"),
+            Kind::Unsigned => cast("Unsigned"),
+            Kind::Float => cast("Double"),
+            Kind::Text => cast("Text"),
+            Kind::Bytes => cast("Bytes"),
+            Kind::Value => cast("Value"),
+            Kind::Shaped => cast("PlainValue"),
+            Kind::Duration => cast("Duration"),
+            Kind::Moment => cast("Instant"),
+            Kind::Entries => cast("Entries"),
+            Kind::Choice(name) => cast(&format!("Enum<{name}>")),
+            Kind::Record(name) => cast(name),
+            Kind::Object(name) if codec.is_empty() => {
+                format!("{}({value}.asHandle())", class(self.surface, name))
+            }
+            Kind::Object(name) => format!("{}({value}.asHandle(), codec)", class(self.surface, name)),
             Kind::Written(name) => format!("{value}{}", written(name).3),
-            _ => value.to_owned(),
         }
+    }
+
+    /// Whether a record is an object with fields, which crosses behind a head and never as a list.
+    pub(super) fn is_event(&self, record: &str) -> bool {
+        self.surface.object(record).is_ok()
     }
 }

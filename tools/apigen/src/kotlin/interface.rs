@@ -1,7 +1,6 @@
-//! The interface that `bindings-uniffi` exports. Its Rust and the Kotlin on top of it are both written from this.
+//! The description as Kotlin has it: calls with flat parameters, and records whose fields have a [`Kind`].
 
 use super::kind::{Kind, instance};
-use crate::docs::camel;
 use crate::surface::{self, Members, Object, Operation, Surface};
 
 /// The options that are an argument by themselves, inside `Defaults`.
@@ -26,23 +25,6 @@ pub(crate) struct Call<'a> {
     pub(crate) result: Kind,
 }
 
-impl Call<'_> {
-    /// Its function in `bindings-uniffi`. uniffi gives each object a `close` and a `destroy` of its own, which only free the handle.
-    pub(crate) fn function(&self) -> String {
-        match self.operation.function.as_str() {
-            _ if !self.operation.on_object => self.operation.id.replace('.', "_"),
-            taken @ ("close" | "destroy") => format!("{taken}_object"),
-            function => function.to_owned(),
-        }
-    }
-
-    /// The record that holds all parameters, if there are several. Each buffer costs a foreign call, and `BufferStructure.kt` allows only one.
-    pub(crate) fn record(&self) -> Option<String> {
-        let name = camel(&format!("_{}", self.operation.id.replace('.', "_")));
-        (self.parameters.len() > 1 || self.operation.options.is_some()).then(|| format!("{name}Arguments"))
-    }
-}
-
 /// A record, or one form of a record with several.
 pub(crate) struct Record {
     pub(crate) name: String,
@@ -50,7 +32,7 @@ pub(crate) struct Record {
     pub(crate) fields: Vec<Field>,
 }
 
-/// All that is exported.
+/// All calls and records.
 pub(crate) struct Interface<'a> {
     pub(crate) surface: &'a Surface,
     pub(crate) functions: Vec<Call<'a>>,
@@ -125,7 +107,7 @@ impl<'a> Interface<'a> {
 }
 
 /// The fields of an event that cross. Its payload crosses once, as its value.
-pub(crate) fn event_fields(event: &Object) -> Members {
+fn event_fields(event: &Object) -> Members {
     Members(
         event.fields.0.iter().chain(event.more.iter().filter(|more| more.kind != "Bytes")).cloned().collect(),
     )

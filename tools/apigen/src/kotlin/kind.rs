@@ -1,4 +1,4 @@
-//! The types of the description, as uniffi can carry them.
+//! The types of the description, as Kotlin tells them apart.
 
 use crate::surface::Surface;
 use crate::types::{Type, inside};
@@ -8,9 +8,11 @@ use crate::types::{Type, inside};
 pub(crate) enum Kind {
     Unit,
     Bool,
-    /// A count. All whole numbers cross with 64 bits and a sign; a language may show this one with 32.
+    /// A count, which Kotlin shows with 32 bits.
     Int,
-    Long,
+    Signed,
+    /// Kotlin shows it with a sign.
+    Unsigned,
     Float,
     Text,
     Bytes,
@@ -29,33 +31,33 @@ pub(crate) enum Kind {
     Choice(String),
     Record(String),
     Object(String),
-    /// A type that is written by hand in `bindings-uniffi`, under its name in the description.
+    /// A type that is converted by hand in `bindings-kotlin`, under its name in the description.
     Written(&'static str),
 }
 
-/// The hand-written types: their names in the description, and in `bindings-uniffi`.
-const WRITTEN: [(&str, &str); 21] = [
-    ("Asker", "Vec<Header>"),
-    ("CallEnd", "CallEnd"),
-    ("Compare", "TxnWhenArguments"),
-    ("Defaults", "HashMap<String, KindOptions>"),
-    ("Fetched", "Fetched"),
-    ("FetchedJobs", "FetchedJobs"),
-    ("File", "String"),
-    ("Filter", "Vec<KeyFilter>"),
-    ("From", "WatchStart"),
-    ("Headers", "Vec<Header>"),
-    ("Item", "Item"),
-    ("Item<Delivery>", "Item"),
-    ("Merged", "Merged"),
-    ("Message", "StreamPublishArguments"),
-    ("Part", "Part"),
-    ("Record", "LogRecord"),
-    ("Start", "Start"),
-    ("Step", "Vec<StepPart>"),
-    ("Take", "Take"),
-    ("Ticket", "Bytes"),
-    ("Tickets", "Vec<Bytes>"),
+/// The hand-written types: their names in the description.
+const WRITTEN: [&str; 21] = [
+    "Asker",
+    "CallEnd",
+    "Compare",
+    "Defaults",
+    "Fetched",
+    "FetchedJobs",
+    "File",
+    "Filter",
+    "From",
+    "Headers",
+    "Item",
+    "Item<Delivery>",
+    "Merged",
+    "Message",
+    "Part",
+    "Record",
+    "Start",
+    "Step",
+    "Take",
+    "Ticket",
+    "Tickets",
 ];
 
 impl Kind {
@@ -80,16 +82,17 @@ impl Kind {
             _ => {}
         }
         let text = text.rsplit("::").next().unwrap_or(text);
-        if let Some((written, _)) = WRITTEN.iter().find(|(written, _)| *written == text) {
+        if let Some(written) = WRITTEN.into_iter().find(|written| *written == text) {
             return Ok(Self::Written(written));
         }
         Ok(match text {
             "()" => Self::Unit,
             "bool" => Self::Bool,
             // A size may be over 2 GiB.
-            "usize" if name.ends_with("bytes") => Self::Long,
+            "usize" if name.ends_with("bytes") => Self::Unsigned,
             "u8" | "u16" | "u32" | "usize" | "Max" => Self::Int,
-            "u64" | "i64" | "Sum" => Self::Long,
+            "u64" => Self::Unsigned,
+            "i64" | "Sum" => Self::Signed,
             "f64" => Self::Float,
             "String" | "&str" | "&'staticstr" | "EventId" => Self::Text,
             "Bytes" => Self::Bytes,
@@ -107,7 +110,7 @@ impl Kind {
         match surface.object(name) {
             Ok(object) if object.fields.0.is_empty() => Ok(Self::Object(name.to_owned())),
             Err(_) if !surface.records.contains_key(name) && !surface.tagged.contains_key(name) => {
-                Err(format!("uniffi has no type for {text}: teach tools/apigen/src/uniffi/kind.rs about it"))
+                Err(format!("Kotlin has no type for {text}: teach tools/apigen/src/kotlin/kind.rs about it"))
             }
             _ => Ok(Self::Record(instance(name, number.trim_end_matches('>')))),
         }
@@ -120,33 +123,9 @@ impl Kind {
             _ => self,
         }
     }
-
-    /// Its type in `bindings-uniffi`.
-    pub(crate) fn rust(&self) -> String {
-        let name = match self {
-            Self::Optional(inner) | Self::Needed(inner) => return format!("Option<{}>", inner.rust()),
-            Self::Many(inner) => return format!("Vec<{}>", inner.rust()),
-            Self::Object(name) => return format!("Arc<{name}Handle>"),
-            Self::Choice(name) | Self::Record(name) => name,
-            Self::Written(name) => {
-                WRITTEN.iter().find(|(written, _)| written == name).map_or(*name, |(_, rust)| rust)
-            }
-            Self::Unit => "()",
-            Self::Bool => "bool",
-            Self::Int | Self::Long => "i64",
-            Self::Float => "f64",
-            Self::Text => "String",
-            Self::Bytes | Self::Value => "Bytes",
-            Self::Shaped => "Shaped",
-            Self::Duration => "Millis",
-            Self::Moment => "Moment",
-            Self::Entries => "Vec<KeyedEntry>",
-        };
-        name.to_owned()
-    }
 }
 
-/// The name of a record that is generic over a number, for one type of number: uniffi has no generics.
+/// The name of a record that is generic over a number, for one type of number.
 pub(crate) fn instance(name: &str, number: &str) -> String {
     if number == "f64" { format!("{name}Float") } else { name.to_owned() }
 }
