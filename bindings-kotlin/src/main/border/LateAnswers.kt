@@ -2,7 +2,9 @@ package ponos
 
 import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.Deferred
+import kotlinx.coroutines.completeWith
 import java.lang.System.Logger.Level
+import java.nio.ByteBuffer
 import java.util.concurrent.ConcurrentHashMap
 
 private const val BATCH_BYTES = 256 * 1024
@@ -22,16 +24,21 @@ internal object LateAnswers {
         while (true) {
             val length = ponos.ffi.nextAnswers(buffer.address, buffer.size)
             val batch = buffer.bytes.clear().limit(length.toInt())
-            while (batch.hasRemaining()) deliver(batch.getLong(), batch.readSized())
+            while (batch.hasRemaining()) deliverNext(batch)
         }
     }
 
-    private fun deliver(call: Long, answer: ByteArray) {
+    /** All callers depend on this thread, so neither a full heap nor a dispatcher that throws may end it. */
+    private fun deliverNext(batch: ByteBuffer) {
+        val call = batch.getLong()
+        val length = batch.getInt()
+        val end = batch.position() + length
         try {
-            expected[call]?.complete(answer)
+            val answer = runCatching { batch.readBytes(length) }
+            expected[call]?.completeWith(answer)
         } catch (error: Throwable) {
-            // One dispatcher that throws must not end the thread that all callers depend on.
             Log.write(Level.ERROR, error) { "a caller cannot be resumed" }
         }
+        batch.position(end)
     }
 }
