@@ -4663,7 +4663,7 @@ public class Serving internal constructor(
     /**
      * Takes no more events, lets handlers finish, and leaves the group. Handlers that still run after the
      * `grace` are cancelled. Two seconds later it stops waiting for them, and their events go to other
-     * consumers.
+     * consumers. That uses up no delivery.
      *
      * Errors: as `ended`.
      */
@@ -4683,7 +4683,7 @@ public class Serving internal constructor(
  *
  * The `ackWait` of an event begins when the program gets it, not when it is prefetched. Closing the
  * sink gives all events that are not acknowledged to other consumers at once. If the engine cannot be
- * reached for more than five seconds, the sink delivers nothing: by then other consumers may have its
+ * reached for most of its `lease`, the sink delivers nothing: by then other consumers may have its
  * events.
  *
  * Errors: [PonosException.Fenced] if the event does not belong to this consumer any more, because it
@@ -4947,9 +4947,9 @@ public class Stream<T : Any> internal constructor(
 
     /**
      * Joins a consumer group, and creates it if it does not exist. Each event goes to one consumer of the
-     * group, until it is acknowledged. The options `from`, `maxInFlight` and `prefetch` are those of this
-     * consumer. All others belong to the group: its first consumer sets them, and later ones leave them
-     * out or give the same. They may add `backoff`, `maxDeliver` and `deadLetter`; other changes need
+     * group, until it is acknowledged. The options `from`, `lease`, `maxInFlight` and `prefetch` are those
+     * of this consumer. All others belong to the group: its first consumer sets them, and later ones leave
+     * them out or give the same. They may add `backoff`, `maxDeliver` and `deadLetter`; other changes need
      * `editGroup`.
      *
      * Errors: [PonosException.Invalid] for a bad name or option, or if the group has other options;
@@ -4977,8 +4977,10 @@ public class Stream<T : Any> internal constructor(
      * they are dropped.
      * @param maxInFlight How many events may be delivered and not acknowledged at the same time. Default:
      * 1,000.
-     * @param prefetch How many events are fetched ahead of the program. They do not count as delivered.
-     * Default: 256.
+     * @param prefetch How many events are fetched ahead of the program. That uses up none of their
+     * deliveries. Default: 256.
+     * @param lease How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
+     * Default: 5 s.
      */
     public suspend fun sink(
         group: String,
@@ -4992,6 +4994,7 @@ public class Stream<T : Any> internal constructor(
         deadLetter: String? = null,
         maxInFlight: Int? = null,
         prefetch: Int? = null,
+        lease: Duration? = null,
     ): Sink<T> {
         val options = listOf<Any?>(
             from?.raw,
@@ -5004,6 +5007,7 @@ public class Stream<T : Any> internal constructor(
             deadLetter,
             maxInFlight,
             prefetch,
+            lease,
         )
         val answer = handle.call("stream.sink", group, options)
         return Sink(answer.asHandle(), codec)
@@ -5045,8 +5049,10 @@ public class Stream<T : Any> internal constructor(
      * they are dropped.
      * @param maxInFlight How many events may be delivered and not acknowledged at the same time. Default:
      * 1,000.
-     * @param prefetch How many events are fetched ahead of the program. They do not count as delivered.
-     * Default: 256.
+     * @param prefetch How many events are fetched ahead of the program. That uses up none of their
+     * deliveries. Default: 256.
+     * @param lease How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
+     * Default: 5 s.
      * @param concurrency How many events may be processed at the same time. Default: 64.
      * @param grace How long handlers may continue after `close`, before they are cancelled. Default: 10 s.
      * @param context Added to the context of each handler. Default: threads of `Dispatchers.IO`, as many as are needed.
@@ -5063,6 +5069,7 @@ public class Stream<T : Any> internal constructor(
         deadLetter: String? = null,
         maxInFlight: Int? = null,
         prefetch: Int? = null,
+        lease: Duration? = null,
         concurrency: Int? = null,
         grace: Duration? = null,
         context: CoroutineContext = EmptyCoroutineContext,
@@ -5079,6 +5086,7 @@ public class Stream<T : Any> internal constructor(
             deadLetter,
             maxInFlight,
             prefetch,
+            lease,
             concurrency,
             grace,
         )
@@ -5496,6 +5504,13 @@ public class PonosJob<T : Any> internal constructor(
     public val stopReason: CancelLevel?
         get() = handle.now("job.stop_reason")?.asEnum<CancelLevel>()
 
+    /** Begins its time limit again, or suspends it while its handler waits for a thread or a process. */
+    internal fun setTimed(
+        timed: Boolean,
+    ) {
+        handle.now("job.set_timed", timed)
+    }
+
     /** Fails with the error that a handler is cancelled with, if it has to stop. */
     internal fun check() {
         handle.now("job.check")
@@ -5790,7 +5805,8 @@ public class Worker internal constructor(
 
     /**
      * Closes the worker. It takes no more tasks. Running tasks may finish within the `grace`; after that
-     * they are cancelled and run elsewhere, which does not count as a retry.
+     * they are cancelled and run elsewhere, which does not count as a retry. It waits two more seconds for
+     * them to end.
      */
     public suspend fun close() {
         closing(handle) { handle.call("worker.close") }
@@ -5857,6 +5873,18 @@ public class Delivery<out T : Any> internal constructor(
      */
     public fun progress() {
         handle.now("sink.progress", ticket)
+    }
+
+    /**
+     * Returns why the work on an event should stop, if it should: its consumer closes and it may finish
+     * ("draining"), its grace is over ("cancelled"), or the consumer has lost it ("fenced").
+     *
+     * It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an
+     * effect that must not be repeated.
+     */
+    public fun stopReason(): CancelLevel? {
+        val answer = handle.now("sink.stop_reason", ticket)
+        return answer?.asEnum<CancelLevel>()
     }
 
     /** Acknowledges the event: when this returns, it is not delivered again. */
