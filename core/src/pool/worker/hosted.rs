@@ -6,6 +6,7 @@
 
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use bytes::Bytes;
 
@@ -66,6 +67,12 @@ impl HostedTask {
     /// Begins its time limit again, or suspends it while its handler waits for a thread or a process.
     pub fn set_timed(&self, is_timed: bool) {
         self.job.run.call.with(|calls, id| calls.set_timed(id, is_timed));
+    }
+
+    /// For how long it stays with its worker without another heartbeat; `None` if nobody can take it over.
+    #[must_use]
+    pub fn lease_left(&self) -> Option<Duration> {
+        self.job.run.call.lease_left()
     }
 
     /// Waits for the next letter of a resident; whether there is one. What was said to the letters before counts from then on.

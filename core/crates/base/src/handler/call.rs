@@ -4,6 +4,7 @@ use std::future::{pending, poll_fn};
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
+use std::time::Duration;
 
 use ponos_model::call::{CallId, Calls, CancelLevel, Interrupt, Stage, Status, Terms};
 use tokio::sync::watch;
@@ -62,6 +63,15 @@ impl<W: Work> Call<W> {
     #[must_use]
     pub fn deadline(&self) -> Option<Instant> {
         self.status().deadline.map(|deadline| self.runtime.began + deadline)
+    }
+
+    /// For how long the lease that it began under holds without a renewal; `None` if that never ends.
+    #[must_use]
+    pub fn lease_left(&self) -> Option<Duration> {
+        self.runtime.lease.read(|rules, now| {
+            let is_same_term = rules.term(now) == self.cancellation.term;
+            Duration::from_millis(if is_same_term { rules.until().saturating_sub(now) } else { 0 })
+        })
     }
 
     /// Waits for a status; for ever if the call ends without it.
