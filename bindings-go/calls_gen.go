@@ -2686,8 +2686,8 @@ func (s *Sink[T]) Batches(ctx context.Context, max int) iter.Seq2[[]Delivery[T],
 // Close leaves the group. Acknowledgements that were given before are sent; events that are not acknowledged go to
 // other consumers at once. A second call does nothing.
 //
-// Errors: [ErrTimeout] or [ErrUnavailable] if the engine cannot be reached; then others get the events after about five
-// seconds. Loops that wait end.
+// Errors: [ErrTimeout] or [ErrUnavailable] if the engine cannot be reached; then others get the events after its Lease.
+// Loops that wait end.
 func (s *Sink[T]) Close() error { return tell(context.Background(), s.handle, "sink.close") }
 
 // Events yields what comes next, as it comes: events, and gaps and deletions as news. It waits while there is nothing,

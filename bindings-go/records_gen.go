@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "abcc4b79d456e6c7"
+var schema = "7edce091a0f7e519"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

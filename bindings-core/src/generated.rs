@@ -508,6 +508,7 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "sink.stop_reason" => {
             &Operation { name: "sink.stop_reason", writes: false, local: false, begin: sink_stop_reason }
         }
+        "sink.check" => &Operation { name: "sink.check", writes: false, local: false, begin: sink_check },
         "sink.close" => &Operation { name: "sink.close", writes: false, local: false, begin: sink_close },
         "step.commit" => &Operation { name: "step.commit", writes: true, local: false, begin: step_commit },
         "stream.publish" => {
@@ -628,6 +629,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         }
         "job.set_timed" => {
             &Operation { name: "job.set_timed", writes: false, local: true, begin: job_set_timed }
+        }
+        "job.lease_left" => {
+            &Operation { name: "job.lease_left", writes: false, local: true, begin: job_lease_left }
         }
         "job.check" => &Operation { name: "job.check", writes: false, local: true, begin: job_check },
         "job.results" => &Operation { name: "job.results", writes: false, local: false, begin: job_results },
@@ -1994,6 +1998,12 @@ fn sink_stop_reason(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.stop_reason(event)?.into()))
 }
 
+fn sink_check(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Sink = target(on)?;
+    let event = args.take("the event")?;
+    Ok(Begun::Ready(on.check(event)?.into()))
+}
+
 fn sink_close(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Sink = target(on)?;
     Ok(waits(on.close()))
@@ -2314,6 +2324,11 @@ fn job_set_timed(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let timed = args.take("the timed")?;
     Ok(Begun::Ready(on.set_timed(timed)?.into()))
+}
+
+fn job_lease_left(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.lease_left()?.into()))
 }
 
 fn job_check(on: &Object, _: &mut Args) -> Result<Begun> {

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "abcc4b79d456e6c7";
+pub(crate) const SCHEMA: &str = "7edce091a0f7e519";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[

@@ -1,8 +1,7 @@
 //! The public API, described once for all languages.
 //!
 //! `tools/apigen` reads the source of this folder and generates the code and the documentation of each
-//! language from it (`make generate`). The compiler checks that it fits the core. For uniffi it writes the crate
-//! `bindings-uniffi`, whose typed functions are wrappers over `submit`. The description has this form:
+//! language from it (`make generate`). The compiler checks that it fits the core. The description has this form:
 //!
 //! - A struct around a type of the core is an **object**. Its alias is its name in the names of operations.
 //! - The methods of an object, and functions without one, are **operations**. An `async` one may have to
@@ -51,6 +50,7 @@
 //! | | `reports_closed` | a status, which is "closed" where other calls fail |
 //! | | `middleware` | its handlers run inside the middleware of the object |
 //! | | `basis_of = "once"` | the object gets this composite method, whose code is in the templates |
+//! | | `kotlin_last = "lease"` | options of `serve` that a release lacked: they follow its parameters, which keep their positions |
 //! | object | `uncoded` | has no codec, and so no type parameter |
 //! | | `calls_handlers` | calls handlers of the program until it is closed |
 //! | | `scoped` | its operations that open objects belong to the class `Scope`, which it extends |

@@ -6,6 +6,7 @@ use ponos::stream::{CancelLevel, Item, Order, Start, Ticket};
 use ponos::{Delivery, Error, Result, StepBuilder};
 
 use crate::args::{Max, Tickets};
+use crate::stopped::{EVENT, stopped};
 
 /// A consumer of a group. The consumers of a group share the events of a stream. Acknowledge each event, or
 /// give it back. Gaps and deletions, as a reader gets them, need no answer.
@@ -147,11 +148,17 @@ impl Sink {
         Ok(self.0.redeem(event).stop_reason())
     }
 
+    /// Fails with the error that the handler of an event is cancelled with, if it has to stop.
+    #[doc(hidden)]
+    pub fn check(&self, event: Ticket) -> Result<()> {
+        self.0.redeem(event).stop_reason().and_then(|level| stopped(level, &EVENT)).map_or(Ok(()), Err)
+    }
+
     /// Leaves the group. Acknowledgements that were given before are sent; events that are not acknowledged
     /// go to other consumers at once. A second call does nothing.
     ///
     /// *Errors*: `Timeout` or `Unavailable` if the engine cannot be reached; then others get the events after
-    /// about five seconds.
+    /// its `lease`.
     pub async fn close(self) -> Result<()> {
         self.0.close().await
     }

@@ -118,7 +118,17 @@ impl Job {
     /// Begins its time limit again, or suspends it while its handler waits for a thread or a process.
     #[doc(hidden)]
     pub fn set_timed(&self, timed: bool) -> Result<()> {
-        self.0.task().map(|task| task.set_timed(timed))
+        // The deadline of a ring's command is that of its caller.
+        if let Ok(task) = self.0.task() {
+            task.set_timed(timed);
+        }
+        Ok(())
+    }
+
+    /// Returns for how long it stays with its worker without another heartbeat; nothing if nobody can take it over.
+    #[doc(hidden)]
+    pub fn lease_left(&self) -> Result<Option<Duration>> {
+        Ok(self.0.task()?.lease_left())
     }
 
     /// Fails with the error that a handler is cancelled with, if it has to stop.

@@ -4731,7 +4731,7 @@ public class Sink<T : Any> internal constructor(
      * go to other consumers at once. A second call does nothing.
      *
      * Errors: [PonosException.Timeout] or [PonosException.Unavailable] if the engine cannot be reached;
-     * then others get the events after about five seconds.
+     * then others get the events after its `lease`.
      */
     public suspend fun close() {
         isClosed = true
@@ -5069,10 +5069,10 @@ public class Stream<T : Any> internal constructor(
         deadLetter: String? = null,
         maxInFlight: Int? = null,
         prefetch: Int? = null,
-        lease: Duration? = null,
         concurrency: Int? = null,
         grace: Duration? = null,
         context: CoroutineContext = EmptyCoroutineContext,
+        lease: Duration? = null,
         handler: suspend (Delivery<T>) -> Unit,
     ): Serving {
         val options = listOf<Any?>(
@@ -5094,6 +5094,25 @@ public class Stream<T : Any> internal constructor(
         serveEvents(serving, name, context, codec, handler)
         return Serving(serving)
     }
+
+    /** The same, for a call that gives its handler by position. */
+    public suspend fun serve(
+        group: String,
+        from: Start?,
+        topics: List<String>,
+        order: Ordering?,
+        partitions: Int?,
+        ackWait: Duration?,
+        backoff: List<Duration>,
+        maxDeliver: Int?,
+        deadLetter: String?,
+        maxInFlight: Int?,
+        prefetch: Int?,
+        concurrency: Int?,
+        grace: Duration?,
+        context: CoroutineContext,
+        handler: suspend (Delivery<T>) -> Unit,
+    ): Serving = serve(group, from, topics, order, partitions, ackWait, backoff, maxDeliver, deadLetter, maxInFlight, prefetch, concurrency, grace, context, null, handler)
 
     /**
      * Returns the length and the size of the stream, and the state of its groups; nothing if it does not
@@ -5511,6 +5530,15 @@ public class PonosJob<T : Any> internal constructor(
         handle.now("job.set_timed", timed)
     }
 
+    /**
+     * Returns for how long it stays with its worker without another heartbeat; nothing if nobody can take
+     * it over.
+     */
+    internal fun leaseLeft(): Duration? {
+        val answer = handle.now("job.lease_left")
+        return answer?.asDuration()
+    }
+
     /** Fails with the error that a handler is cancelled with, if it has to stop. */
     internal fun check() {
         handle.now("job.check")
@@ -5882,10 +5910,8 @@ public class Delivery<out T : Any> internal constructor(
      * It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an
      * effect that must not be repeated.
      */
-    public fun stopReason(): CancelLevel? {
-        val answer = handle.now("sink.stop_reason", ticket)
-        return answer?.asEnum<CancelLevel>()
-    }
+    public val stopReason: CancelLevel?
+        get() = handle.now("sink.stop_reason", ticket)?.asEnum<CancelLevel>()
 
     /** Acknowledges the event: when this returns, it is not delivered again. */
     public suspend fun ack() {

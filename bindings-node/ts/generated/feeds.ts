@@ -102,8 +102,8 @@ export class Sink<T> extends Feed<SinkItem<T>> {
    * Leaves the group. Acknowledgements that were given before are sent; events that are not acknowledged go to
    * other consumers at once. A second call does nothing.
    *
-   * *Errors*: `timeout` or `unavailable` if the engine cannot be reached; then others get the events after
-   * about five seconds.
+   * *Errors*: `timeout` or `unavailable` if the engine cannot be reached; then others get the events after its
+   * `leaseMs`.
    */
   override async close(): Promise<void> {
     super.close();

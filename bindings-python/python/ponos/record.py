@@ -34,7 +34,7 @@ def adopt(native: Any, of: type, more: str = "") -> None:
     """Gives a class of the native half methods that are written in Python, and the names of more fields that it has."""
     native._names += more
     for name, member in vars(of).items():
-        if callable(member):
+        if callable(member) or isinstance(member, property):
             setattr(native, name, member)
 
 

@@ -80,10 +80,10 @@ private suspend fun Scenario.invoke(operation: String, on: Any, args: List<JsonE
 /** In the other languages an invocation is a job, so scenarios ask it for more than Kotlin shows. */
 private fun jobOf(call: Invocation<*>) = call.javaClass.getDeclaredField("job").apply { isAccessible = true }.get(call)
 
-private fun member(on: Any, name: String) = on::class.members.single { member ->
+private fun member(on: Any, name: String) = on::class.members.filter { member ->
     val isTyped = { member.parameters.any { it.type.classifier == TaskKind::class } }
     snake(member.name) == name && member.visibility == KVisibility.PUBLIC && !isTyped()
-}
+}.maxBy { it.parameters.size }
 
 inline fun <R> unwrapped(call: () -> R): R = try {
     call()

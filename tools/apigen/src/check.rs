@@ -23,6 +23,8 @@ pub(crate) fn attributes(surface: &Surface) -> Vec<String> {
     let mut allowed =
         simple("mapping direct iterates snapshot lookup accepts_encoded reports_closed middleware", "");
     allowed.extend([by_hand(), ("basis_of", Takes::OneOf(composites::names()))]);
+    let options = surface.options.values().flat_map(|set| &set.fields).map(|field| &*field.name);
+    allowed.push(("kotlin_last", Takes::SomeOf(options.collect())));
     wrong.extend(surface.operations().flat_map(|(_, operation)| mistakes(&operation.marks, &allowed)));
     for (name, marks) in &surface.marked {
         wrong.extend(mistakes(marks, &of_type(surface, name)));

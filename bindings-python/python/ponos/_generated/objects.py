@@ -3643,14 +3643,15 @@ class DeliveryCalls:
         """
         self._ask("sink.progress")
 
-    def stop_reason(self) -> None:
+    @property
+    def stop_reason(self) -> Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None:
         """Returns why the work on an event should stop, if it should: its consumer closes and it may finish
         ("draining"), its grace is over ("cancelled"), or the consumer has lost it ("fenced").
 
         It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect
         that must not be repeated.
         """
-        self._ask("sink.stop_reason")
+        return self._ask("sink.stop_reason")
 
 
 class Stream(Held[V]):
@@ -4798,7 +4799,7 @@ class Sink(Feed[Delivery[V] | Gap | Deleted]):
         other consumers at once. A second call does nothing.
 
         Errors: `TimeoutError` or `UnavailableError` if the engine cannot be reached; then others get the events after
-        about five seconds.
+        its `lease`.
         """
         self._buffer.clear()
         await do(self._handle._ask, "sink.close")

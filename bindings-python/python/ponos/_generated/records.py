@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "abcc4b79d456e6c7"
+SCHEMA = "7edce091a0f7e519"
 
 
 class Announcement(Data, Generic[V]):

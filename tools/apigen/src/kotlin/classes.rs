@@ -36,7 +36,7 @@ pub(super) fn classes(all: &Interface<'_>) -> Result<String, String> {
         classes = each(all.objects.iter().filter(|(_, calls)| is_public(calls)), |(it, calls)| class(
             all, it, calls
         )),
-        answers = each(all.calls().filter(|call| takes(call, &TICKET)), method),
+        answers = each(all.calls().filter(|call| call.operation.public && takes(call, &TICKET)), method),
         ack = context! { id => ack.id.clone(), docs => docs(ack.docs_for_one()) },
         txn = docs(&txn.docs.replace("`commit`", "its block has ended")),
         parts = each(&all.parts, method),
@@ -130,7 +130,7 @@ fn form(all: &Interface<'_>, object: Option<&Object>, call: &Call<'_>) -> &'stat
         _ if is_data
             && operation.public
             && !operation.waits
-            && call.parameters.iter().all(|it| it.name == "untold") =>
+            && call.parameters.iter().all(|it| it.name == "untold" || it.kind == TICKET) =>
         {
             "property"
         }
@@ -159,6 +159,7 @@ fn method(all: &Interface<'_>, object: Option<&Object>, call: &Call<'_>) -> Valu
         opens => operation.opens(),
         adds_task => object.is_some_and(|it| it.adding_tasks().any(|adding| adding.id == operation.id)),
         parameters => each(&call.parameters, |field| parameter(all, field, form == "work")),
+        last => each(operation.marks.list("kotlin_last"), |it| camel(it).into()),
         result => all.result_type(&call.result),
         lifted => all.lift(&call.result, "answer"),
         properties => text.map(|it| super::records::fields(all, it)).unwrap_or_default(),

@@ -22,7 +22,7 @@ pub(super) fn calls(out: &mut String, io: Form<'_>, class: &Class<'_>) -> Result
     }
     for operation in class.methods("python").filter(|operation| !operation.marks.has("mapping")) {
         match class.role {
-            Role::Delivery => answers(out, io, operation),
+            Role::Delivery if operation.result == "()" => answers(out, io, operation),
             role if operation.opens() => opening(out, io, operation, role == Role::Scope),
             _ => {
                 method(out, io, operation, object)
@@ -138,7 +138,7 @@ fn method(out: &mut String, io: Form<'_>, operation: &Operation, object: &Object
         return Ok(());
     }
     let is_property = !operation.waits
-        && operation.arguments.is_empty()
+        && operation.arguments.iter().all(|(_, kind)| is_ticket(kind))
         && (["bool", "int", "str", "V", "V | None"].contains(&&*kind)
             || ["Headers", "Option<CancelLevel>", "Option<Duration>", "Timestamp"]
                 .contains(&result.as_str()));
