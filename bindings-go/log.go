@@ -47,14 +47,18 @@ func listen(logger func() *slog.Logger, level slog.Level) {
 // forward has no goroutine that waits for records: leak checks and testing/synctest would fail on it.
 func forward(from *handle, logger func() *slog.Logger) {
 	whenAnswered(from, "log.next", func(a *answer) {
-		ctx := context.Background()
 		for _, record := range all(readRecord)(a) {
-			if handler := logger().Handler(); handler.Enabled(ctx, record.Level) {
-				handler.Handle(ctx, record)
-			}
+			logRecord(logger().Handler(), record)
 		}
 		forward(from, logger)
 	})
+}
+
+func logRecord(handler slog.Handler, record slog.Record) {
+	defer func() { recover() }() // on this goroutine, the program could not catch a panic of its logger
+	if ctx := context.Background(); handler.Enabled(ctx, record.Level) {
+		handler.Handle(ctx, record)
+	}
 }
 
 func readRecord(a *answer) slog.Record {

@@ -5,7 +5,6 @@ package ponos
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -45,35 +44,7 @@ func (t *Task[T]) ResultWithin(ctx context.Context, timeout time.Duration) (T, e
 	return t.of("task.result").Decode(reply)
 }
 
-// jobContext asks the core whether the task is lost: after a pause of the process, a handler runs before any news arrives.
-type jobContext struct {
-	context.Context
-	job    *handle
-	cancel context.CancelCauseFunc
-}
-
-func (c jobContext) check() {
-	if c.Context.Err() != nil {
-		return
-	}
-	if err := tell(context.Background(), c.job, "job.check"); err != nil {
-		c.cancel(err)
-	}
-}
-
-func (c jobContext) Done() <-chan struct{} {
-	c.check()
-	return c.Context.Done()
-}
-
-func (c jobContext) Err() error {
-	c.check()
-	err := c.Context.Err()
-	if err != nil && errors.Is(context.Cause(c.Context), ErrTimeout) {
-		return context.DeadlineExceeded // also if the timer of the core was the first
-	}
-	return err
-}
+func (j *Job[T]) check() error { return tell(context.Background(), j.handle, "job.check") }
 
 // String tells its id.
 func (t *Task[T]) String() string { return "task " + t.ID() }
@@ -84,15 +55,13 @@ func (j *Job[T]) String() string { return fmt.Sprintf("task %s %q", j.ID(), j.Ki
 // work has handlers called, each for one kind of task, until the worker is closed or ctx is done.
 func (c coded[T]) work(ctx context.Context, op string, handlers map[string]TaskHandler[T], options *record) (*Worker, error) {
 	job := func(a *answer) *Job[T] { return &Job[T]{coded[T]{newHandle(a.handle(), c.named), c.codec}} }
-	run := func(ctx context.Context, job *Job[T]) ([]byte, error) {
+	run := func(ctx context.Context, cancel context.CancelCauseFunc, job *Job[T]) ([]byte, error) {
 		if left, limited := job.TimeLeft(); limited {
 			var release context.CancelFunc
 			ctx, release = context.WithTimeoutCause(ctx, left, &Error{Kind: ErrTimeout, Operation: op, Message: "the time of the handler is over"})
 			defer release()
 		}
-		ctx, cancel := context.WithCancelCause(ctx)
-		defer cancel(nil)
-		result, err := handlers[job.Kind()](jobContext{ctx, job.handle, cancel}, job)
+		result, err := handlers[job.Kind()](handlerContext{ctx, job.check, cancel}, job)
 		if err != nil {
 			return nil, err
 		}

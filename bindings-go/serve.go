@@ -30,13 +30,17 @@ func (s *Stream[T]) Serve(ctx context.Context, group string, handler Handler[T],
 	if handler == nil {
 		panic("ponos: nil Handler")
 	}
-	handle := func(ctx context.Context, event Delivery[T]) ([]byte, error) { return nil, handler(ctx, event) }
+	handle := func(ctx context.Context, cancel context.CancelCauseFunc, event Delivery[T]) ([]byte, error) {
+		return nil, handler(handlerContext{ctx, event.check, cancel}, event)
+	}
 	read := func(a *answer) *Serving {
 		sink := Sink[T]{coded[T]{newHandle(a.handle(), group), s.codec}}
 		return &Serving{attend(ctx, sink.handle, "serving", sink.item, handle)}
 	}
 	return do(ctx, s.handle, "stream.serve", read, group, named(options))
 }
+
+func (d Delivery[T]) check() error { return tell(context.Background(), d.from, "sink.check", d.ticket) }
 
 // handling fetches what there is for handlers, and hands in how they have ended.
 type handling struct {
@@ -55,7 +59,7 @@ type handling struct {
 var errGone = errors.New("the handler has ended its goroutine")
 
 // attend calls a handler for whatever item reads, each in a goroutine of its own, until it is closed; also when ctx is done.
-func attend[G fmt.Stringer](ctx context.Context, on *handle, kind string, item func(*answer) G, handler func(context.Context, G) ([]byte, error)) *handling {
+func attend[G fmt.Stringer](ctx context.Context, on *handle, kind string, item func(*answer) G, handler func(context.Context, context.CancelCauseFunc, G) ([]byte, error)) *handling {
 	h := &handling{handle: on, kind: kind, over: make(chan struct{}), news: make(chan struct{}, 1),
 		running: make(map[uint64]context.CancelCauseFunc)}
 	values := context.WithoutCancel(ctx)
@@ -68,7 +72,7 @@ func attend[G fmt.Stringer](ctx context.Context, on *handle, kind string, item f
 			h.running[number] = cancel
 			h.begun = append(h.begun, func() {
 				defer cancel(nil)
-				h.call(ctx, number, given, func() ([]byte, error) { return handler(ctx, given) })
+				h.call(ctx, number, given, func() ([]byte, error) { return handler(ctx, cancel, given) })
 			})
 		})
 	}()
@@ -95,6 +99,10 @@ func (h *handling) call(ctx context.Context, number uint64, given fmt.Stringer, 
 			slog.Default().Error("ponos: a handler failed", "given", given.String(), "error", err)
 		}
 	}()
+	if ctx.Err() != nil { // it was stopped before it began
+		err = context.Cause(ctx)
+		return
+	}
 	result, err = handler()
 }
 

@@ -99,7 +99,6 @@ class HandlersTest {
     fun `close lets a handler clean up after the grace`() = story { client ->
         val pool = client.pool("p", Codec.text)
         val steps = ConcurrentLinkedQueue<String>()
-        // On this thread, the timer of the handler comes before that of close, however slow the machine is.
         pool.work(grace = 1.milliseconds, context = coroutineContext) {
             on("k") {
                 try {
@@ -127,7 +126,7 @@ class HandlersTest {
             val task = pool.enqueue("k", "x")
             until { latch.count == 1L }
             task.cancel()
-            until { records.any { task.id in it.message && "runInterruptible" in it.message } }
+            until { records.any { task.id in it.message && "still runs" in it.message } }
             latch.countDown()
         }
         logger.filter = null

@@ -17,11 +17,19 @@ export function described(thrown: unknown): string {
   }
 }
 
-/** Control characters, but not the line breaks inside of a stack. */
-const UNSAFE = /\n(?![ }])|(?!\n)\p{Cc}/gu;
+/** Control characters, separators of lines, and changes of the direction of writing. */
+const UNSAFE = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
+
+/** The line breaks that `inspect` makes in an error: before a frame, a property and the closing brace. */
+const BREAK = /\n(?= {4,}(?:at|\.\.\.) | {2,}\[?[a-z]\w*\]?: | +\}|\}$)/;
+
+function escaped(text: string): string {
+  return text.replace(UNSAFE, (letter) =>
+    letter > "\xff" ? `\\u${letter.charCodeAt(0).toString(16)}` : inspect(letter).slice(1, -1),
+  );
+}
 
 /** Writes a failure to the console. No text of a user can start a record of its own there, or steer a terminal. */
 export function print(what: string, thrown: unknown): void {
-  const escaped = (text: string) => text.replace(UNSAFE, (letter) => inspect(letter).slice(1, -1));
-  console.error("%s %s", escaped(`${what} failed:`), escaped(described(thrown)));
+  console.error("%s %s", escaped(`${what} failed:`), described(thrown).split(BREAK).map(escaped).join("\n"));
 }

@@ -10,7 +10,7 @@ import type { DefineOptions, ServeOptions, WorkOptions } from "./generated/handl
 import { Job } from "./generated/job.js";
 import type { Handle } from "./handle.js";
 import { Held, NATIVE, VALUES } from "./held.js";
-import { unpackItems } from "./item.js";
+import { StreamEvent, unpackItems } from "./item.js";
 import { call, onAbort, read } from "./queue.js";
 import { Delivery } from "./sink.js";
 
@@ -49,13 +49,15 @@ export function callable<H extends Handlers>(handlers: H): H {
   return handlers;
 }
 
-/** The context of a call. The signal of a task asks the core: after a pause of the process, a handler runs before any news arrives. */
-function contextOf(given: object, stop: AbortController): HandlerContext {
-  if (!(given instanceof Job)) return stop;
+/** The context of a call. Its signal asks the core: after a pause of the process, a handler runs before any news arrives. */
+function contextOf(given: object, stop: AbortController, isRunning: () => boolean): HandlerContext {
   let signal: AbortSignal | undefined;
   const aborted = (): boolean => {
     try {
-      read(given[NATIVE], "job.check");
+      if (given instanceof Job) read(given[NATIVE], "job.check");
+      // An event that is done does not belong to its consumer any more, but its handler was not stopped.
+      if (given instanceof Delivery && isRunning())
+        read(given[NATIVE], "sink.check", [StreamEvent.ticket(given)]);
     } catch (error) {
       stop.abort(error);
     }
@@ -126,11 +128,17 @@ export abstract class Handled extends Held<unknown> {
     const turn = read<Turn | undefined>(this[NATIVE], `${this.#kind}.turn`, given);
     if (turn === undefined) return false;
     const [first, , begins, ends] = turn;
-    for (const [number, , why] of ends) if (why) this.#running.get(number)?.abort(thrown(why));
+    const stopped = new Map(
+      ends.filter(([, , why]) => why).map(([number, , why]) => [number, why as Failure]),
+    );
+    for (const [number, why] of stopped) this.#running.get(number)?.abort(thrown(why));
     const calls = Array.isArray(begins)
       ? begins.map((job) => new Job(job, this[VALUES]))
       : unpackItems(begins, (head) => new Delivery(head, this[VALUES], this[NATIVE]));
-    for (const [at, each] of calls.entries()) void this.#call(first + at, each);
+    for (const [at, each] of calls.entries()) {
+      if (stopped.has(first + at)) this.#end([first + at, null, "it was stopped before it began"]);
+      else void this.#call(first + at, each);
+    }
     return true;
   }
 
@@ -141,7 +149,8 @@ export abstract class Handled extends Held<unknown> {
     let end: unknown = number;
     let hasReturned = false;
     try {
-      const result = await this.#handlers[given.kind]?.(this.#view(given), contextOf(given, stop));
+      const context = contextOf(given, stop, () => this.#running.has(number));
+      const result = await this.#handlers[given.kind]?.(this.#view(given), context);
       hasReturned = true;
       // The result for an event is not used.
       if (result !== undefined && this.#kind === "worker") end = [number, this.#encoded(result)];
@@ -154,7 +163,11 @@ export abstract class Handled extends Held<unknown> {
       told().catch((fault) => print("onError", fault));
     }
     this.#running.delete(number);
-    // Many handlers end at about the same time, so their results are reported together.
+    this.#end(end);
+  }
+
+  /** Many handlers end at about the same time, so their results are reported together. */
+  #end(end: unknown): void {
     if (this.#ended.push(end) === 1) setImmediate(() => this.#turn());
   }
 

@@ -61,10 +61,7 @@ internal fun keptUntilClosed(handle: Handle): Handle = handle.also(connections::
 /** Closes an object, also from the `finally` of a cancelled coroutine. The core limits how long that takes. */
 internal suspend fun closing(handle: Handle, close: suspend () -> Unit) {
     try {
-        withContext(NonCancellable) {
-            close()
-            awaitCancelledHandlers(handle)
-        }
+        withContext(NonCancellable) { close() }
     } finally {
         connections.remove(handle)
     }

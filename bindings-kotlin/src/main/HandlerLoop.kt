@@ -1,7 +1,7 @@
 package ponos
 
-import kotlinx.coroutines.CompletableJob
 import kotlinx.coroutines.CoroutineScope
+import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.ExperimentalCoroutinesApi
 import kotlinx.coroutines.Job
@@ -11,13 +11,10 @@ import kotlinx.coroutines.cancelChildren
 import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.isActive
 import kotlinx.coroutines.launch
-import kotlinx.coroutines.withTimeoutOrNull
 import java.lang.System.Logger.Level
-import java.util.concurrent.ConcurrentHashMap
 import java.util.concurrent.ConcurrentLinkedQueue
+import kotlin.coroutines.ContinuationInterceptor
 import kotlin.coroutines.CoroutineContext
-import kotlin.time.Duration
-import kotlin.time.Duration.Companion.seconds
 
 /** The core keeps no more of a failure than this many characters. */
 private const val MAX_FAILURE = 16_384
@@ -25,18 +22,6 @@ private const val MAX_FAILURE = 16_384
 /** The core limits how many handlers run. Each may block a thread, so the 64 of `Dispatchers.IO` are too few. */
 @OptIn(ExperimentalCoroutinesApi::class) // stable from coroutines 1.9 on
 private val handlerThreads: CoroutineContext = Dispatchers.IO.limitedParallelism(100_000)
-
-/** The time of a cancelled handler for its `finally` blocks. */
-private val cleanUpTime: Duration = 2.seconds
-
-/** The parent of the handlers of each worker, by its handle. */
-private val workers: MutableMap<Any, Job> = ConcurrentHashMap()
-
-/** The core does not wait for cancelled tasks, and the JVM usually ends right after their worker is closed. */
-internal suspend fun awaitCancelledHandlers(handle: Any) {
-    val handlers = workers[handle] ?: return
-    withTimeoutOrNull(cleanUpTime) { handlers.join() }
-}
 
 /** Starts a coroutine for each task or event, cancels it when the core says so, and reports how it has ended. */
 private class HandlerLoop<G>(
@@ -46,17 +31,12 @@ private class HandlerLoop<G>(
     private val name: (G) -> String,
     private val handler: suspend (G) -> ByteArray?,
 ) {
-    private val parent: CompletableJob = SupervisorJob()
-    private val handlers: CoroutineScope = CoroutineScope(handlerThreads + context + parent)
-    private val running: MutableMap<Long, Pair<G, Job>> = HashMap()
+    private val handlers: CoroutineScope = CoroutineScope(handlerThreads + context + SupervisorJob())
+    private val running: MutableMap<Long, Job> = HashMap()
     private val ended: ConcurrentLinkedQueue<CallEnd> = ConcurrentLinkedQueue()
     private val news: Channel<Unit> = Channel(Channel.CONFLATED)
 
-    /** Returns a job that ends with the loop and its last handler. */
-    fun start(): Job {
-        CoroutineScope(handlerThreads).launch { loop() }.invokeOnCompletion { parent.complete() }
-        return parent
-    }
+    fun start(): Job = CoroutineScope(handlerThreads).launch { loop() }
 
     private suspend fun CoroutineScope.loop() {
         val idle = Channel<Unit>(Channel.CONFLATED)
@@ -64,8 +44,10 @@ private class HandlerLoop<G>(
         while (true) {
             val ends = generateSequence(ended::poll).onEach { running.remove(it.call) }.toList()
             val next = turn(ends) ?: break
-            next.begun.forEachIndexed { index, given -> begin(next.first + index, given) }
-            for (notice in next.stops) notice.reason?.let { stop(notice.call, it) }
+            val coroutines = next.begun.mapIndexed { index, given -> prepare(next.first + index, given) }
+            for (notice in next.stops) notice.reason?.let { running[notice.call]?.cancel(it) }
+            // Only now, because a call can be cancelled in the turn in which it begins.
+            coroutines.forEach(Job::start)
             if (next.begun.isEmpty()) {
                 idle.send(Unit)
                 news.receive()
@@ -74,20 +56,9 @@ private class HandlerLoop<G>(
         coroutineContext.cancelChildren()
     }
 
-    private fun CoroutineScope.stop(call: Long, reason: String) {
-        val (given, coroutine) = running[call] ?: return
-        coroutine.cancel(reason)
-        launch {
-            withTimeoutOrNull(cleanUpTime) { coroutine.join() } ?: Log.write(Level.WARNING, null) {
-                "the handler of ${name(given)} is cancelled but still runs, and counts for the concurrency: " +
-                    "put blocking code into runInterruptible"
-            }
-        }
-    }
-
-    private fun begin(call: Long, given: G) {
+    private fun prepare(call: Long, given: G): Job {
         var end: CallEnd? = null
-        val coroutine = handlers.launch {
+        val coroutine = handlers.launch(start = CoroutineStart.LAZY) {
             end = try {
                 CallEnd(call, handler(given), null)
             } catch (error: Throwable) {
@@ -95,7 +66,7 @@ private class HandlerLoop<G>(
                 CallEnd(call, null, describe(error))
             }
         }
-        running[call] = given to coroutine
+        running[call] = coroutine
         coroutine.invokeOnCompletion { cause ->
             // A job holds its payload outside the heap, where it brings no garbage collection. A cancelled job stays
             // valid for threads that have yet to read its stopReason.
@@ -103,6 +74,7 @@ private class HandlerLoop<G>(
             ended.add(end ?: CallEnd(call, null, "it did not begin: ${cause?.let(::describe)}"))
             news.trySend(Unit)
         }
+        return coroutine
     }
 }
 
@@ -114,15 +86,16 @@ internal fun describe(error: Throwable): String = runCatching { error.stackTrace
     .decodeToString()
 
 internal fun runTasks(worker: Handle, context: CoroutineContext, handlers: Handlers<*, *>) {
-    val parent = HandlerLoop<Handle>(
+    // A dispatcher of the program may have no free thread, and a time limit does not count the wait for one.
+    val mayWait = context[ContinuationInterceptor] != null
+    fun Handle.timed(isTimed: Boolean): Handle = apply { if (mayWait) now("job.set_timed", isTimed) }
+    HandlerLoop<Handle>(
         context,
-        turn = { ends -> worker.turn("worker.turn", ends) { jobs -> jobs.asListOf { it.asHandle() } } },
+        turn = { ends -> worker.turn("worker.turn", ends) { jobs -> jobs.asListOf { it.asHandle().timed(false) } } },
         wait = { worker.call("worker.wait") },
         name = { "${it.now("job.kind")} ${it.now("job.id")}" },
-        handler = handlers::run,
+        handler = { handlers.run(it.timed(true)) },
     ).start()
-    workers[worker] = parent
-    parent.invokeOnCompletion { workers.remove(worker) }
 }
 
 internal fun <T : Any> serveEvents(

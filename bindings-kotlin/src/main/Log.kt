@@ -19,7 +19,7 @@ internal object Log {
 
     /** A logger that throws must not change how a task ends. */
     fun write(level: Level, error: Throwable?, text: () -> String) {
-        runCatching { logger.log(level, text, error) }
+        runCatching { logger.log(level, { escaped(text()) }, error?.let(::loggable)) }
     }
 
     /** Passes on the records of the core, from the level that the logger has now. */

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-import logging
 from collections import deque
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
@@ -14,6 +13,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
+from . import log_text
 from ._generated.errors import ClosedError
 from ._ponos import Handle, Pending
 from .failure import described, is_from_signal
@@ -33,7 +33,7 @@ GO_ON = (None, "draining")
 #: What is said of a call that has neither returned nor raised.
 CANCELLED = "it was cancelled, or the process is ending"
 
-_log = logging.getLogger("ponos.serve")
+_log = log_text.logger("ponos.serve")
 
 
 @dataclass(slots=True)
@@ -46,8 +46,8 @@ class _Call:
     level: Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None = None
     #: Whether its handler is a `def` function.
     in_thread: bool = False
-    #: Its job. After a pause of the process, that knows of a lost task before `level` does.
-    job: Any = None
+    #: Its job or event. After a pause of the process, that knows of a loss before `level` does.
+    given: Any = None
 
 
 _current = ContextVar("ponos_call", default=_Call())  # noqa: B039 (nobody changes this one)
@@ -61,7 +61,7 @@ def cancellation() -> Literal["draining", "cancelled", "deadline", "fenced", "cl
     interrupt, asks between its steps.
     """
     call = _current.get()
-    return (call.job and call.job.stop_reason) or call.level
+    return getattr(call.given, "stop_reason", None) or call.level
 
 
 def cannot_await() -> bool:
@@ -117,7 +117,7 @@ class Handlers(Generic[V]):
                 self._news.clear()
                 first, _, begins, ends = turn
                 calls = self._calls(first, begins)
-                self._running.update((number, _Call(job=self._job and given)) for number, given in calls)
+                self._running.update((number, _Call(given=given)) for number, given in calls)
                 for number, level, _ in ends:
                     if call := self._running.get(number):
                         call.level = level
@@ -225,22 +225,31 @@ class Handlers(Generic[V]):
             return number
 
     def _end(self, number: int, end: Any) -> None:
-        del self._running[number]
+        call = self._running.pop(number)
+        if self._job is None:
+            call.given = None  # an event that is done counts as lost, but its handler was not stopped
         self._ended.append(end)
         self._news.set()
         if self._over:  # the event loop is ending
             self._give_back()
+
+    def _set_timed(self, call: _Call, is_timed: bool) -> None:
+        """A time limit does not count the wait for a thread."""
+        if self._job is not None:
+            call.given._ask("job.set_timed", is_timed)
 
     def _in_thread(self, call: _Call, handler: Handler, given: Any) -> asyncio.Future[tuple[Any, Any]]:
         """What a `def` handler returns, and what it raises: a future cannot carry every exception."""
 
         def outcome() -> tuple[Any, BaseException | None]:
             try:
+                self._set_timed(call, True)
                 return handler(given), None
             except BaseException as error:  # noqa: BLE001 (it is raised again on the event loop)
                 return None, error
 
         call.in_thread = True
+        self._set_timed(call, False)
         try:
             return asyncio.get_running_loop().run_in_executor(self._threads, copy_context().run, outcome)
         except RuntimeError as error:  # the interpreter is ending, and runs no more threads
