@@ -12,7 +12,7 @@ import ponos.sync
 import pytest
 
 PROGRAM = """
-import asyncio, ctypes, os, subprocess, sys, threading
+import asyncio, ctypes, multiprocessing, os, subprocess, sys, threading, time
 import ponos, ponos.sync
 
 app = ponos.App("memory://", "p", scope="shop")
@@ -20,9 +20,11 @@ held = []
 
 @app.on_start
 async def start():
-    if os.path.exists("broken") and os.getsid(0) == os.getpid():
+    if os.path.exists("broken") and multiprocessing.parent_process():
         raise OSError("no database")
     os.write(1, b"start %d\\n" % os.getpid())
+    while os.path.exists("slow"):
+        await asyncio.sleep(0.01)
 
 app.on_stop(lambda: os.write(1, b"stop %d\\n" % os.getpid()))
 
@@ -40,6 +42,22 @@ def pid(megabytes: int = 0):
 def spins(job):
     job.progress(f"{os.getpid()} {subprocess.Popen(['sleep', '600']).pid if job.payload else ''}")
     ctypes.PyDLL(None).sleep(600)  # with the GIL
+
+@app.task
+def converts(job):
+    tools = [subprocess.Popen(["sleep", "600"], start_new_session=is_apart).pid for is_apart in (False, True)]
+    orphan = int(subprocess.check_output("sleep 600 >/dev/null & echo $!", shell=True))
+    job.progress(" ".join(map(str, [os.getpid(), orphan, *tools])))
+    ctypes.PyDLL(None).sleep(job.payload)  # with the GIL
+    return tools
+
+@app.task
+def asks(job):
+    print("asking")
+    end = time.monotonic() + 60
+    while ponos.cancellation() is None and time.monotonic() < end:
+        time.sleep(0.01)
+    print(ponos.cancellation())
 
 @app.task(retries=0)
 def does(code: str):
@@ -72,7 +90,12 @@ def start(tmp_path, server):
     def begin(*arguments):
         command = [sys.executable, "-m", "ponos", "worker", "tasks:app", "--url", server, *arguments]
         process = subprocess.Popen(
-            command, cwd=tmp_path, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+            command,
+            cwd=tmp_path,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+            start_new_session=True,
         )
         started.append(process)
         process.first_line = process.stderr.readline()
@@ -188,13 +211,57 @@ def test_children_are_replaced_after_tasks_or_memory_and_run_the_hooks(start, po
     assert a == again and len({a, b, c}) == 3
     os.kill(c, signal.SIGTERM)  # as systemd does to all processes of a service
     process.terminate()
-    said = [f"{word} {pid}" for pid in (a, b, c) for word in ("start", "stop")]
-    assert process.communicate(timeout=60)[0].splitlines() == [
-        f"start {process.pid}",
-        *said,
-        f"stop {process.pid}",
-    ]
+    first, *said, last = process.communicate(timeout=60)[0].splitlines()
+    assert (first, last) == (f"start {process.pid}", f"stop {process.pid}")
+    # A successor starts while the child before it still runs.
+    for pid in (a, b, c):
+        assert [line for line in said if line.endswith(f" {pid}")] == [f"start {pid}", f"stop {pid}"]
     assert process.returncode == 0
+
+
+@pytest.mark.parametrize("kill", [os.kill, os.killpg])
+def test_what_a_handler_has_started_ends_with_its_killed_worker(start, pool, kill):
+    process = start("--processes", "1")
+    started = pids(pool.enqueue("converts", 600)) + pids(pool.dispatch("converts", "resident", 600))
+    assert len(started) == 8
+    kill(process.pid, signal.SIGKILL)
+    wait_for_end(*started)
+
+
+def test_what_a_handler_has_left_behind_ends_when_its_worker_closes(start, pool):
+    process = start("--processes", "1")
+    started = pool.enqueue("converts", 0).result(timeout=60)
+    process.terminate()
+    wait_for_end(*started)
+
+
+def test_the_wait_for_a_new_child_is_no_part_of_a_time_limit(start, pool, tmp_path):
+    start("--processes", "1", "--max-tasks", "1")
+    (tmp_path / "slow").touch()
+    pool.enqueue("pid", None).result(timeout=60)
+    waiting = pool.enqueue("spins", False, time_limit=2)
+    with pytest.raises(ponos.TimeoutError):
+        waiting.result(timeout=3)
+    (tmp_path / "slow").unlink()
+    assert "time limit" in error_of(waiting)
+
+
+def test_a_successor_starts_during_the_last_task_of_a_child(start, pool):
+    process = start("--processes", "1", "--max-tasks", "1")
+    last = pool.enqueue("spins", False, time_limit=60)
+    _worker, _child, successor = (int(process.stdout.readline().split()[1]) for _ in range(3))
+    assert last.info().state == "running"
+    last.cancel()
+    assert pool.enqueue("pid", None).result(timeout=60) == successor
+
+
+def test_a_child_knows_of_its_loss_while_its_worker_is_frozen(start, pool):
+    process = start("--processes", "1")
+    pool.enqueue("asks", None)
+    said = (line.strip() for line in process.stdout if not line.startswith("start"))
+    assert next(said) == "asking"
+    process.send_signal(signal.SIGSTOP)
+    assert next(said) == "fenced"
 
 
 def test_a_worker_whose_children_cannot_start_says_why(start, tmp_path):

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-import ctypes
+import atexit
 import importlib
 import inspect
 import io
 import itertools
-import logging
 import os
 import pickle
 import resource
@@ -27,23 +26,22 @@ from queue import SimpleQueue
 from threading import Lock, Thread
 from typing import TYPE_CHECKING, Any
 
+from .. import hosting, log_text
 from .._generated.errors import InvalidError
 from ..codec import raw
-from . import log_lines
+from . import log_lines, reaper
 from .awaiting import is_async
 from .messages import framed, read
 from .remote_job import RemoteJob
+from .stop_notice import StopNotice
 
 if TYPE_CHECKING:
     from .interface import Application
 
-#: The request of `prctl` for a signal when the parent dies.
-PR_SET_PDEATHSIG = 1
-
 #: How many characters of an exception's message are sent, and how many of its innermost frames.
 MESSAGE, FRAMES = 1_000, 6
 
-_log = logging.getLogger("ponos.worker")
+_log = log_text.logger("ponos.worker")
 
 
 @dataclass(frozen=True)
@@ -95,7 +93,7 @@ class Link:
                         self._settle(self._calls.get(number, Future()), data)
                     case order:
                         self.orders.put(order)
-        os.killpg(0, signal.SIGKILL)  # the worker has gone
+        reaper.kill(os.getpid())  # the worker has gone
 
     @staticmethod
     def _settle(answer: Future[Any], data: bytes) -> None:
@@ -107,7 +105,7 @@ class Link:
             answer.set_result(value) if error is None else answer.set_exception(error)
 
 
-def main(connection: socket.socket, setup: Setup) -> None:
+def main(connection: socket.socket, setup: Setup, notice: StopNotice) -> None:
     """Runs tasks until the worker says stop."""
     _belong_to(setup.parent, connection)
     link, loop = Link(connection), asyncio.new_event_loop()
@@ -121,7 +119,7 @@ def main(connection: socket.socket, setup: Setup) -> None:
     link.send("ready")
     while (order := link.orders.get())[0] == "task":
         _, run, kind, id = order
-        job = RemoteJob(partial(link.ask, run), kind, id)
+        job = RemoteJob(partial(link.ask, run), kind, id, partial(notice.read, run))
         link.send("ended", *copy_context().run(_run, app, loop, job), _memory())
     for hook in reversed(app._stops):
         try:
@@ -135,8 +133,7 @@ def main(connection: socket.socket, setup: Setup) -> None:
 def _belong_to(parent: int, connection: socket.socket) -> None:
     """Only the worker ends this process, and its death does."""
     os.setsid()  # a group of its own, so that what a handler starts is killed with it
-    if sys.platform == "linux":  # this needs no thread, which a handler that holds the GIL would block
-        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL))
+    atexit.register(reaper.kill_descendants, os.getpid())
     if os.getppid() != parent:
         os._exit(1)
     # systemd signals all processes of a service. Unlike SIG_IGN, a function is not inherited by other programs.
@@ -153,6 +150,7 @@ def _disown(connection: socket.socket) -> None:
     """In a process that a handler has forked."""
     if connection.fileno() >= 0:
         os.close(connection.detach())
+        atexit.unregister(reaper.kill_descendants)
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
 
 
@@ -176,6 +174,7 @@ def _call(loop: asyncio.AbstractEventLoop, function: Callable[..., Any], *args: 
 
 def _run(app: Application, loop: asyncio.AbstractEventLoop, job: RemoteJob) -> tuple[bytes | None, object]:
     """The encoded result of a task, and its failure."""
+    hosting.enter(job)
     try:
         out = _call(loop, app.middleware._wrap_handler(app.handlers[job.kind]), job)
     except BaseException as error:  # noqa: BLE001 (the worker reports it)

@@ -4,13 +4,8 @@ from __future__ import annotations
 
 import copy
 import logging
-import re
 
-#: How many characters of a message, or of a line of a traceback, are written; and how many lines of a traceback.
-WIDTH, LINES = 4_000, 200
-
-#: Control characters, separators of lines, changes of the direction of writing, and halves of surrogate pairs.
-UNSAFE = re.compile("[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
+from .. import log_text
 
 
 class Formatter(logging.Formatter):
@@ -18,15 +13,16 @@ class Formatter(logging.Formatter):
 
     def format(self, record: logging.LogRecord) -> str:
         alone = copy.copy(record)
-        alone.msg, alone.args = _escaped(record.getMessage()), None
-        alone.exc_info = alone.exc_text = alone.stack_info = None
-        below = [self.formatException(record.exc_info)] if record.exc_info else []
-        lines = [line for text in (*below, record.stack_info) if text for line in text.split("\n", LINES)]
-        return "\n    ".join([super().format(alone), *map(_escaped, lines)])
-
-
-def _escaped(text: str) -> str:
-    return UNSAFE.sub(lambda found: ascii(found[0])[1:-1], text[:WIDTH]) + "…" * (len(text) > WIDTH)
+        alone.msg = log_text.escaped(record.getMessage())
+        alone.args = alone.exc_info = alone.exc_text = alone.stack_info = None
+        lines = [super().format(alone)]
+        if record.exc_info and record.exc_info[1] is not None:
+            lines.append(log_text.indented_traceback(record.exc_info[1]))
+        if record.stack_info:
+            lines += [
+                f"    {log_text.escaped(line)}" for line in record.stack_info.split("\n", log_text.LINES)
+            ]
+        return "\n".join(lines)
 
 
 def install() -> None:

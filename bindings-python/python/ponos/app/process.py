@@ -5,18 +5,21 @@ from __future__ import annotations
 import asyncio
 import inspect
 import multiprocessing
-import os
 import pickle
 import signal
 import socket
+import time
 from contextlib import suppress
+from threading import Lock
 from typing import Any
 
-from .. import sync
+from .. import hosting, sync
 from .._generated.errors import ClosedError
 from .._generated.objects import Client, Job, Step
 from . import child
 from .messages import framed, receive
+from .reaper import Reaper
+from .stop_notice import StopNotice
 
 #: How long a child has for its stop hooks and its exit, in seconds.
 STOP_TIME = 10.0
@@ -32,16 +35,20 @@ class ProcessDied(Exception):
 class Process:
     """A child that runs one task at a time, and whose calls on the job are done here."""
 
-    def __init__(self, setup: child.Setup, client: Client) -> None:
+    def __init__(self, setup: child.Setup, client: Client, reaper: Reaper) -> None:
         self._client = client
+        self._reaper = reaper
+        # Not forked: the threads of the core and of the program would be missing there.
+        context = multiprocessing.get_context("spawn")
+        self._notice: StopNotice = context.RawValue(StopNotice)
+        self._notifying = Lock()
         self._connection, theirs = socket.socketpair()
         with theirs:
-            # Not forked: the threads of the core and of the program would be missing there.
-            self._process = multiprocessing.get_context("spawn").Process(
-                target=child.main, args=(theirs, setup)
-            )
+            self._process = context.Process(target=child.main, args=(theirs, setup, self._notice))
             self._process.start()
         self._group = self._process.pid
+        assert self._group is not None
+        reaper.watch(self._group)
         self._writer: asyncio.StreamWriter | None = None
         self._listening: asyncio.Task[None] | None = None
         #: What the child has said of its start or its task; `None` when it has gone.
@@ -50,18 +57,36 @@ class Process:
         self._calls: dict[int, asyncio.Task[None]] = {}
         #: How many tasks it has begun, and how many bytes it held after the last one.
         self.tasks = self.memory = 0
+        #: By how many bytes its last task has made it grow.
+        self.growth = 0
+        #: When it was started, when it was ready, and when it got its first task.
+        self.started_at = self.ready_at = self.used_at = time.monotonic()
         #: Set when it is to get no more tasks.
         self.spent = asyncio.Event()
+        #: Set when its successor is to start.
+        self.ends_soon = asyncio.Event()
 
     async def ready(self) -> None:
         """Waits until its start hooks have run; raises what they raise."""
         reader, self._writer = await asyncio.open_unix_connection(sock=self._connection)
         self._listening = asyncio.create_task(self._listen(reader))
         await self._report()
+        self.ready_at = time.monotonic()
+
+    def notify(self) -> None:
+        """Brings up to date what its handler knows of the lease and of draining. Any thread may call this."""
+        with self._notifying, suppress(ClosedError):
+            if (job := self._job) is not None:
+                self._notice.write(self.tasks, job)
 
     async def run(self, job: Job[Any]) -> bytes | None:
         """The encoded result of a task; raises what its handler raises. To be cancelled here kills the child."""
-        self._job, self.tasks = job, self.tasks + 1
+        self.tasks += 1
+        if self.tasks == 1:
+            self.used_at = time.monotonic()
+        self._job = job
+        self.notify()
+        hosting.set_timed(job, True)
         self._send("task", self.tasks, job.kind, job.id)
         try:
             return await self._report()
@@ -69,7 +94,9 @@ class Process:
             await self.kill()
             raise
         finally:
-            self._job = None
+            with self._notifying:
+                self._job = None
+                self._notice.run = 0
             for number, call in list(self._calls.items()):  # of threads that the handler has left behind
                 if call.cancel():
                     self._send("answer", number, pickle.dumps((None, ClosedError("the task has ended"))))
@@ -77,7 +104,12 @@ class Process:
     async def _report(self) -> bytes | None:
         match await self._reports.get():
             case "ended", result, failure, memory:
+                self.growth = memory - (self.memory or memory)
                 self.memory = memory
+                if self._job is not None and self._notice.lost_run == self.tasks:
+                    # The handler may have stopped halfway. So its end does not count, even if the lease was renewed after all.
+                    self._job.postpone(0)
+                    return None
                 if failure is not None:
                     raise type(failure[0], (Exception,), {"__module__": "builtins"})(failure[1])
                 return result  # type: ignore[no-any-return]
@@ -137,6 +169,7 @@ class Process:
                 answer = pickle.dumps(
                     (None, RuntimeError(f"{type(error).__name__}, which cannot be pickled"))
                 )
+        self.notify()  # the answer may follow from a reason to stop
         self._send("answer", number, answer)
 
     async def _own(self, argument: Any) -> Any:
@@ -157,9 +190,7 @@ class Process:
         self.spent.set()
         if (group := self._group) is not None:
             self._group = None  # once: the number may be another's later
-            with suppress(ProcessLookupError):  # it has no group yet, or no more
-                os.killpg(group, signal.SIGKILL)
-            self._process.kill()
+            self._reaper.kill(group)
             (self._writer or self._connection).close()
         while self._process.exitcode is None:
             await asyncio.sleep(POLL)

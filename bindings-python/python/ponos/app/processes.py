@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 import asyncio
-import logging
+import math
 import os
 import sys
-from contextlib import suppress
+import threading
+import time
 from dataclasses import dataclass
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
+from .. import hosting, log_text
 from .._generated.errors import InvalidError
 from .._generated.objects import Client, Job
 from ..codec import Codec, raw
-from ..handling import cancellation
 from . import log_lines
 from .child import Setup
-from .process import Process, ProcessDied
+from .process import Process
+from .reaper import Reaper
 
 if TYPE_CHECKING:
     from .interface import Application
@@ -25,10 +27,10 @@ if TYPE_CHECKING:
 #: The pause after a child has failed to start, in seconds.
 RESTART_PAUSE = 1.0
 
-#: How long a task that has cost a child waits for the next one, in seconds.
-REPLACEMENT_TIME = 30.0
+#: How often children learn of renewals of the lease and of draining, in seconds. The shortest lease is ten times as long.
+NOTICE_PAUSE = 0.1
 
-_log = logging.getLogger("ponos.worker")
+_log = log_text.logger("ponos.worker")
 
 
 @dataclass(frozen=True)
@@ -57,13 +59,16 @@ class Processes:
                 raise InvalidError(f"{name} has to be at least 1, not {number}")
         self._app, self._client, self._setup = app, client, _setup(app)
         self.codec = ResultCodec(app.codec or raw)
-        #: Those that are ready, each with what is set when its successor is.
-        self._idle = asyncio.Queue[tuple[Process, asyncio.Event]]()
+        self._idle = asyncio.Queue[Process]()
         self._keepers: list[asyncio.Task[None]] = []
-        self._children: set[Process] = set()
+        #: Each child, with the task that ends it when it is spent.
+        self._children: dict[Process, asyncio.Task[None]] = {}
+        self._reaper = Reaper()
+        self._closed = threading.Event()
 
     async def start(self) -> None:
         """Waits until all are ready."""
+        threading.Thread(target=self._notify, name="ponos-notices", daemon=True).start()
         starting = [asyncio.create_task(self._start_one()) for _ in range(self._app.processes)]
         try:
             started = await asyncio.gather(*starting)
@@ -75,26 +80,38 @@ class Processes:
             await asyncio.wait(starting)
         self._keepers = [asyncio.create_task(self._keep(child)) for child in started]
 
+    def _notify(self) -> None:
+        """On a thread, because the lease outlasts a blocked event loop."""
+        while not self._closed.wait(NOTICE_PAUSE):
+            for child in self._children.copy():
+                child.notify()
+
     async def _start_one(self) -> Process:
-        child = Process(self._setup, self._client)
-        self._children.add(child)
+        child = Process(self._setup, self._client, self._reaper)
+        self._children[child] = asyncio.create_task(self._retire(child))
         try:
             await child.ready()
         except BaseException:
-            self._children.discard(child)
             await child.kill()
             raise
         return child
 
+    async def _retire(self, child: Process) -> None:
+        try:
+            await child.spent.wait()
+        finally:
+            child.ends_soon.set()
+            await child.stop()
+            del self._children[child]
+
     async def _keep(self, child: Process) -> None:
         """Offers a child, and each of its successors."""
         while True:
-            self._idle.put_nowait((child, replaced := asyncio.Event()))
+            self._idle.put_nowait(child)
+            await child.ends_soon.wait()
+            successor = await self._successor()
             await child.spent.wait()
-            await asyncio.shield(child.stop())
-            self._children.discard(child)
-            child = await self._successor()
-            replaced.set()
+            child = successor
 
     async def _successor(self) -> Process:
         while True:
@@ -106,47 +123,57 @@ class Processes:
 
     async def run(self, job: Job[Any]) -> Encoded | None:
         """The handler of every kind."""
+        hosting.set_timed(job, False)  # until a child has it
         result = await (self._run_resident(job) if _is_resident(job) else self._run_task(job))
         return None if result is None else Encoded(result)
 
     async def _run_resident(self, job: Job[Any]) -> bytes | None:
         """A resident gets a further child: the worker's concurrency does not count it, so tasks need all the others."""
         child = await self._start_one()
+        retired = self._children[child]
         try:
             return await child.run(job)
         finally:
-            await asyncio.shield(child.stop())
-            self._children.discard(child)
+            child.spent.set()
+            hosting.set_timed(job, False)
+            await asyncio.shield(retired)
 
     async def _run_task(self, job: Job[Any]) -> bytes | None:
-        child, replaced = await self._idle.get()
-        while child.spent.is_set():
+        while (child := await self._idle.get()).spent.is_set():
             _log.warning("an idle child process has ended, and is replaced")
-            child, replaced = await self._idle.get()
+        if self._is_nearly_used_up(child):
+            child.ends_soon.set()
         try:
             return await child.run(job)
-        except (ProcessDied, asyncio.CancelledError):
-            if cancellation() in (None, "deadline"):
-                # This task keeps its place meanwhile, or the next one would spend its own time limit waiting.
-                with suppress(asyncio.TimeoutError, asyncio.CancelledError):
-                    await asyncio.wait_for(replaced.wait(), REPLACEMENT_TIME)
-            raise
         finally:
             if self._is_used_up(child):
                 child.spent.set()
             if not child.spent.is_set():
-                self._idle.put_nowait((child, replaced))
+                self._idle.put_nowait(child)
 
-    def _is_used_up(self, child: Process) -> bool:
-        tasks, memory = self._app.max_tasks, self._app.max_memory
-        return (tasks is not None and child.tasks >= tasks) or (memory is not None and child.memory > memory)
+    def _is_nearly_used_up(self, child: Process) -> bool:
+        """Whether at its pace it reaches a limit with the next task, or with those that it runs while a successor starts."""
+        pace = child.tasks / (time.monotonic() - child.used_at)
+        ahead = 2 * pace * (child.ready_at - child.started_at)  # twice, because starts vary
+        return self._is_used_up(child, 1 + ahead)
+
+    def _is_used_up(self, child: Process, more_tasks: float = 0) -> bool:
+        tasks = child.tasks + more_tasks
+        memory = child.memory + more_tasks * child.growth
+        return tasks >= (self._app.max_tasks or math.inf) or memory > (self._app.max_memory or math.inf)
 
     async def close(self) -> None:
         """Ends all children."""
         for keeper in self._keepers:
             keeper.cancel()
         await asyncio.gather(*self._keepers, return_exceptions=True)
-        await asyncio.gather(*(child.stop() for child in self._children))
+        for child in self._children:
+            child.spent.set()
+        try:
+            await asyncio.gather(*self._children.values(), return_exceptions=True)
+        finally:
+            self._closed.set()
+            self._reaper.close()
 
 
 def _is_resident(job: Job[Any]) -> bool:

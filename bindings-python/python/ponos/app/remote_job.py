@@ -12,6 +12,7 @@ from typing import Any
 from .. import sync
 from .._generated.objects import Job
 from .awaiting import on_event_loop
+from .stop_notice import Reason
 
 #: Has the worker read a member of the job (without arguments) or call it.
 Ask = Callable[[str, tuple[tuple[Any, ...], dict[str, Any]] | None], Future[Any]]
@@ -20,8 +21,14 @@ Ask = Callable[[str, tuple[tuple[Any, ...], dict[str, Any]] | None], Future[Any]
 class RemoteJob(sync.Job[Any], Job[Any]):  # type: ignore[misc]
     """Passes everything on to the worker. On an event loop it is a `ponos.Job`, elsewhere a `ponos.sync.Job`."""
 
-    def __init__(self, ask: Ask, kind: str, id: str) -> None:
+    def __init__(self, ask: Ask, kind: str, id: str, read_reason: Callable[[], Reason]) -> None:
         self._ask_worker, self._known = ask, {"kind": kind, "id": id}
+        self._read_reason = read_reason
+
+    @property
+    def stop_reason(self) -> Reason:
+        # The worker may be frozen, so it is not asked.
+        return self._read_reason()
 
     def once(self, name: str, run: Callable[[], Any]) -> Any:
         # Its function has to run here.
