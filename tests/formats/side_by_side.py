@@ -5,6 +5,9 @@ import json
 import os
 import subprocess
 import sys
+import time
+from collections.abc import Callable
+from contextlib import ExitStack
 
 import fixture
 import ponos
@@ -78,6 +81,82 @@ def test_0_2_0_shares_a_pool(server: fixture.Server) -> None:
                 assert pool.ask("ann", "pen", within=60) == "pen"
         finally:
             old.kill()
+
+
+#: Keeps the work called "long" if it is told to, and notes all else that it has done.
+MEMBER = """if True:
+    import asyncio, sys, ponos
+
+    async def main(url, name, role):
+        shop = (await ponos.open(url)).scope("shop")
+        seen = await shop.map("seen", codec=ponos.text)
+
+        async def handle(given):
+            work = given.payload.decode()
+            await seen.set(f"{given.kind} {work} {name}", "")
+            await asyncio.sleep(3600 if (work, role) == ("long", "keeps") else 0.05)
+
+        # An option that only one release has: the other must not take this consumer for dead because of it.
+        lease = {"lease": 2} if name == "new" else {}
+        stream = await shop.stream("s")
+        await stream.serve("g", handle, from_="first", concurrency=4, prefetch=4, **lease)
+        pool = await shop.pool("p", lease=2)
+        worker = await pool.work({"task": handle, "resident": handle}, concurrency=4)
+        await seen.set(name, "")
+        await worker.ended()
+
+    asyncio.run(main(*sys.argv[1:]))
+"""
+
+
+@pytest.mark.parametrize(("victim", "heir"), [("old", "new"), ("new", "old")])
+def test_0_2_0_shares_a_group_and_a_pool_and_each_takes_over_from_the_other(
+    server: fixture.Server, victim: str, heir: str
+) -> None:
+    def start(name: str, role: str) -> subprocess.Popen[bytes]:
+        python = python_of(V0_2_0) if name == "old" else sys.executable
+        process = stack.enter_context(subprocess.Popen([python, "-c", MEMBER, server.url, name, role]))
+        stack.callback(process.kill)
+        until(lambda: name in seen)
+        return process
+
+    def until(condition: Callable[[], bool]) -> None:
+        end = time.monotonic() + 60
+        while not condition():
+            assert time.monotonic() < end, list(seen)
+            time.sleep(0.05)
+
+    def has_long(name: str) -> list[bool]:
+        return [f"{sort} long {name}" in seen for sort in ("event", "task", "resident")]
+
+    def short(sort: str, name: str) -> list[int]:
+        return [number for number in range(200) if f"{sort} {number} {name}" in seen]
+
+    with ExitStack() as stack:
+        shop = stack.enter_context(ponos.sync.open(server.url)).scope("shop")
+        seen = shop.map("seen", codec=ponos.text)
+        stream = shop.stream("s")
+        pool = shop.pool("p", lease=2)
+        first = start(victim, "keeps")
+        stream.publish("t", b"long")
+        pool.enqueue("task", b"long", retries=0)
+        pool.dispatch("resident", "ann", b"long", moves="never")
+        until(lambda: all(has_long(victim)))
+
+        start(heir, "finishes")
+        for number in range(200):
+            stream.publish("t", b"%d" % number)
+            pool.enqueue("task", b"%d" % number)
+        time.sleep(6)  # longer than any of the leases: neither is to evict the other
+        for sort in ("event", "task"):
+            until(lambda sort=sort: sorted(short(sort, "old") + short(sort, "new")) == list(range(200)))
+            assert short(sort, "old") and short(sort, "new")
+        assert not any(has_long(heir))
+
+        first.kill()
+        until(lambda: all(has_long(heir)))
+        until(lambda: stream.info().groups[0].pending == 0)
+        assert pool.tasks("dead", 10) == []
 
 
 def test_what_2aa90445_enqueues_while_its_pool_is_migrated_is_run_or_refused(server):
