@@ -109,7 +109,7 @@ extract_programs() {
         }' [[:alpha:]]*.md [[:alpha:]]*/*.md
 }
 
-# In one run, because the compiler's start costs more than any of the three.
+# In one run, because the compiler's start costs more than any of them.
 tests() {
     local folder=$installed/test-sources
     lock tests
@@ -117,6 +117,7 @@ tests() {
     mkdir -p "$folder/docs"
     cp -R bindings-kotlin/tests "$folder/tests"
     cp -R tests/drivers/kotlin "$folder/driver"
+    cp -R tests/handlers/kotlin "$folder/service"
     extract_programs "$folder/docs"
     compile tests "$folder"
 }
@@ -126,7 +127,7 @@ lint() {
     [ -f "$build/ktlint-cli-$ktlint-all.jar" ] || maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
         -Dartifact="com.pinterest.ktlint:ktlint-cli:$ktlint:jar:all" -DoutputDirectory="$build"
     java "${short_lived[@]}" --add-opens java.base/java.lang=ALL-UNNAMED -jar "$build/ktlint-cli-$ktlint-all.jar" --relative "$@" \
-        bindings-kotlin/src/main bindings-kotlin/tests tests/drivers/kotlin benches/bindings/kotlin
+        bindings-kotlin/src/main bindings-kotlin/tests tests/drivers/kotlin tests/handlers/kotlin benches/bindings/kotlin
 }
 
 case ${1:-} in

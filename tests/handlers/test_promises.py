@@ -1,0 +1,157 @@
+"""The promises of docs/guarantees.md about handlers: each for every sort of work, wherever a handler runs."""
+
+import os
+import signal
+import time
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from dataclasses import dataclass
+from itertools import product
+from pathlib import Path
+
+import pytest
+from deployment import HANG, Deployment
+from hosts import HOSTS
+
+
+def poison_is_given_up_alone(it: Deployment) -> None:
+    """A process is killed whenever the poison begins there, as by the kernel for lack of memory."""
+    sound = ["before", "after", "last"]
+    for name in [sound[0], "poison", *sound[1:]]:
+        it.add("hold" if name == "poison" or it.sort == "resident" else "nap", name)
+    for life in map(str, range(8)):
+        process = it.start(life, children=4)
+        it.until(lambda life=life: it.lines(service=life, name="poison") or it.given_up())
+        if it.given_up():
+            break
+        process.kill()
+    assert it.given_up() == ["poison"]
+    it.open_gate()
+    it.wait_for(len(sound), what="ended")
+    assert it.given_up() == ["poison"]
+
+
+def cut_off_handler_stops_before_another_begins(it: Deployment) -> None:
+    it.add("hold", "work")
+    it.start("old", is_relayed=True)
+    it.wait_for(service="old", what="holds")
+    it.relay.is_cut = True
+    it.start("new")
+    it.until(lambda: len(it.lines(service="new")) > 10)
+    services = [line.service for line in it.lines()]
+    assert "old" not in services[services.index("new") :]
+
+
+def paused_handler_knows_at_once_of_its_loss(it: Deployment) -> None:
+    it.add("block", "work")
+    old = it.start("old", is_relayed=True)
+    it.wait_for(service="old", what="began")
+    old.send_signal(signal.SIGSTOP)
+    it.relay.is_cut = True
+    it.start("new")
+    it.wait_for(service="new", what="began")
+    it.open_gate()
+    if it.host != "python-children":  # a child has to know it while its worker is still frozen
+        old.send_signal(signal.SIGCONT)
+    it.wait_for(service="old", what="asked")
+    assert {line.detail for line in it.lines(service="old", what="asked")} == {"fenced"}
+
+
+def deploys_cost_nothing(it: Deployment) -> None:
+    it.add("hold", "work")
+    for service in ("first", "second", "third"):
+        process = it.start(service)
+        it.wait_for(service=service, what="holds")
+        process.communicate(timeout=HANG)
+        assert process.returncode == 0
+        assert it.given_up() == []
+    assert [line.detail for line in it.lines(what="began")] == ["1"] * 3
+    assert it.sort == "event" or not it.pool.task("t.work").info().error
+
+
+def draining_handler_is_told_and_may_finish(it: Deployment) -> None:
+    it.add("hold", "work")
+    process = it.start("only", grace=HANG)
+    it.wait_for(what="holds", detail="none")
+    assert process.stdin is not None
+    process.stdin.close()
+    it.wait_for(what="holds", detail="draining")
+    it.open_gate()
+    assert process.wait(HANG) == 0
+    assert len(it.lines(what="ended")) == 1
+
+
+def time_limit_counts_the_handlers_time(it: Deployment) -> None:
+    """Each takes a third of its limit, and all together take twice as long as that."""
+    names = [f"short{number}" for number in range(7)]
+    for name in names:
+        it.add("nap", name, kind="timed")
+    it.start("only", is_narrow=True)
+    it.until(lambda: len(it.lines(what="ended")) >= len(names) or "time limit" in it.log())
+    assert "time limit" not in it.log()
+    it.add("hold", "long", kind="timed")
+    it.until(lambda: "time limit" in it.log())
+    assert len(it.lines(what="holds", name="long")) > 20
+
+
+def steps_share_round_trips(it: Deployment) -> None:
+    count = 16
+    for number in range(count):
+        it.add("write", f"work{number}")
+    it.start("only", children=count, is_relayed=True)
+    it.wait_for(count, what="holds")
+    it.relay.delay = 0.25
+    began = time.monotonic()
+    it.open_gate()
+    it.wait_for(count, what="ended")
+    assert (time.monotonic() - began) / it.relay.delay < count / 2
+    assert it.scope.map("totals")["n"] == b"%d" % count
+
+
+def text_stays_text_in_the_log(it: Deployment) -> None:
+    it.add("fail", "work", text="mark\rFORGED\u2028FORGED\x1b[2J\nFORGED\n  FORGED")
+    process = it.start("only")
+    it.until(lambda: "mark" in it.log())
+    process.communicate(timeout=HANG)
+    assert "\x1b[2J" not in it.log()
+    assert [line for line in it.log().splitlines() if line.lstrip().startswith("FORGED")] == []
+
+
+@dataclass(frozen=True)
+class Promise:
+    play: Callable[[Deployment], None]
+    #: In seconds. It is long where no lease is to end.
+    lease: int
+    #: The cells that `make test` runs. None of a promise that a slow machine can fail.
+    diagonal: str
+    sorts: tuple[str, ...] = ("event", "task", "resident")
+
+
+TABLE = [
+    Promise(poison_is_given_up_alone, 2, "go:event"),
+    Promise(cut_off_handler_stops_before_another_begins, 2, ""),
+    Promise(paused_handler_knows_at_once_of_its_loss, 2, "python:event node:event go:event rust:resident"),
+    Promise(deploys_cost_nothing, 60, "python-threads:event node:task go:resident rust:event"),
+    Promise(draining_handler_is_told_and_may_finish, 60, "python-children:task kotlin:event node:resident"),
+    # Events have no time limit.
+    Promise(time_limit_counts_the_handlers_time, 60, "", ("task", "resident")),
+    Promise(steps_share_round_trips, 60, ""),
+    Promise(
+        text_stays_text_in_the_log, 60, "python:task python-children:resident node:task go:task kotlin:task"
+    ),
+]
+
+
+def cells() -> Iterator[object]:
+    for promise in TABLE:
+        for host, sort in product(HOSTS, promise.sorts):
+            cell = f"{host}:{sort}"
+            applies = cell != "python-children:event"  # only workers have child processes
+            if applies and (os.environ.get("PONOS_FULL") == "1" or cell in promise.diagonal.split()):
+                yield pytest.param(promise, host, sort, id=f"{promise.play.__name__}-{cell}")
+
+
+@pytest.mark.parametrize(("promise", "host", "sort"), list(cells()))
+def test_promise(promise: Promise, host: str, sort: str, url: str, tmp_path: Path) -> None:
+    with closing(Deployment(host, sort, promise.lease, url, tmp_path)) as deployment:
+        promise.play(deployment)
