@@ -13,6 +13,7 @@ Then it closes in order. A payload is a verb and a name, and a line of the journ
 """
 
 import os
+import signal
 import subprocess
 import time
 from collections.abc import Callable
@@ -119,8 +120,9 @@ class Deployment:
     def until(self, condition: Callable[[], object]) -> None:
         end = time.monotonic() + HANG
         while not condition():
-            assert time.monotonic() < end, "it hangs"
-            assert all((process.poll() or 0) <= 0 for process in self.processes), "a service has failed"
+            codes = [process.poll() for process in self.processes]
+            assert time.monotonic() < end, f"it hangs; exit codes: {codes}"
+            assert set(codes) <= {None, 0, -signal.SIGKILL}, f"a service has failed; exit codes: {codes}"
             time.sleep(0.05)
 
     def wait_for(self, count: int = 1, **wanted: str) -> None:
