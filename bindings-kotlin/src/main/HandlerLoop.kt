@@ -1,7 +1,7 @@
 package ponos
 
-import kotlinx.coroutines.CompletableJob
 import kotlinx.coroutines.CoroutineScope
+import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.ExperimentalCoroutinesApi
 import kotlinx.coroutines.Job
@@ -11,19 +11,10 @@ import kotlinx.coroutines.cancelChildren
 import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.isActive
 import kotlinx.coroutines.launch
-import kotlinx.coroutines.withTimeoutOrNull
-import ponos.ffi.CallEnd
-import ponos.ffi.Item
-import ponos.ffi.JobHandle
-import ponos.ffi.ServingHandle
-import ponos.ffi.Stop
-import ponos.ffi.WorkerHandle
 import java.lang.System.Logger.Level
-import java.util.concurrent.ConcurrentHashMap
 import java.util.concurrent.ConcurrentLinkedQueue
+import kotlin.coroutines.ContinuationInterceptor
 import kotlin.coroutines.CoroutineContext
-import kotlin.time.Duration
-import kotlin.time.Duration.Companion.seconds
 
 /** The core keeps no more of a failure than this many characters. */
 private const val MAX_FAILURE = 16_384
@@ -31,21 +22,6 @@ private const val MAX_FAILURE = 16_384
 /** The core limits how many handlers run. Each may block a thread, so the 64 of `Dispatchers.IO` are too few. */
 @OptIn(ExperimentalCoroutinesApi::class) // stable from coroutines 1.9 on
 private val handlerThreads: CoroutineContext = Dispatchers.IO.limitedParallelism(100_000)
-
-/** The time of a cancelled handler for its `finally` blocks. */
-private val cleanUpTime: Duration = 2.seconds
-
-/** The parent of the handlers of each worker, by its handle. */
-private val workers: MutableMap<Any, Job> = ConcurrentHashMap()
-
-/** The core does not wait for cancelled tasks, and the JVM usually ends right after their worker is closed. */
-internal suspend fun awaitCancelledHandlers(handle: Any) {
-    val handlers = workers[handle] ?: return
-    withTimeoutOrNull(cleanUpTime) { handlers.join() }
-}
-
-/** The calls that begin, numbered from [first], and the notices to running ones. */
-private class Turn<G>(val first: Long, val begun: List<G>, val stops: List<Stop>)
 
 /** Starts a coroutine for each task or event, cancels it when the core says so, and reports how it has ended. */
 private class HandlerLoop<G>(
@@ -55,17 +31,12 @@ private class HandlerLoop<G>(
     private val name: (G) -> String,
     private val handler: suspend (G) -> ByteArray?,
 ) {
-    private val parent: CompletableJob = SupervisorJob()
-    private val handlers: CoroutineScope = CoroutineScope(handlerThreads + context + parent)
-    private val running: MutableMap<Long, Pair<G, Job>> = HashMap()
+    private val handlers: CoroutineScope = CoroutineScope(handlerThreads + context + SupervisorJob())
+    private val running: MutableMap<Long, Job> = HashMap()
     private val ended: ConcurrentLinkedQueue<CallEnd> = ConcurrentLinkedQueue()
     private val news: Channel<Unit> = Channel(Channel.CONFLATED)
 
-    /** Returns a job that ends with the loop and its last handler. */
-    fun start(): Job {
-        CoroutineScope(handlerThreads).launch { loop() }.invokeOnCompletion { parent.complete() }
-        return parent
-    }
+    fun start(): Job = CoroutineScope(handlerThreads).launch { loop() }
 
     private suspend fun CoroutineScope.loop() {
         val idle = Channel<Unit>(Channel.CONFLATED)
@@ -73,8 +44,10 @@ private class HandlerLoop<G>(
         while (true) {
             val ends = generateSequence(ended::poll).onEach { running.remove(it.call) }.toList()
             val next = turn(ends) ?: break
-            next.begun.forEachIndexed { index, given -> begin(next.first + index, given) }
-            for (notice in next.stops) notice.reason?.let { stop(notice.call, it.text) }
+            val coroutines = next.begun.mapIndexed { index, given -> prepare(next.first + index, given) }
+            for (notice in next.stops) notice.reason?.let { running[notice.call]?.cancel(it) }
+            // Only now, because a call can be cancelled in the turn in which it begins.
+            coroutines.forEach(Job::start)
             if (next.begun.isEmpty()) {
                 idle.send(Unit)
                 news.receive()
@@ -83,20 +56,9 @@ private class HandlerLoop<G>(
         coroutineContext.cancelChildren()
     }
 
-    private fun CoroutineScope.stop(call: Long, reason: String) {
-        val (given, coroutine) = running[call] ?: return
-        coroutine.cancel(reason)
-        launch {
-            withTimeoutOrNull(cleanUpTime) { coroutine.join() } ?: Log.write(Level.WARNING, null) {
-                "the handler of ${name(given)} is cancelled but still runs, and counts for the concurrency: " +
-                    "put blocking code into runInterruptible"
-            }
-        }
-    }
-
-    private fun begin(call: Long, given: G) {
+    private fun prepare(call: Long, given: G): Job {
         var end: CallEnd? = null
-        val coroutine = handlers.launch {
+        val coroutine = handlers.launch(start = CoroutineStart.LAZY) {
             end = try {
                 CallEnd(call, handler(given), null)
             } catch (error: Throwable) {
@@ -104,14 +66,15 @@ private class HandlerLoop<G>(
                 CallEnd(call, null, describe(error))
             }
         }
-        running[call] = given to coroutine
+        running[call] = coroutine
         coroutine.invokeOnCompletion { cause ->
             // A job holds its payload outside the heap, where it brings no garbage collection. A cancelled job stays
             // valid for threads that have yet to read its stopReason.
-            if (cause == null) (given as? JobHandle)?.destroy()
+            if (cause == null) (given as? Handle)?.free()
             ended.add(end ?: CallEnd(call, null, "it did not begin: ${cause?.let(::describe)}"))
             news.trySend(Unit)
         }
+        return coroutine
     }
 }
 
@@ -122,36 +85,33 @@ internal fun describe(error: Throwable): String = runCatching { error.stackTrace
     .encodeToByteArray()
     .decodeToString()
 
-internal fun runTasks(worker: WorkerHandle, context: CoroutineContext, handlers: Handlers<*, *>) {
-    val parent = HandlerLoop<JobHandle>(
+internal fun runTasks(worker: Handle, context: CoroutineContext, handlers: Handlers<*, *>) {
+    // A dispatcher of the program may have no free thread, and a time limit does not count the wait for one.
+    val mayWait = context[ContinuationInterceptor] != null
+    fun Handle.timed(isTimed: Boolean): Handle = apply { if (mayWait) now("job.set_timed", isTimed) }
+    HandlerLoop<Handle>(
         context,
-        turn = { ends ->
-            worker.turn(ponos.ffi.WorkerTurnArguments(BATCH.toLong(), ends))?.run { Turn(first, jobs, stops) }
-        },
-        wait = { worker.wait() },
-        name = { "${it.kind()} ${it.id()}" },
-        handler = handlers::run,
+        turn = { ends -> worker.turn("worker.turn", ends) { jobs -> jobs.asListOf { it.asHandle().timed(false) } } },
+        wait = { worker.call("worker.wait") },
+        name = { "${it.now("job.kind")} ${it.now("job.id")}" },
+        handler = { handlers.run(it.timed(true)) },
     ).start()
-    workers[worker] = parent
-    parent.invokeOnCompletion { workers.remove(worker) }
 }
 
 internal fun <T : Any> serveEvents(
-    serving: ServingHandle,
+    serving: Handle,
     stream: String,
     context: CoroutineContext,
     codec: Codec<T>,
     handler: suspend (Delivery<T>) -> Unit,
 ) {
-    val sink = serving.asSink()
     HandlerLoop<Delivery<T>>(
         context,
         turn = { ends ->
-            serving.turn(ponos.ffi.ServingTurnArguments(BATCH.toLong(), ends))
-                ?.run { Turn(first, events.map { Delivery(it as Item.Delivered, codec, sink) }, stops) }
+            serving.turn("serving.turn", ends) { it.asSinkItems(codec, serving).filterIsInstance<Delivery<T>>() }
         },
-        wait = { serving.wait() },
-        name = { "event ${it.id} (stream $stream, group ${serving.objectName()}, delivery ${it.count})" },
+        wait = { serving.call("serving.wait") },
+        name = { "event ${it.id} (stream $stream, group ${serving.name}, delivery ${it.count})" },
         handler = {
             handler(it)
             null
