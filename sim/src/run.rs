@@ -117,7 +117,14 @@ fn perform<T: Send>(
             if recorded {
                 world.record();
             }
-            (beside(&mut world, story(net)).await.expect("time passes"), world.recorded())
+            let Some(result) = beside(&mut world, story(net)).await else {
+                panic!(
+                    "seed {seed}: time stands still, at {} commands a second:{}",
+                    world.haste,
+                    world.last_requests()
+                );
+            };
+            (result, world.recorded())
         })
     })
 }

@@ -134,6 +134,8 @@ async fn counts(fault_at: Instant, read: impl AsyncFn() -> Result<usize>) -> Vec
         if is_last {
             return counts;
         }
+        // On lines without a delay, no time would pass.
+        sleep(Duration::from_millis(1)).await;
     }
 }
 

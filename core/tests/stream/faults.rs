@@ -417,9 +417,9 @@ async fn a_poison_event_that_kills_its_consumers_ends_in_the_dead_letter_once() 
     let client = Ponos::open(&server.url()).await?;
     let scope = client.scope("shop");
     let (stream, dead) = (scope.stream("orders").await?, scope.stream("dead").await?);
-    let options = || from_first().max_deliver(2).dead_letter("dead");
+    let options = || from_first().max_deliver(3).dead_letter("dead");
     stream.publish("t", "poison").await?;
-    for count in 1..=2 {
+    for count in 1..=3 {
         let proxy = Proxy::start(server.port()).await;
         let doomed = Ponos::open(&proxy.url()).await?;
         let sink = doomed.scope("shop").stream("orders").await?.sink_with("g", options()).await?;
@@ -438,7 +438,7 @@ async fn a_poison_event_that_kills_its_consumers_ends_in_the_dead_letter_once() 
     assert_eq!(dead.info().await?.unwrap().len, 1);
     let mut letters = dead.reader_with(ReaderOptions::default().from(Start::First)).await?;
     let letter = within(letters.next()).await.unwrap()?.event().unwrap();
-    assert_eq!(letter.header("ponos-deliveries").as_deref(), Some(&b"2"[..]));
+    assert_eq!(letter.header("ponos-deliveries").as_deref(), Some(&b"3"[..]));
     client.close().await;
     Ok(())
 }

@@ -121,7 +121,7 @@ async fn failed_events_come_again_and_unfetched_ones_count_as_not_delivered() ->
     let sink = stream.sink_with("g", sink).await?;
     let event = soon("the event", sink.next()).await.unwrap()?.event().unwrap();
     assert!(dropped.elapsed() < Duration::from_secs(10), "only when its `ack_wait` was over");
-    assert_eq!(event.count(), counts[&event.id().seq] + 1);
+    assert_eq!(event.count(), counts[&event.id().seq], "an interrupted delivery does not count");
     client.close().await;
     Ok(())
 }
@@ -163,7 +163,7 @@ async fn closing_tells_handlers_to_stop_and_does_not_wait_for_ever() -> Result<(
         let event = soon("the event", sink.next()).await.unwrap()?.event().unwrap();
         counts.insert(event.id().seq, event.count());
     }
-    assert_eq!(counts.into_values().collect::<Vec<_>>(), [2, 2, 1], "the third one was never fetched");
+    assert_eq!(counts.into_values().collect::<Vec<_>>(), [1, 1, 1], "closing costs no delivery");
     client.close().await;
     Ok(())
 }

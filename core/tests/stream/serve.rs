@@ -284,7 +284,7 @@ async fn a_handler_that_hangs_is_cancelled_then_left_and_its_event_goes_to_other
     assert_eq!((serving.counts().running, serving.counts().abandoned), (0, 1));
     let sink = stream.sink_with("g", from_first()).await?;
     let event = soon("the event", sink.next()).await.unwrap()?.event().unwrap();
-    assert_eq!(event.count(), 2);
+    assert_eq!(event.count(), 1, "closing costs no delivery");
     client.close().await;
     Ok(())
 }
@@ -490,7 +490,7 @@ async fn what_a_killed_process_worked_on_is_served_by_another() -> Result<()> {
 }
 
 #[tokio::test]
-async fn events_behind_one_that_kills_its_consumer_are_not_given_up_with_it() -> Result<()> {
+async fn one_crash_gives_no_event_up_even_at_its_last_delivery() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let stream = client.stream("s").await?;
@@ -507,8 +507,8 @@ async fn events_behind_one_that_kills_its_consumer_are_not_given_up_with_it() ->
         calls.add(&event);
         async { Ok::<(), Error>(()) }
     };
-    done(&stream.serve_with("g", options(), note).await?, 5).await;
-    assert!(seen.0.lock().keys().copied().eq(2..=6));
+    done(&stream.serve_with("g", options(), note).await?, 6).await;
+    assert!(seen.0.lock().keys().copied().eq(1..=6));
     client.close().await;
     Ok(())
 }

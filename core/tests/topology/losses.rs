@@ -163,7 +163,8 @@ async fn a_failover_and_back_is_reported_to_a_client_that_has_missed_both() -> R
         to.run("REPLICAOF NO ONE");
     };
     let line = Proxy::start(first.port()).await;
-    let pool = Ponos::open(&line.url()).await?.pool("p").await?;
+    let client = Ponos::open(&line.url()).await?;
+    let pool = client.pool("p").await?;
     copy(&second, &first).await;
     pool.enqueue("lost", "").await?;
     line.close();

@@ -122,7 +122,7 @@ impl Runner {
                 Err(_) => return Outcome::Unstarted,
             }
         }
-        if run.task.suspicion().is_repeated {
+        if run.task.suspicion().is_repeated && !run.task.is_resident() {
             Box::pin(time::sleep(SETTLE)).await;
         }
         let call = |SharedRun(run)| self.handlers.call(Job::new(self.clone(), run));

@@ -10,7 +10,7 @@ use futures_util::FutureExt;
 use tokio::sync::mpsc;
 
 use super::Store;
-use super::invocation::{Calls, Invocation, Native};
+use super::invocation::{Calls, Command, Invocation, Native};
 use crate::error::{Error, ErrorKind, Result, excerpt};
 use crate::handler::{Host, Runtime};
 use crate::lease::Lease;
@@ -25,18 +25,6 @@ use crate::time;
 
 /// How many commands of a handler run at once on a peer. Others wait for one of them to end.
 pub(super) const RUNNING: usize = 64;
-
-/// A command, as its handler gets it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Command {
-    /// The name that the handler is registered under.
-    pub name: String,
-    /// The key that the caller has named.
-    pub key: String,
-    /// What the caller has sent.
-    pub payload: Bytes,
-}
 
 /// How a command is run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use parking_lot::Mutex;
 
-use super::command::Command;
 use super::key_state::KeyState;
 use crate::handler::{Cancellation, End, Permit, Runtime, Work};
 use crate::model::call::{CancelLevel, Interrupt, Terms};
@@ -16,6 +16,18 @@ pub(super) type Calls = Arc<Runtime<Invocation>>;
 
 /// A handler in Rust.
 pub(super) type Native = Arc<dyn Fn(Command) -> BoxFuture<'static, End> + Send + Sync>;
+
+/// A command, as its handler gets it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Command {
+    /// The name that the handler is registered under.
+    pub name: String,
+    /// The key that the caller has named.
+    pub key: String,
+    /// What the caller has sent.
+    pub payload: Bytes,
+}
 
 /// A command that a handler works on.
 #[derive(Clone, Debug)]

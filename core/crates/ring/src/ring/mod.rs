@@ -45,10 +45,11 @@ use parking_lot::Mutex;
 use ponos_macros::boxed;
 
 pub use self::channel::{Announcement, Channel};
-pub use self::command::{Command, ExecuteOptions};
+pub use self::command::ExecuteOptions;
 pub use self::entries::Entries;
 pub use self::events::{RingEvent, RingEventKind};
 pub use self::inbox::{ChannelEvent, PeerId};
+pub use self::invocation::Command;
 pub use self::key_state::KeyState;
 pub use self::multistore::{EditOptions, Multistore};
 pub use self::options::JoinOptions;

@@ -173,7 +173,8 @@ impl Watcher {
                 self.follow_choice(sentinel);
             }
             // Before the first report lets `open` return: the sentinel of the URL may be gone a moment later.
-            if self.wants_more() && time::now() >= next_search {
+            let is_time = time::now() >= next_search || self.election.lock().is_disputed();
+            if is_time && self.wants_more() {
                 next_search = time::now() + 10 * EVERY;
                 time::within(time::now() + PATIENCE, "the answer", self.learn_others(session)).await?;
             }

@@ -168,5 +168,5 @@ fn resident_pause(task: &Task) -> u64 {
     let hash = task.id.bytes().fold(0, |hash, byte| (hash * hash + u64::from(byte)) * 40_503 % 65_521);
     let position = if spare % 4 < 2 { hash / 256 } else { hash % 256 };
     let position = if spare.is_multiple_of(2) { position } else { 255 - position };
-    (1_000 << task.head.crashes.min(6)) * (128 + position) / 256
+    (1_000 << task.head.crashes.min(6)) * (16 + position) / 128
 }

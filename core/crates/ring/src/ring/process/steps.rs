@@ -8,8 +8,7 @@ use futures_util::FutureExt;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
-use super::super::command::Command;
-use super::super::invocation::{Calls, Invocation};
+use super::super::invocation::{Calls, Command, Invocation};
 use super::super::key_state::KeyState;
 use super::{IN_FLIGHT, Process};
 use crate::error::{Error, ErrorKind, Result, excerpt};

@@ -30,7 +30,7 @@ function machine.crash(task)
   for at = 1, #task.id do hash = (hash * hash + string.byte(task.id, at)) * 40503 % 65521 end
   local position = spare % 4 < 2 and math.floor(hash / 256) or hash % 256
   if spare % 2 == 1 then position = 255 - position end
-  requeue(task, now + math.floor(1000 * 2 ^ min(task.crashes, 6) * (128 + position) / 256))
+  requeue(task, now + math.floor(1000 * 2 ^ min(task.crashes, 6) * (16 + position) / 128))
 end
 
 function machine.cast_shadow(task)
