@@ -192,7 +192,7 @@ impl Job {
     /// the messages. *Cost*: one round trip, which concurrent calls share.
     #[cfg_attr(apigen, basis_of = "messages")]
     pub async fn receive(self) -> Result<bool> {
-        self.0.task()?.receive().await
+        self.0.task()?.mailbox()?.receive().await
     }
 }
 
@@ -215,7 +215,7 @@ impl Job {
     ///
     /// *Errors*: as `done_with`. After an error, `receive` returns the messages again.
     pub async fn ack_with(self, step: Step) -> Result<()> {
-        self.0.task()?.ack_with(step.0).await
+        self.0.task()?.mailbox()?.done_with(step.0).await
     }
 }
 
@@ -223,27 +223,27 @@ impl Job {
 impl Job {
     /// Returns the payload of the last message to the resident.
     pub fn message(&self) -> Result<Value> {
-        self.0.task()?.letter().map(|letter| letter.payload)
+        self.0.task()?.mailbox()?.letter().map(|letter| letter.payload)
     }
 
     /// Returns whether the last message is a request, which the resident has to `answer`.
     pub fn asks(&self) -> Result<bool> {
-        self.0.task()?.letter().map(|letter| letter.asks)
+        self.0.task()?.mailbox()?.letter().map(|letter| letter.asks)
     }
 
     /// Answers the last message, if it was a request. The caller gets the answer when the handler receives the next message.
     pub fn answer(&self, payload: Value) -> Result<()> {
-        self.0.task()?.answer(payload)
+        self.0.task()?.mailbox()?.answer(payload)
     }
 
     /// Keeps the state of the resident, together with the last message. Its next run gets it, on whatever worker.
     pub fn keep(&self, state: Value) -> Result<()> {
-        self.0.task()?.keep(state)
+        self.0.task()?.mailbox()?.keep(state)
     }
 
     /// Returns the state that the resident has kept last, also in an earlier run; nothing if there is none.
     pub fn kept(&self) -> Result<Option<Value>> {
-        self.0.task()?.kept()
+        Ok(self.0.task()?.mailbox()?.kept())
     }
 }
 

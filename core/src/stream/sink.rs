@@ -466,16 +466,15 @@ impl<'a> Answer<'a> {
     /// See [`Delivery::stop_reason`].
     #[must_use]
     pub fn stop_reason(self) -> Option<CancelLevel> {
-        let is_this = |event: &Delivery| event.ticket == self.ticket;
-        let call = self.inner.runtime.get().and_then(Weak::upgrade).and_then(|runtime| {
-            runtime.with(|calls| {
-                Some(calls.iter().find(|(_, call)| call.data.work.as_ref().is_some_and(is_this))?.1.status())
-            })
-        });
-        call.map_or_else(
-            || self.inner.buffer.stop_reason(self.ticket.membership, self.ticket.place),
-            |call| call.level,
-        )
+        let is_this =
+            |event: &Option<Delivery>| event.as_ref().is_some_and(|event| event.ticket == self.ticket);
+        let of_sink = self.inner.buffer.stop_reason(self.ticket.membership, self.ticket.place);
+        let Some(runtime) = self.inner.runtime.get().and_then(Weak::upgrade) else { return of_sink };
+        runtime.with(|calls| {
+            // A running handler may have acknowledged its event by itself.
+            let has_ended = || !calls.iter().any(|(_, call)| is_this(&call.data.work));
+            calls.level_of(|entry| is_this(&entry.work)).or_else(|| of_sink.filter(|_| has_ended()))
+        })
     }
 
     /// The event, as the part of a step.

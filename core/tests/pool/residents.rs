@@ -187,7 +187,7 @@ async fn a_message_comes_once_though_its_reader_stops_waiting() -> Result<()> {
             break job;
         }
     };
-    let job = job.task()?;
+    let job = job.task()?.mailbox()?;
     let mut seen = Vec::new();
     for number in 0..5 {
         pool.notify("k", number.to_string()).await?;

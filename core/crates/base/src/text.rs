@@ -53,7 +53,7 @@ pub fn settings_in(file: &[u8]) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-#[cfg(all(test, feature = "redis"))]
+#[cfg(all(test, feature = "tls"))]
 mod tests {
     use super::*;
 

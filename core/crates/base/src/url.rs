@@ -18,10 +18,8 @@ mod registry;
 mod ring;
 
 pub use options::OpenOptions;
-#[cfg(feature = "ring")]
 pub use options::add;
 pub use redis::Deployment;
-#[cfg(feature = "redis")]
 pub use redis::Sentinels;
 #[cfg(feature = "ring")]
 pub use ring::RingUrl;

@@ -157,6 +157,8 @@ pub struct Calls<T> {
     /// How many of the calls are limited, and how many of those have started.
     admitted: usize,
     started: usize,
+    /// The calls that have a level.
+    told: BTreeSet<CallId>,
     queue: BTreeSet<CallId>,
     timers: BTreeSet<(Duration, CallId)>,
     /// When the grace of closing ends.
@@ -177,6 +179,7 @@ impl<T> Calls<T> {
             last: 0,
             admitted: 0,
             started: 0,
+            told: BTreeSet::new(),
             queue: BTreeSet::new(),
             timers: BTreeSet::new(),
             closing: None,
@@ -235,6 +238,11 @@ impl<T> Calls<T> {
     /// All calls, the oldest first.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (CallId, &Call<T>)> {
         self.calls.iter().map(|(id, call)| (*id, call))
+    }
+
+    /// The level of the call whose data matches. It looks only at those that have one, which are usually none.
+    pub fn level_of(&self, matches: impl Fn(&T) -> bool) -> Option<CancelLevel> {
+        self.told.iter().map(|id| &self.calls[id]).find(|call| matches(&call.data))?.status.level
     }
 
     /// One call, unless it was released.
@@ -310,6 +318,7 @@ impl<T> Calls<T> {
     /// Removes a call, and frees its room.
     pub fn release(&mut self, id: CallId) -> Option<Call<T>> {
         let call = self.calls.remove(&id)?;
+        self.told.remove(&id);
         self.queue.remove(&id);
         call.timer().map(|due| self.timers.remove(&(due, id)));
         if !call.terms.is_unlimited {
@@ -387,6 +396,7 @@ impl<T> Calls<T> {
         }
         if call.status != before {
             self.changed.push(id);
+            self.told.extend(call.status.level.map(|_| id));
         }
     }
 }

@@ -8,15 +8,12 @@ use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use bytes::Bytes;
-
 use super::mailbox::Mailbox;
 use super::run::{Run, SharedRun};
-use super::{Done, Handler, Handlers, Job, Letter, Worker};
+use super::{Done, Handler, Handlers, Job, Worker};
 use crate::error::Result;
 use crate::handler::{Host, Runtime};
 use crate::pool::{KindOptions, Pool, WorkOptions};
-use crate::step::StepBuilder;
 
 /// A task that such a handler works on.
 #[derive(Debug)]
@@ -75,58 +72,11 @@ impl HostedTask {
         self.job.run.call.lease_left()
     }
 
-    /// Waits for the next letter of a resident; whether there is one. What was said to the letters before counts from then on.
-    ///
-    /// # Errors
-    /// `Invalid` for a task that is no resident, and those of [`Resident::done`](super::Resident::done).
-    pub async fn receive(&self) -> Result<bool> {
-        self.mailbox()?.receive().await.map_err(|error| error.at("job.receive", self.job.kind()))
-    }
-
-    /// Ends a turn of a resident after the last letter, together with a step.
-    ///
-    /// # Errors
-    /// `Invalid` if there is no letter, or for a task that is no resident, and those of
-    /// [`Resident::done_with`](super::Resident::done_with).
-    pub async fn ack_with(&self, step: StepBuilder) -> Result<()> {
-        self.mailbox()?.done_with(step).await.map_err(|error| error.at("job.ack_with", self.job.kind()))
-    }
-
-    /// The last letter.
-    ///
-    /// # Errors
-    /// `Invalid` if there is none.
-    pub fn letter(&self) -> Result<Letter> {
-        self.mailbox()?.letter()
-    }
-
-    /// Answers the last letter.
-    ///
-    /// # Errors
-    /// `Invalid` if it was no request, or above `max_value`.
-    pub fn answer(&self, answer: Bytes) -> Result<()> {
-        self.job.check_size("job.answer", "the answer", &answer)?;
-        self.mailbox()?.answer(answer)
-    }
-
-    /// Stores the state of a resident, together with what was said to its letters.
-    ///
-    /// # Errors
-    /// `Invalid` before the first letter, for a task that is no resident, or above `max_value`.
-    pub fn keep(&self, state: Bytes) -> Result<()> {
-        self.job.check_size("job.keep", "the state", &state)?;
-        self.mailbox()?.keep(state)
-    }
-
-    /// The state of a resident that was stored last.
+    /// The messages of a resident.
     ///
     /// # Errors
     /// `Invalid` for a task that is no resident.
-    pub fn kept(&self) -> Result<Option<Bytes>> {
-        Ok(self.mailbox()?.kept())
-    }
-
-    fn mailbox(&self) -> Result<&Mailbox> {
+    pub fn mailbox(&self) -> Result<&Mailbox> {
         if let Some(mailbox) = self.mailbox.get() {
             return Ok(mailbox);
         }

@@ -12,7 +12,8 @@ use crate::step::StepBuilder;
 
 /// What a resident gets, and what it says to that.
 #[derive(Debug)]
-pub(super) struct Mailbox {
+pub struct Mailbox {
+    job: Job,
     resident: tokio::sync::Mutex<Resident>,
     open: Mutex<Open>,
 }
@@ -36,11 +37,11 @@ impl Mailbox {
         }
         let resident = Resident::new(job.clone());
         let open = Open { kept: resident.kept().cloned(), ..Open::default() };
-        Ok(Self { resident: tokio::sync::Mutex::new(resident), open: Mutex::new(open) })
+        Ok(Self { job: job.clone(), resident: tokio::sync::Mutex::new(resident), open: Mutex::new(open) })
     }
 
     /// Gets the next letter, if there is one. When all of a turn were given, this ends it first.
-    pub(super) async fn receive(&self) -> Result<bool> {
+    pub async fn receive(&self) -> Result<bool> {
         let mut resident = self.resident.lock().await;
         loop {
             let through = {
@@ -52,7 +53,7 @@ impl Mailbox {
                 open.turn.take()
             };
             if let Some(turn) = through {
-                resident.done(turn).await?;
+                resident.done(turn).await.map_err(|error| error.at("job.receive", self.job.kind()))?;
             }
             let Some(turn) = resident.turn().await else { return Ok(false) };
             let open = &mut *self.open.lock();
@@ -61,19 +62,21 @@ impl Mailbox {
     }
 
     /// Ends the turn after the letter that was given last, together with a step. The next turn has the others.
-    pub(super) async fn done_with(&self, step: StepBuilder) -> Result<()> {
+    pub async fn done_with(&self, step: StepBuilder) -> Result<()> {
         let mut resident = self.resident.lock().await;
         let turn = {
             let open = &mut *self.open.lock();
             let left = std::mem::take(&mut open.left).len();
             open.turn.take().map(|turn| turn.without_last(left))
         };
-        let turn = turn.ok_or_else(|| Error::invalid("there is no message that the step could belong to"))?;
-        resident.done_with(turn, step).await
+        let at = |error: Error| error.at("job.ack_with", self.job.kind());
+        let turn =
+            turn.ok_or_else(|| at(Error::invalid("there is no message that the step could belong to")))?;
+        resident.done_with(turn, step).await.map_err(at)
     }
 
     /// The letter that was given last.
-    pub(super) fn letter(&self) -> Result<Letter> {
+    pub fn letter(&self) -> Result<Letter> {
         let letter = self.open.lock().letter.clone();
         letter.ok_or_else(|| {
             Error::invalid("there is no message: call `receive` first, and look at what it returns")
@@ -81,7 +84,8 @@ impl Mailbox {
     }
 
     /// Answers the letter that was given last.
-    pub(super) fn answer(&self, answer: Bytes) -> Result<()> {
+    pub fn answer(&self, answer: Bytes) -> Result<()> {
+        self.job.check_size("job.answer", "the answer", &answer)?;
         let open = &mut *self.open.lock();
         match (&mut open.turn, &open.letter) {
             (Some(turn), Some(letter)) if letter.asks => turn.answer(letter, answer),
@@ -91,7 +95,8 @@ impl Mailbox {
     }
 
     /// Keeps the state with the letters of the turn.
-    pub(super) fn keep(&self, state: Bytes) -> Result<()> {
+    pub fn keep(&self, state: Bytes) -> Result<()> {
+        self.job.check_size("job.keep", "the state", &state)?;
         let open = &mut *self.open.lock();
         let turn = open.turn.as_mut();
         turn.ok_or_else(|| Error::invalid("`keep` comes after a message: its state is stored with it"))?
@@ -100,7 +105,8 @@ impl Mailbox {
         Ok(())
     }
 
-    pub(super) fn kept(&self) -> Option<Bytes> {
+    /// The state that was stored last.
+    pub fn kept(&self) -> Option<Bytes> {
         self.open.lock().kept.clone()
     }
 }

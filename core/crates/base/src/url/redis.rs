@@ -56,7 +56,6 @@ pub struct Sentinels {
     pub password: Option<String>,
 }
 
-#[cfg(feature = "redis")]
 impl Deployment {
     /// Where a server is reached from here. An entry with its port counts before one without.
     pub fn reach(&self, endpoint: &Endpoint) -> Endpoint {
