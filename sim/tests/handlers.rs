@@ -57,6 +57,7 @@ impl Drop for Ending {
 struct Service {
     net: Net,
     lease: Duration,
+    grace: Duration,
     order: Order,
     runs: Arc<Mutex<Vec<Run>>>,
     poisoned: Arc<Notify>,
@@ -70,7 +71,14 @@ struct Client {
 
 impl Service {
     fn new(net: Net) -> Self {
-        Self { net, lease: 5 * SECOND, order: Order::None, runs: Arc::default(), poisoned: Arc::default() }
+        Self {
+            net,
+            lease: 5 * SECOND,
+            grace: SECOND,
+            order: Order::None,
+            runs: Arc::default(),
+            poisoned: Arc::default(),
+        }
     }
 
     async fn open(&self, number: usize) -> Client {
@@ -85,7 +93,7 @@ impl Service {
     async fn start(&self, number: usize) -> (Serving, Worker, Client) {
         let client = self.open(number).await;
         let sink = SinkOptions::default().from(Start::First).order(self.order).lease(self.lease);
-        let options = ServeOptions::default().sink(sink.max_deliver(3).dead_letter("dead")).grace(SECOND);
+        let options = ServeOptions::default().sink(sink.max_deliver(3).dead_letter("dead")).grace(self.grace);
         let service = self.clone();
         let serving = client.stream.serve_with("g", options, move |event, cancellation| {
             service.clone().handle(event.payload().to_vec(), event.count(), cancellation)
@@ -94,7 +102,7 @@ impl Service {
         let handlers = Handlers::new().on("k", move |job: Job| {
             service.clone().handle(job.payload().to_vec(), job.attempt(), job.cancellation().clone())
         });
-        let worker = client.pool.work_with(handlers, WorkOptions::default().grace(SECOND));
+        let worker = client.pool.work_with(handlers, WorkOptions::default().grace(self.grace));
         (serving.await.unwrap(), worker.await.unwrap(), client)
     }
 
@@ -118,7 +126,8 @@ impl Service {
         };
         self.runs.lock().push(run);
         if timeout(Duration::from_millis(time.parse().unwrap()), cancellation.cancelled()).await.is_ok() {
-            return Err("cancelled");
+            // Either way, the work is not done.
+            return if ending.1.is_multiple_of(2) { Ok(()) } else { Err("cancelled") };
         }
         if name == "poison" {
             self.poisoned.notify_one();
@@ -327,5 +336,60 @@ fn concurrent_steps_share_a_round_trip_also_if_some_are_refused() {
         let refused = events[1..].iter().zip(acked).filter(|(_, acked)| acked.is_err());
         sink.ack_batch(refused.map(|(event, _)| event)).await.unwrap();
         assert_eq!(client.stream.info().await.unwrap().unwrap().groups[0].pending, 0);
+    });
+}
+
+#[test]
+fn a_long_event_survives_culprits_of_another_sort_that_come_one_after_the_other() {
+    stage(0, PROCESSES, &[], async |net| {
+        let service = Service::new(net);
+        let client = service.open(0).await;
+        client.add(Sort::Event, "long", 200_000).await;
+        tokio::spawn(service.clone().supervise());
+        for _ in 0..3 {
+            client.add(Sort::Task, "poison", 300).await;
+            sleep(60 * SECOND).await;
+        }
+        sleep(400 * SECOND).await;
+        assert_eq!(client.dead().await, [0, 3]);
+        assert_eq!(service.count(|run| run.is_done), 1);
+    });
+}
+
+#[test]
+fn long_handlers_hold_up_no_other_partition_in_a_deploy() {
+    stage(0, 2, &[], async |net| {
+        let service = Service { order: Order::ByKey(64), grace: 60 * SECOND, ..Service::new(net) };
+        let (old, _worker, client) = service.start(0).await;
+        let long = ["a", "b", "c", "d", "e", "f"];
+        join_all(long.map(|key| client.add(Sort::Event, key, 50_000))).await;
+        sleep(SECOND).await;
+        let _new = service.start(1).await;
+        let keys: Vec<_> = (0..200).map(|key| key.to_string()).collect();
+        let done_after_all_keys = async || {
+            sleep(2 * SECOND).await;
+            join_all(keys.iter().map(|key| client.add(Sort::Event, key, 0))).await;
+            sleep(2 * SECOND).await;
+            service.count(|run| run.is_done)
+        };
+        assert_eq!(done_after_all_keys().await, 200);
+        let busy = long.map(|key| service.order.lane_of(key));
+        let free = keys.iter().filter(|key| !busy.contains(&service.order.lane_of(key))).count();
+        assert_eq!(tokio::join!(old.close(), done_after_all_keys()).1, 200 + free);
+    });
+}
+
+#[test]
+fn the_handler_of_a_skipped_event_is_told_before_the_next_of_its_key_runs() {
+    stage(0, 1, &[], async |net| {
+        let service = Service { order: Order::Total, ..Service::new(net) };
+        let (_serving, _worker, client) = service.start(0).await;
+        let stuck = client.stream.publish("t", "stuck 50000").await.unwrap();
+        client.add(Sort::Event, "next", 0).await;
+        sleep(SECOND * 3 / 2).await;
+        client.stream.skip("g", stuck).await.unwrap();
+        sleep(2 * SECOND).await;
+        let runs = service.runs.lock();
+        assert!(runs[0].end.unwrap().0 <= runs[1].began);
     });
 }

@@ -191,6 +191,7 @@ impl StepBuilder {
                 let message = "the connection was lost while the event was being handed out";
                 Err(Error::unavailable(message).with_maybe_applied(true))
             }
+            Outcome::GroupRefuses(_) => Err(Ack::refused().with_maybe_applied(tried.is_some())),
             refusal => Err(self.refusal(refusal)),
         }
     }
@@ -207,7 +208,6 @@ impl StepBuilder {
     fn refusal(&self, outcome: Outcome) -> Error {
         let part = self.maps.first();
         match outcome {
-            Outcome::GroupRefuses(_) => Ack::refused(),
             Outcome::Unmatched => Error::conflict("a condition of the step does not hold"),
             Outcome::MapRefuses(refusal) if let Some(part) = part => part.refused(refusal),
             Outcome::StreamRefuses(refusal) => refused(refusal),

@@ -48,6 +48,8 @@ pub(super) struct DeliveryBuffer {
     /// If its events go to handlers: cancels these.
     cancel: OnceLock<Box<dyn Fn() + Send + Sync>>,
     state: Mutex<State>,
+    /// Told when the group has taken events away.
+    pub(super) withdrawn: Notify,
     /// Wakes the task.
     pub(super) kick: Notify,
     /// Wakes one caller that waits for an event.
@@ -99,6 +101,7 @@ impl DeliveryBuffer {
         Self {
             lease,
             cancel: OnceLock::new(),
+            withdrawn: Notify::new(),
             state: Mutex::new(state),
             kick,
             ready,
@@ -326,6 +329,14 @@ impl DeliveryBuffer {
             let events = state.consumer.expired(u64::MAX);
             state.acks.push(PendingAck { events, fate: AckKind::Interrupted, told: None });
         }
+    }
+
+    /// The program takes no more events, but still answers those that it has.
+    pub(super) fn drain(&self) {
+        let mut state = self.state.lock();
+        state.consumer.is_leaving = true;
+        state.doubt = true;
+        self.kick.notify_one();
     }
 
     /// The program wants no more.

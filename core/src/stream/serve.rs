@@ -151,6 +151,7 @@ impl Serving {
     /// *Errors*: as [`Serving::ended`]. If you cancel this call, closing continues.
     pub async fn close(&self) -> Result<()> {
         self.consumer.runtime.with(|calls| calls.close(self.grace));
+        self.consumer.sink.buffer().drain();
         self.ended().await
     }
 

@@ -176,6 +176,10 @@ impl Sink {
         Duration::from_millis(self.inner.buffer.with(|held| held.consumer.ack_wait()))
     }
 
+    pub(super) fn buffer(&self) -> &DeliveryBuffer {
+        &self.inner.buffer
+    }
+
     /// A runtime for the handlers of its events. They are cancelled when the sink ends, before it gives their events back.
     pub(super) fn start_runtime(&self, host: Host, concurrency: usize) -> Arc<Runtime<Delivery>> {
         let runtime = Runtime::new(host, concurrency, self.inner.buffer.lease.clone());

@@ -79,7 +79,7 @@ pub(super) struct Task {
     heartbeats: Option<Tasks>,
     /// While it holds suspects.
     admission: Option<Admission>,
-    /// Whether the quarantine has refused one.
+    /// Whether the quarantine holds it back.
     is_refused: bool,
 }
 

@@ -417,9 +417,9 @@ async fn a_poison_event_that_kills_its_consumers_ends_in_the_dead_letter_once() 
     let client = Ponos::open(&server.url()).await?;
     let scope = client.scope("shop");
     let (stream, dead) = (scope.stream("orders").await?, scope.stream("dead").await?);
-    let options = || from_first().max_deliver(3).dead_letter("dead");
+    let options = || from_first().max_deliver(4).lease(Duration::from_secs(3)).dead_letter("dead");
     stream.publish("t", "poison").await?;
-    for count in 1..=3 {
+    for count in 1..=4 {
         let proxy = Proxy::start(server.port()).await;
         let doomed = Ponos::open(&proxy.url()).await?;
         let sink = doomed.scope("shop").stream("orders").await?.sink_with("g", options()).await?;
@@ -438,7 +438,7 @@ async fn a_poison_event_that_kills_its_consumers_ends_in_the_dead_letter_once() 
     assert_eq!(dead.info().await?.unwrap().len, 1);
     let mut letters = dead.reader_with(ReaderOptions::default().from(Start::First)).await?;
     let letter = within(letters.next()).await.unwrap()?.event().unwrap();
-    assert_eq!(letter.header("ponos-deliveries").as_deref(), Some(&b"3"[..]));
+    assert_eq!(letter.header("ponos-deliveries").as_deref(), Some(&b"4"[..]));
     client.close().await;
     Ok(())
 }
@@ -636,4 +636,29 @@ async fn a_consumer_that_lives_is_heard_of_again_and_again() -> Result<()> {
     let first = count();
     assert!(first.starts_with("*2"), "{first}");
     until("its count rises", async || Ok(count() != first)).await
+}
+
+#[tokio::test]
+async fn a_step_without_an_answer_is_not_taken_for_done_because_its_event_was_skipped() -> Result<()> {
+    let server = RedisServer::start();
+    let proxy = Proxy::start(server.port()).await;
+    let client = Ponos::open(&format!("{}?timeout=60s", proxy.url())).await?;
+    let stream = client.stream("s").await?;
+    let totals = client.scope("s").map("totals").await?;
+    totals.set("a-text", "no number").await?;
+    stream.publish("t", "").await?;
+    let sink = stream.sink_with("g", from_first().lease(Duration::from_secs(60))).await?;
+    let event = next(&sink).await;
+    let operator = Ponos::open(&server.url()).await?.stream("s").await?;
+    proxy.refuse();
+    proxy.swallow_answer_to(b"a-text");
+    let skip = async {
+        until("the answer is lost", async || Ok::<_, ponos::Error>(proxy.swallowed())).await?;
+        operator.skip("g", event.id()).await?;
+        proxy.open();
+        Ok(())
+    };
+    let (acked, skipped) = tokio::join!(event.ack_with(totals.txn().incr("a-text", 1)), skip);
+    assert!(acked.is_err_and(|error| error.maybe_applied()));
+    skipped
 }

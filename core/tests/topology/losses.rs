@@ -165,6 +165,7 @@ async fn a_failover_and_back_is_reported_to_a_client_that_has_missed_both() -> R
     let line = Proxy::start(first.port()).await;
     let client = Ponos::open(&line.url()).await?;
     let pool = client.pool("p").await?;
+    pool.enqueue("kept", "").await?;
     copy(&second, &first).await;
     pool.enqueue("lost", "").await?;
     line.close();

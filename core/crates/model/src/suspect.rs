@@ -11,9 +11,9 @@ pub const SUSPECTS: u8 = 16;
 pub struct Suspicion {
     /// How much of the room it takes. Pools store it.
     pub share: u8,
-    /// Whether it was in several crashes. One crash says little.
-    pub is_repeated: bool,
-    /// Whether the next crash gives it up.
+    /// How many crashes it was in. One says little.
+    pub crashes: u32,
+    /// Whether the next crash gives it up. Nothing else starts while it runs.
     pub is_last: bool,
 }
 
@@ -28,13 +28,13 @@ impl Suspicion {
             3 => 1,
             _ => 0,
         };
-        Self { share, is_repeated: crashes > 1, is_last: spare == 0 }
+        Self { share, crashes, is_last: spare == 0 }
     }
 
-    /// Whether its worker or consumer starts nothing else while it runs.
+    /// Whether another suspect must not run in the same process.
     #[must_use]
-    pub const fn runs_alone(self) -> bool {
-        self.is_last && self.share > 0
+    pub const fn excludes(self, other: Self) -> bool {
+        self.is_last || (self.share == SUSPECTS && other.crashes > 1)
     }
 }
 
@@ -67,9 +67,9 @@ impl<K> Suspects<K> {
         self.0.iter().fold(SUSPECTS, |room, (_, suspicion)| room.saturating_sub(suspicion.share))
     }
 
-    /// The one that [runs alone](Suspicion::runs_alone).
+    /// The one that has its last run.
     #[must_use]
     pub fn alone(&self) -> Option<&K> {
-        self.0.iter().find(|(_, suspicion)| suspicion.runs_alone()).map(|(key, _)| key)
+        self.0.iter().find(|(_, suspicion)| suspicion.is_last).map(|(key, _)| key)
     }
 }

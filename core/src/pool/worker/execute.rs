@@ -70,9 +70,7 @@ impl Runner {
         mut admission: Option<Admission>,
         _busy: Busy,
     ) {
-        if let Some(admission) =
-            admission.take_if(|_| run.task.is_resident() && run.task.suspicion().is_repeated)
-        {
+        if let Some(admission) = admission.take_if(|_| run.task.is_resident() && run.task.head.crashes > 0) {
             self.tasks.spawn(time::sleep(PROBATION).map(|()| drop(admission)));
         }
         let ended = run.call.unless_interrupted(pin!(self.call(&run))).await;
@@ -122,7 +120,7 @@ impl Runner {
                 Err(_) => return Outcome::Unstarted,
             }
         }
-        if run.task.suspicion().is_repeated && !run.task.is_resident() {
+        if run.task.head.crashes > 1 && !run.task.is_resident() {
             Box::pin(time::sleep(SETTLE)).await;
         }
         let call = |SharedRun(run)| self.handlers.call(Job::new(self.clone(), run));

@@ -179,6 +179,7 @@ impl Runner {
             biased;
             never = self.keep_lease() => match never {},
             never = self.runtime.drive(|silence| self.follow_silence(silence)) => match never {},
+            () = self.follow_quarantine() => {}
             () = self.work() => {}
             () = self.limit_closing(&mut leaves) => {}
         }
@@ -199,6 +200,14 @@ impl Runner {
 
     pub(super) fn has_lease(&self) -> bool {
         self.runtime.lease.holds()
+    }
+
+    /// The last run of a suspect may be on another worker or consumer of this client.
+    async fn follow_quarantine(&self) {
+        for is_closed in [true, false].into_iter().cycle() {
+            self.pool.shared.quarantine.until(is_closed).await;
+            self.sync_now();
+        }
     }
 
     /// Returns the tasks that a busy language does not fetch. The lease is safe meanwhile, but only for `max_blocked`.

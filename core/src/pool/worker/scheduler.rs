@@ -179,7 +179,7 @@ impl Runner {
         (state.must_sync, state.standby, state.due) = (false, None, NEVER);
         let takes_work = self.has_lease() && !state.is_closing && !state.is_stalled;
         let (room, running) = self.runtime.with(|calls| (calls.room(), calls.admitted()));
-        let room = if takes_work && state.suspects.alone().is_none() { room } else { 0 };
+        let room = if takes_work && !self.pool.shared.quarantine.is_closed() { room } else { 0 };
         let (keep_done, keep_dead) = self.options.retention(self.pool.shared.options.slots);
         let mut bytes = 0;
         let ends = state.ends.iter().take(ENDS.0).take_while(|end| {

@@ -25,7 +25,7 @@ use crate::stream::metrics::GroupMeters;
 use crate::stream::sink::{Delivery, Sink};
 use crate::time;
 
-/// How long a handler may run on after an operator has taken its event away.
+/// The longest pause between two restarts of `ack_wait`, which an edit of the group may shorten.
 const LOOK: Duration = Duration::from_secs(1);
 
 /// An event stays with its handler until that returns, so the next one of its key waits for it.
@@ -78,10 +78,14 @@ impl Life {
 }
 
 impl Consumer {
-    /// Restarts the `ack_wait` of events for as long as their handlers run.
+    /// Restarts the `ack_wait` of events for as long as their handlers run, and cancels those that an operator has taken away.
     async fn keep_events(&self) -> Infallible {
         loop {
-            time::sleep(LOOK.min(self.sink.ack_wait() / 3)).await;
+            tokio::select! {
+                biased;
+                () = self.sink.buffer().withdrawn.notified() => {}
+                () = time::sleep(LOOK.min(self.sink.ack_wait() / 3)) => {}
+            }
             self.runtime.with(|calls| {
                 for id in calls.ids() {
                     if calls
@@ -190,9 +194,9 @@ impl Consumer {
                 Err(_) => counts.failed += 1,
             }
             match end {
-                // Also after the end of the lease: the group knows whether another consumer has it.
+                // A handler that was told to stop may have returned without doing its work.
+                _ if must_stop(level) => answers.push((vec![work.ticket()], AckKind::Interrupted)),
                 Ok(_) => done.push(work.ticket()),
-                Err(_) if must_stop(level) => answers.push((vec![work.ticket()], AckKind::Interrupted)),
                 Err(error) => answers.push((vec![work.ticket()], AckKind::Failed(error))),
             }
         }

@@ -72,6 +72,7 @@ impl Task {
             let stale: Vec<Place> =
                 held.events.keys().copied().filter(|(lane, seq)| !holds(lane, *seq)).collect();
             for place in stale {
+                self.buffer.withdrawn.notify_one();
                 held.events.remove(&place);
                 held.consumer.settled(place);
             }
@@ -95,8 +96,19 @@ impl Task {
     /// Takes over the lanes that are to be this consumer's, and gives up those that are not.
     async fn share_out(&mut self, group: &Arc<Group>) -> Result<()> {
         let me = self.membership.consumer();
+        let staying = group.members().iter().filter(|(_, member)| !member.is_leaving).map(|(id, _)| *id);
+        let staying: Vec<_> = staying.collect();
+        // An idle consumer leaves at once.
+        let is_leaving = self.buffer.with(|held| held.consumer.is_leaving && held.consumer.in_flight() > 0);
+        if is_leaving && !self.alone && staying.contains(&me) {
+            self.look = true;
+            return self.apply(Request::Drain).await.map(drop);
+        }
         for (id, lane) in (0..).zip(group.lanes()) {
-            let mine = hash::rendezvous(u64::from(id), group.members().keys().copied()) == Some(me);
+            if self.buffer.is_closing() {
+                break;
+            }
+            let mine = hash::rendezvous(u64::from(id), staying.iter().copied()) == Some(me);
             match (lane.owner, mine) {
                 (Some(owner), _) if owner == me => {
                     if !self.lanes.contains_key(&id) {

@@ -50,7 +50,9 @@ impl Task {
     pub(super) async fn take(&mut self) -> Result<Turn> {
         self.is_refused = false;
         let suspects = self.choose_suspects(self.shared.engine.now());
-        if self.is_paused || self.buffer.with(|held| held.consumer.suspects.alone().is_some()) {
+        let is_closed = suspects.is_empty() && self.shared.quarantine.is_closed();
+        self.is_refused |= is_closed;
+        if self.is_paused || is_closed {
             self.gathered = u64::MAX; // no timer for events that become due
             return Ok(Turn::Idle);
         }
@@ -58,7 +60,7 @@ impl Task {
         // With order, what lies ready may all wait for one that came back: that one must always find room.
         let room_again = if self.settings.lanes().is_some() { PAGE } else { room };
         let mut claim = Claim::default();
-        if suspects.iter().any(|(place, count)| self.suspicion(*place, *count).runs_alone()) {
+        if suspects.iter().any(|(place, count)| self.suspicion(*place, *count).is_last) {
             self.gather_waiting(suspects, room_again.min(1), &mut claim).await?;
         } else {
             self.gather_waiting(suspects, room_again, &mut claim).await?;

@@ -21,6 +21,14 @@ impl Task {
         let mut room = self.buffer.with(|held| held.consumer.suspects.room());
         self.admission.take_if(|_| room == SUSPECTS);
         let mut due = Vec::new();
+        // It would hold the quarantine for a suspect that it does not take.
+        if self.is_paused
+            || self.buffer.with(|held| {
+                held.consumer.is_leaving || (held.consumer.wants() == 0 && self.settings.lanes().is_none())
+            })
+        {
+            return Vec::new();
+        }
         for (id, lane) in self.lanes.iter().filter(|_| room > 0) {
             for (seq, crashes) in lane.crashes.range(..=self.seen.at.seq) {
                 let waiting = lane.waiting.get(seq).filter(|waiting| waiting.due <= now);

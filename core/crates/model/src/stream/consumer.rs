@@ -85,8 +85,11 @@ pub struct Consumer {
     /// For lanes with order: all that is known and not settled, by key.
     order: HashMap<(LaneId, KeyHash), BTreeSet<u64>>,
     keys: HashMap<Place, KeyHash>,
-    /// Lanes that nothing is handed out from any more.
-    draining: BTreeSet<LaneId>,
+    /// Lanes that are to be given up, each with the events that were out then. Those keep a lane here anyway, so its other keys go on
+    /// until they are settled.
+    draining: BTreeMap<LaneId, Vec<Place>>,
+    /// Whether its program takes no more events.
+    pub is_leaving: bool,
     batches: HashMap<BatchId, Working, RandomState>,
     /// How many events it takes ahead: as many as the program has shown to work on.
     ahead: usize,
@@ -114,7 +117,8 @@ impl Consumer {
             deadlines: BTreeSet::new(),
             order: HashMap::new(),
             keys: HashMap::new(),
-            draining: BTreeSet::new(),
+            draining: BTreeMap::new(),
+            is_leaving: false,
             batches: HashMap::default(),
             waiting: 0,
             handed: 0,
@@ -252,7 +256,7 @@ impl Consumer {
     #[must_use]
     pub fn may_go(&self, place: Place) -> bool {
         let is_excluded = self.suspects.alone().is_some_and(|alone| *alone != place);
-        if is_excluded || self.is_paused || self.draining.contains(&place.0) {
+        if is_excluded || self.is_paused || self.draining.get(&place.0).is_some_and(Vec::is_empty) {
             return false;
         }
         let Some(key) = self.keys.get(&place) else { return true };
@@ -283,6 +287,7 @@ impl Consumer {
     fn forget_out(&mut self, place: Place) -> bool {
         self.suspects.remove(|suspect| *suspect == place);
         let Some(out) = self.out.remove(&place) else { return false };
+        self.draining.entry(place.0).and_modify(|out| out.retain(|other| *other != place));
         self.overtaken.retain(|other| *other != place);
         if !out.answered {
             self.deadlines.remove(&(out.deadline, place));
@@ -380,9 +385,10 @@ impl Consumer {
         self.deadlines.first().map(|(deadline, _)| *deadline)
     }
 
-    /// Hands out nothing more of a lane that is to be given up.
+    /// Lets a lane run empty that is to be given up.
     pub fn drain(&mut self, lane: LaneId) {
-        self.draining.insert(lane);
+        let out = self.out.range((lane, 0)..=(lane, u64::MAX)).map(|(place, _)| *place);
+        self.draining.entry(lane).or_insert_with(|| out.collect());
     }
 
     /// A lane is not to be given up after all.

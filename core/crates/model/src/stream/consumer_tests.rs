@@ -138,10 +138,13 @@ fn events_of_a_key_go_one_after_the_other() {
 }
 
 #[test]
-fn a_lane_that_is_given_up_hands_out_nothing_more() {
+fn a_lane_that_is_given_up_hands_out_nothing_more_once_its_running_events_are_settled() {
     let mut consumer = consumer(9);
-    (1..=2).for_each(|seq| consumer.taken((3, seq), 1, Some(seq)));
+    (0..=2).for_each(|seq| consumer.taken((3, seq), 1, Some(seq)));
     consumer.next(0, 0);
+    consumer.drain(3);
+    assert_eq!(consumer.next(0, 0).map(|handed| handed.place), Some((3, 1)));
+    consumer.settled((3, 0));
     consumer.drain(3);
     assert_eq!((consumer.next(0, 0), consumer.is_busy(3), consumer.is_busy(4)), (None, true, false));
     assert_eq!(consumer.unread(3).collect::<Vec<_>>(), [2]);

@@ -17,11 +17,11 @@ pub struct Crashes {
 }
 
 impl Crashes {
-    /// Adds a crash of a consumer that held so many events.
-    pub fn add(&mut self, held: u64, max_deliver: u32) {
+    /// Adds a crash.
+    pub fn add(&mut self, max_deliver: u32) {
         // A low limit asks for few crashes, so the search is slower instead.
         let skips_few = self.rank == FEW - 1 && (1..=ALONE.into()).contains(&max_deliver);
-        let least = if held == 1 || skips_few { ONLY } else { 0 };
+        let least = if skips_few { ONLY } else { 0 };
         self.rank = least.max(self.rank.min(ALONE) + 1);
         self.count = self.count.saturating_add(1);
     }
@@ -52,11 +52,11 @@ mod tests {
     use super::*;
 
     /// After how many crashes an event is given up.
-    fn deaths(held: u64, max_deliver: u32) -> Option<u32> {
+    fn deaths(max_deliver: u32) -> Option<u32> {
         let mut crashes = Crashes::default();
         (1..50).find(|delivered| {
-            let was_alone = crashes.suspicion(delivered - 1, max_deliver).runs_alone();
-            crashes.add(held, max_deliver);
+            let was_alone = crashes.suspicion(delivered - 1, max_deliver).is_last;
+            crashes.add(max_deliver);
             assert_eq!(crashes.is_exhausted(*delivered, max_deliver), was_alone);
             was_alone
         })
@@ -64,9 +64,8 @@ mod tests {
 
     #[test]
     fn an_event_is_given_up_only_when_it_has_crashed_alone() {
-        assert_eq!([1, 3, 4, 5, 9].map(|most| deaths(200, most)), [4, 4, 4, 5, 9].map(Some));
-        assert_eq!([1, 3, 9].map(|most| deaths(1, most)), [3, 3, 9].map(Some));
-        assert_eq!(deaths(200, 0), None);
+        assert_eq!([1, 3, 4, 5, 9].map(deaths), [4, 4, 4, 5, 9].map(Some));
+        assert_eq!(deaths(0), None);
     }
 
     #[test]

@@ -60,6 +60,8 @@ pub struct Member {
     pub beat: u64,
     /// The length of its lease in milliseconds, unless it is the default.
     pub lease: Option<u64>,
+    /// Whether it is to own no more lanes.
+    pub is_leaving: bool,
     /// What it holds of each lane.
     pub held: BTreeMap<LaneId, Ranges>,
 }
@@ -153,6 +155,8 @@ pub enum Request {
     },
     /// Tell the others the length of its lease.
     Lease(u64),
+    /// Tell them that it is about to leave.
+    Drain,
     /// Take events, from all of these lanes or from none.
     Take(Vec<Taking>),
     /// Be done with events that it holds.
@@ -285,7 +289,7 @@ impl Group {
     pub fn touches(&self, consumer: ConsumerId, request: &Request) -> Vec<Part> {
         let me = Part::Member(consumer);
         let lanes: Vec<LaneId> = match request {
-            Request::Join { .. } | Request::Lease(_) => Vec::new(),
+            Request::Join { .. } | Request::Lease(_) | Request::Drain => Vec::new(),
             Request::Take(lanes) => lanes.iter().map(|taking| taking.lane).collect(),
             Request::Settle { parts, .. } => {
                 parts.iter().filter(|part| part.returns()).map(|part| part.lane).collect()
@@ -320,6 +324,10 @@ impl Group {
             Request::Join { .. } => Answer::Done,
             Request::Lease(length) => {
                 self.members.entry(consumer).or_default().lease = Some(*length);
+                Answer::Done
+            }
+            Request::Drain => {
+                self.members.entry(consumer).or_default().is_leaving = true;
                 Answer::Done
             }
             Request::Take(lanes) => self.take(consumer, lanes, now),
@@ -460,11 +468,9 @@ impl Group {
 
     fn evict(&mut self, consumer: ConsumerId) -> Answer {
         let max_deliver = Settings::read(&self.control().settings).map_or(0, |settings| settings.max_deliver);
-        let held = || self.members.get(&consumer).into_iter().flat_map(|member| &member.held);
-        let count = held().map(|(_, spans)| spans.len()).sum();
-        for (id, spans) in held() {
+        for (id, spans) in self.members.get(&consumer).into_iter().flat_map(|member| &member.held) {
             let Some(lane) = self.lanes.get_mut(usize::from(*id)) else { continue };
-            spans.iter().for_each(|(seq, _)| lane.crashes.entry(seq).or_default().add(count, max_deliver));
+            spans.iter().for_each(|(seq, _)| lane.crashes.entry(seq).or_default().add(max_deliver));
         }
         self.leave(consumer)
     }

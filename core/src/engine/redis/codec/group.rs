@@ -2,7 +2,7 @@
 //!
 //! A lane is `cursor u64, owner u64, number u32` and for each event that waits `number u64, count u32, due u64`. A
 //! member is `lanes u16`, and for each `lane u16, runs u32`, and for each run `first u64, last u64, count u32, since
-//! u64`. Extension fields may follow both: see [`CRASHES`] and [`LEASE`]. All numbers are big-endian.
+//! u64`. Extension fields may follow both. All numbers are big-endian.
 
 use std::collections::BTreeMap;
 
@@ -22,6 +22,8 @@ use crate::model::stream::ranges::{Held, Ranges};
 const CRASHES: u8 = 16;
 /// The tag of a member's field with the length of its lease, a `u64`.
 const LEASE: u8 = 17;
+/// The tag of a field of one byte that a member has while it is leaving.
+const LEAVING: u8 = 18;
 
 /// The version of a part; none if it is not there.
 pub(in crate::engine::redis) type Version = Option<[u8; 8]>;
@@ -210,6 +212,9 @@ fn write_member(member: &Member, out: &mut Vec<u8>) {
             out.put_u64(held.since);
         }
     }
+    if member.is_leaving {
+        write_field(LEAVING, &[1], out);
+    }
     if let Some(lease) = member.lease {
         write_field(LEASE, &lease.to_be_bytes(), out);
     }
@@ -285,6 +290,7 @@ impl Reader<'_> {
             member.held.insert(lane, spans);
         }
         member.lease = self.field(LEASE)?.u64().ok().map(|lease| lease.min(u32::MAX.into()));
+        member.is_leaving = self.field(LEAVING)?.u8().is_ok();
         Ok(member)
     }
 }

@@ -6,6 +6,7 @@
 
 mod step_ack;
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 
@@ -26,7 +27,7 @@ use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{GROUP, RESTORE_LEASES};
 use crate::engine::stream::{Beat, GroupEngine, StreamSink};
 use crate::error::Result;
-use crate::model::stream::group::{Answer, ConsumerId, Group, Part, Request};
+use crate::model::stream::group::{Answer, ConsumerId, Group, Part, Place, Request};
 
 /// How many consumers get their counts back in one call.
 const RESTORED: usize = 250;
@@ -56,6 +57,8 @@ pub(in crate::engine::redis) struct RedisGroup {
     /// The version of its next change.
     version: AtomicU64,
     last_ack: Mutex<Option<AckRecord>>,
+    /// The events whose steps have no answer yet, each with the group's last edit before its first attempt.
+    unanswered: Mutex<BTreeMap<Place, u64>>,
 }
 
 /// A change of a group that the model has decided and the server has not made yet.
@@ -110,6 +113,7 @@ impl RedisGroup {
             receipt: stream.receipt.clone(),
             version: AtomicU64::new(consumer.wrapping_add(ACKS)),
             last_ack: Mutex::default(),
+            unanswered: Mutex::default(),
         }
     }
 

@@ -51,6 +51,7 @@ impl RedisGroup {
                 _ => {}
             }
             doubt.0 = None;
+            self.unanswered.lock().remove(&place);
             return Ok(Ok(answer));
         }
     }
@@ -62,7 +63,11 @@ impl RedisGroup {
         if self.ack_arguments(known.as_ref(), place).is_err() {
             *known = self.read().await?;
         }
-        Ok(self.ack_arguments(known.as_ref(), place).err())
+        let Err(refusal) = self.ack_arguments(known.as_ref(), place) else { return Ok(None) };
+        // An event that is gone was settled by an earlier attempt, unless an operator may have skipped it.
+        let edit = known.as_ref().map(|known| known.group.control().version);
+        let is_edited = self.unanswered.lock().remove(&place).is_some_and(|before| Some(before) != edit);
+        Ok(Some(if is_edited { Answer::Fenced } else { refusal }))
     }
 
     fn ack_arguments(&self, known: Option<&VersionedGroup>, (lane, seq): Place) -> Result<Args, Answer> {
@@ -73,6 +78,7 @@ impl RedisGroup {
             .get(&lane)
             .and_then(|held| held.get(seq))
             .ok_or_else(|| Answer::Lost(vec![(lane, seq)]))?;
+        self.unanswered.lock().entry((lane, seq)).or_insert_with(|| known.group.control().version);
         let part = Part::Member(self.consumer);
         let mut args = Args::default();
         args.push(codec::group::field(part));
