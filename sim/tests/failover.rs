@@ -236,6 +236,29 @@ fn a_client_on_a_slow_line_has_read_the_clusters_clock_when_it_is_open() {
 }
 
 #[test]
+fn a_client_that_opens_while_any_shard_is_down_knows_that_the_clock_has_jumped() {
+    const SCOPES: [&str; 3] = ["b", "c", "a"];
+    const DOWN: u64 = 20_000;
+    // The clock jumps before the shard fails, or while it is down.
+    for (failing, jumps) in (0..3).flat_map(|shard| [(shard, 1_000), (shard, DOWN + 1_000)]) {
+        let faults =
+            [(jumps, Fault::Clock(3_600_000)), (DOWN, failover(SCOPES[failing], Cause::Kill, 40_000))];
+        stage_on(Cluster, 0, 2, &faults, async |net| {
+            let (began, old, _) = open(&net, Cluster, false).await;
+            let scope = SCOPES[(failing + 1) % 3];
+            let pool = old.scope(scope).pool("p").await.unwrap();
+            let _worker = pool.work(Handlers::new().on("task", async |_: Job| Ok::<_, String>(()))).await;
+            sleep_until(began + ms(DOWN.max(jumps + 18_000) + 100)).await;
+            let new = ponos::simulation::open(&Cluster.url(false), Arc::new(net.dialer(1))).await.unwrap();
+            let pool = new.scope(scope).pool("p").await.unwrap();
+            let task = pool.enqueue_with("task", "", TaskOptions::default().delay(ms(1_000))).await.unwrap();
+            let result = task.result_within(ms(3_000)).await;
+            assert!(result.is_ok(), "shard {failing}, jump at {jumps}: {result:?}");
+        });
+    }
+}
+
+#[test]
 fn a_task_that_a_failover_has_lost_is_reported() {
     for topology in [Sentinel, Cluster] {
         let faults = [(0, Fault::Lag(FAILS, FAILS)), (FAILS, failover(SCOPE, Cause::Kill, 200))];

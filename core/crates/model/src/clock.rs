@@ -85,6 +85,23 @@ impl Clock {
         self.offset
     }
 
+    /// The newest note that it has read or written; nothing if the server's clock has never jumped.
+    #[must_use]
+    pub fn note(&self) -> Option<Told> {
+        [self.heard, self.said].into_iter().find(|told| *told != Told::default())
+    }
+
+    /// The note that another server needs, if the one that it has gives another time.
+    #[must_use]
+    pub const fn correct(&self, sample: &Sample, told: Told) -> Option<Told> {
+        let other = Self::begin(sample, told);
+        let difference = other.offset - self.offset;
+        if difference.unsigned_abs() <= JUMP + other.unsure + self.unsure {
+            return None;
+        }
+        Some(Told { skew: told.skew - difference, age: sample.answered.saturating_sub(self.born) })
+    }
+
     /// As if so much time had passed.
     pub const fn pass(&mut self, time: i64) {
         self.offset += time;
@@ -190,6 +207,16 @@ mod tests {
         let before = clock.now(5);
         assert!(clock.learn(&sample(1_100, 10 * HOUR + 1_000, 9 * HOUR), NONE).is_none());
         assert_eq!(clock.now(5), before);
+    }
+
+    #[test]
+    fn a_note_on_another_server_gives_the_same_time() {
+        let clock = Clock::begin(&sample(100, 10 * HOUR, 7 * HOUR), NONE);
+        assert!(clock.correct(&sample(1_100, 10 * HOUR + 1_300, 0), NONE).is_none());
+        let ahead = sample(1_100, 11 * HOUR + 1_000, 0);
+        let told = clock.correct(&ahead, NONE).expect("its clock is an hour ahead");
+        assert_eq!(Clock::begin(&ahead, told).now(2_000), clock.now(2_000));
+        assert!(clock.correct(&ahead, told).is_none());
     }
 
     #[test]

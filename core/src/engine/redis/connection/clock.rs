@@ -46,35 +46,49 @@ impl EngineClock {
         self.known.lock().is_none_or(|(_, asked)| time::since(asked) >= MAX_AGE)
     }
 
+    /// The last note about a jump; nothing if there has been none, or the server was not asked yet.
+    pub(super) fn note(&self) -> Option<Told> {
+        self.known.lock().and_then(|(clock, _)| clock.note())
+    }
+
     /// Asks for the time and for the note.
     pub(super) async fn read(&self, session: &Session) -> Result<()> {
-        let asked = time::steady_ms();
-        // In this order: a note written after a jump does not belong to a time before it.
-        let (note, server) = (session.ask(&Cmd::get(&self.key)), session.ask(&redis::cmd("TIME")));
-        // A server that loads its data knows the time, but not the note: one without the other would look like a jump.
-        let note = answers::if_allowed(note.await)?;
-        self.learn(session, asked, wall_ms(&server.await?)?, &note);
+        let (sample, told) = ask(session, &self.key).await?;
+        self.learn(session, &sample, told);
         Ok(())
     }
 
-    /// Goes by the time of any node of a cluster until the one with the note answers.
+    /// Corrects the note that another shard has under this key. A client that does not know the time yet takes it from there.
+    pub(super) async fn compare_with_spare(&self, session: &Session, key: &[u8]) -> Result<()> {
+        let (sample, told) = ask(session, key).await?;
+        let correction = match *self.known.lock() {
+            Some((clock, _)) => clock.correct(&sample, told),
+            None => {
+                self.offset.store(Clock::begin(&sample, told).offset(), Ordering::Relaxed);
+                None
+            }
+        };
+        if let Some(told) = correction {
+            answers::if_allowed(session.ask(&write_note(key, told)).await)?;
+        }
+        Ok(())
+    }
+
+    /// Goes by the time of any node of a cluster until one with a note answers.
     pub(super) async fn estimate(&self, session: &Session) -> Result<()> {
         let server = wall_ms(&session.ask(&redis::cmd("TIME")).await?)?;
         self.offset.store(server.wrapping_sub(time::steady_ms()).cast_signed(), Ordering::Relaxed);
         Ok(())
     }
 
-    /// The server's clock was `server` at some moment since `asked`, and this is the note about it.
-    fn learn(&self, session: &Session, asked: u64, server: u64, note: &Value) {
-        let sample = Sample { asked, answered: time::steady_ms(), server, wall: time::wall_ms() };
-        let told = read_note(note).unwrap_or_default();
-        let mut clock = self.known.lock().map_or_else(|| Clock::begin(&sample, told), |(clock, _)| clock);
-        let to_tell = clock.learn(&sample, told);
+    fn learn(&self, session: &Session, sample: &Sample, told: Told) {
+        let mut clock = self.known.lock().map_or_else(|| Clock::begin(sample, told), |(clock, _)| clock);
+        let to_tell = clock.learn(sample, told);
         self.set(clock);
         if let Some(told) = to_tell {
             tracing::warn!(server = session.name, skew = told.skew, "the server's clock has jumped");
             // If this fails, the next look finds that the note is missing.
-            drop(session.ask(&Cmd::set(&self.key, format!("{} {}", told.skew, told.age))));
+            drop(session.ask(&write_note(&self.key, told)));
         }
     }
 
@@ -90,6 +104,22 @@ impl EngineClock {
         *self.known.lock() = Some((clock, time::now()));
         self.offset.store(clock.offset(), Ordering::Relaxed);
     }
+}
+
+/// A server's time, and its note under a key.
+async fn ask(session: &Session, key: &[u8]) -> Result<(Sample, Told)> {
+    let asked = time::steady_ms();
+    // In this order: a note written after a jump does not belong to a time before it.
+    let (note, server) = (session.ask(&Cmd::get(key)), session.ask(&redis::cmd("TIME")));
+    // A server that loads its data knows the time, but not the note: one without the other would look like a jump.
+    let note = answers::if_allowed(note.await)?;
+    let server = wall_ms(&server.await?)?;
+    let sample = Sample { asked, answered: time::steady_ms(), server, wall: time::wall_ms() };
+    Ok((sample, read_note(&note).unwrap_or_default()))
+}
+
+fn write_note(key: &[u8], told: Told) -> Cmd {
+    Cmd::set(key, format!("{} {}", told.skew, told.age))
 }
 
 /// What `TIME` says, in milliseconds.

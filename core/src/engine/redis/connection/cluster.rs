@@ -8,9 +8,8 @@ use std::time::Duration;
 use futures_util::future::{join_all, select_ok};
 use ponos_macros::boxed;
 
-use super::clock;
+use super::cluster_clock;
 use super::cluster_view::ClusterView;
-use super::node::Role;
 use super::pause::Pause;
 use super::servers::Servers;
 use crate::error::Result;
@@ -45,7 +44,7 @@ impl Refresher {
         // Many clients must not ask the same node.
         refresher.candidates.rotate_left(time::random_u64() as usize % refresher.candidates.len());
         servers.spawn(refresher.run());
-        servers.spawn(keep_clock(servers.clone()));
+        servers.spawn(cluster_clock::keep(servers.clone()));
     }
 
     fn take(&mut self, ClusterView { from, shards, members, .. }: &ClusterView) {
@@ -152,23 +151,5 @@ impl Servers {
         let ask = async |node| ClusterView::read(&*self.any_session(node).await?).await;
         let views: Vec<_> = primaries.iter().map(|node| Box::pin(ask(node))).collect();
         Ok(select_ok(views).await?.0)
-    }
-}
-
-/// Reads the engine's time from the node that has the note about it.
-pub(super) async fn read_clock(servers: &Arc<Servers>) -> Result<()> {
-    let node = servers.node(servers.slot(&servers.clock.key))?;
-    let session = servers.settled(&node, Role::Commands).await?;
-    servers.clock.read(&session).await.inspect_err(|error| drop(servers.follow(&session, error)))
-}
-
-async fn keep_clock(servers: Arc<Servers>) {
-    loop {
-        time::sleep(time::jitter(clock::MAX_AGE / 4)).await;
-        if servers.clock.is_old()
-            && let Err(error) = read_clock(&servers).await
-        {
-            tracing::debug!(%error, "the cluster's time could not be read");
-        }
     }
 }

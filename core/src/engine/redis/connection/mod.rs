@@ -8,6 +8,7 @@
 mod barrier;
 mod clock;
 mod cluster;
+mod cluster_clock;
 mod cluster_view;
 mod connector;
 pub mod dial;

@@ -8,7 +8,7 @@ use futures_util::stream::FuturesUnordered;
 use parking_lot::Mutex;
 use ponos_macros::boxed;
 
-use super::cluster::{self, Refresher};
+use super::cluster::Refresher;
 use super::cluster_view::ClusterView;
 use super::connector::Connector;
 use super::dial::Dial;
@@ -17,7 +17,7 @@ use super::node::{Node, Role, State, with_announcer};
 use super::pause::{Pause, STRAGGLERS};
 use super::servers::{Servers, Topology};
 use super::session::{CLUSTER_IS_DOWN, Session};
-use super::{probe, sentinel};
+use super::{cluster_clock, probe, sentinel};
 use crate::engine::redis::answers;
 use crate::engine::redis::resp::Value;
 use crate::error::{Error, ErrorKind, Result};
@@ -260,9 +260,20 @@ async fn open_cluster(servers: &Arc<Servers>, view: &ClusterView, deadline: Inst
         let used = servers.connector.url.connect_timeout.saturating_sub(left);
         servers.within(left.min(2 * used), || !matches!(node.state(Role::Commands), State::New)).await;
     }
-    if time::within(deadline, "connecting", cluster::read_clock(servers)).await.is_ok() {
+    if time::within(deadline, "connecting", cluster_clock::read(servers)).await.is_ok() {
         return Ok(());
     }
+    reach_any_primary(servers, view, deadline).await?;
+    let patience = deadline.saturating_duration_since(time::now()) / 2;
+    tokio::select! {
+        biased;
+        () = cluster_clock::read_spare(servers) => {}
+        () = time::sleep(patience) => {}
+    }
+    Ok(())
+}
+
+async fn reach_any_primary(servers: &Servers, view: &ClusterView, deadline: Instant) -> Result<()> {
     let primaries = servers.slots.read().primaries();
     let attempts = primaries.into_iter().map(|endpoint| {
         let owner = Owner { endpoint, announcer: Some(view.from.clone()) };
