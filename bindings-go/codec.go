@@ -21,11 +21,13 @@ type Codec[T any] interface {
 
 // JSON is the codec "json": UTF-8 without spaces or needless escapes, as the other languages write it. NaN and infinities
 // are refused. Into an any, numbers decode as float64. It warns once if that rounds a whole number, or if it replaces bytes of
-// a string that are not UTF-8: [ExactJSON] does neither.
+// a string that are not UTF-8: [ExactJSON] does neither. A nil slice or map is null, of which a pool warns: a list or map of
+// another language does not read that.
 func JSON[T any]() Codec[T] { return jsonCodec[T]{} }
 
 // ExactJSON is [JSON] that loses nothing. Into an any, numbers decode as [json.Number], so 64-bit numbers stay exact. It refuses
-// a string that is not UTF-8, a field that the type lacks, and a value of a task that would arrive changed. Its name is "json" too.
+// a string that is not UTF-8, a field that the type lacks, and a value of a task that would arrive changed. It writes a nil
+// slice or map as an empty one, which other languages read. Its name is "json" too.
 func ExactJSON[T any]() Codec[T] { return jsonCodec[T]{exact: true} }
 
 type jsonCodec[T any] struct{ exact bool }
@@ -48,6 +50,25 @@ func asJSON[T any](codec Codec[T]) (jsonCodec[T], bool) {
 func (jsonCodec[T]) Name() string { return "json" }
 
 func (c jsonCodec[T]) Encode(value T) ([]byte, error) {
+	text, err := marshal(value)
+	if err == nil && c.exact && hasNull(text) {
+		text, err = marshal(withoutNil(value))
+	}
+	if err != nil {
+		return nil, err
+	}
+	if hasReplacedBytes(text) {
+		if c.exact {
+			return nil, errors.New("a string is not UTF-8")
+		}
+		replacedBytes.log()
+	}
+	return text, nil
+}
+
+func hasNull(text []byte) bool { return bytes.Contains(text, []byte("null")) }
+
+func marshal(value any) ([]byte, error) {
 	var out bytes.Buffer
 	encoder := json.NewEncoder(&out)
 	encoder.SetEscapeHTML(false)
@@ -57,12 +78,6 @@ func (c jsonCodec[T]) Encode(value T) ([]byte, error) {
 	text := bytes.TrimSuffix(out.Bytes(), []byte("\n"))
 	if bytes.Contains(text, []byte(`\u202`)) {
 		text = []byte(separators.Replace(string(text)))
-	}
-	if hasReplacedBytes(text) {
-		if c.exact {
-			return nil, errors.New("a string is not UTF-8")
-		}
-		replacedBytes.log()
 	}
 	return text, nil
 }

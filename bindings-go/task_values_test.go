@@ -3,6 +3,7 @@ package ponos
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math"
@@ -48,6 +49,7 @@ func draw(random *rand.Rand, depth int) drawn {
 		Month:    time.Month(1 + random.IntN(12)),
 		At:       time.Unix(0, random.Int64()).UTC(),
 		Open:     []any{json.Number(fmt.Sprint(random.Uint64())), nil},
+		Page:     drawnPage[drawn]{Items: []drawn{}},
 		ByNumber: map[int64]drawn{},
 	}
 	for range random.IntN(depth + 1) {
@@ -172,6 +174,79 @@ func TestATaskValueThatWouldChangeIsRefusedOrWarnedOf(t *testing.T) {
 	ok(exact.Enqueue(ctx, "k", sound{time.Now(), big.NewInt(7), []money{}, "local"}))
 	_, err := ExactJSON[sound]().Decode([]byte(`{"Currency":"EUR"}`))
 	contains(t, fmt.Sprint(err), "unknown field")
+}
+
+func TestWhatAnAnyHoldsIsReadBackToo(t *testing.T) {
+	type money struct{ cents int }
+	type envelope struct {
+		Open   any
+		hidden any
+	}
+	ctx := background(t, 5*time.Minute)
+	client := open(t)
+	exact := ok(PoolOf(ctx, client, "p", ExactJSON[any]()))
+	lenient := ok(PoolOf(ctx, client, "p", JSON[any]()))
+	for cause, value := range map[string]any{
+		"[].(ponos.money).cents is lost":     map[string]any{"a": money{1999}},
+		"[][].(*ponos.money).cents is lost":  map[string]any{"a": []any{1, &money{1999}}},
+		".Open.(ponos.money).cents is lost":  envelope{Open: money{1999}},
+		".hidden is lost":                    envelope{hidden: 1},
+		"[].(*errors.errorString).s is lost": []any{os.ErrClosed},
+	} {
+		_, err := exact.Enqueue(ctx, "k", value)
+		contains(t, fmt.Sprint(err), cause)
+		ok(lenient.Enqueue(ctx, "k", value))
+		_, isWarned := warnedLosses.Load(errors.Unwrap(err).Error())
+		equal(t, isWarned, true)
+	}
+	sound := []any{nil, 1, time.Now(), big.NewInt(7), (*money)(nil), onlyWritten{1}, envelope{Open: []string{"a"}}}
+	ok(exact.Enqueue(ctx, "k", envelope{Open: sound}))
+}
+
+type onlyWritten struct{ level int }
+
+func (o onlyWritten) MarshalText() ([]byte, error) { return []byte(strconv.Itoa(o.level)), nil }
+
+func TestExactJSONWritesNilSlicesAndMapsAsEmpty(t *testing.T) {
+	type base struct{ Tags []string }
+	type order struct {
+		base
+		Bytes   []byte
+		Prices  map[string][]int
+		Open    any
+		Next    *base
+		Rows    [][1]map[int]int
+		Absent  *[]int
+		Raw     json.RawMessage
+		Omitted []int `json:",omitzero"`
+	}
+	build := func() order {
+		return order{Prices: map[string][]int{"a": nil}, Open: []any{base{}, nil}, Next: &base{}, Rows: [][1]map[int]int{{}}}
+	}
+	given := build()
+	want := `{"Tags":[],"Bytes":"","Prices":{"a":[]},"Open":[{"Tags":[]},null],"Next":{"Tags":[]},"Rows":[[{}]],"Absent":null,"Raw":null}`
+	equal(t, string(ok(ExactJSON[order]().Encode(given))), want)
+	equal(t, reflect.DeepEqual(given, build()), true)
+	equal(t, string(ok(ExactJSON[any]().Encode(nil))), "null")
+}
+
+func TestJSONKeepsNilAndWarnsOfItInATask(t *testing.T) {
+	type listed struct{ Tags []string }
+	type optional struct {
+		Next *int
+		Tags []string `json:",omitempty"`
+	}
+	ctx := background(t, 5*time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[any]()))
+	for _, row := range []struct {
+		value any
+		warns bool
+	}{{optional{}, false}, {listed{[]string{"null"}}, false}, {listed{}, true}} {
+		ok(pool.Enqueue(ctx, "k", row.value))
+		_, isWarned := nilTypes.Load(reflect.TypeOf(row.value))
+		equal(t, isWarned, row.warns)
+	}
+	equal(t, string(ok(JSON[listed]().Encode(listed{}))), `{"Tags":null}`)
 }
 
 func TestAFollowerGoesToTheWorkerThatReadsItsPredecessor(t *testing.T) {
