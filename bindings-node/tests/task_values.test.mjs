@@ -181,6 +181,32 @@ test("an enqueue that nobody awaits is stored, or says that it may not be", LIMI
   for (const name of ["exits", "late exit"]) assert.match(run(name, "process.exit();"), /may not be stored/);
 });
 
+test("close waits only for the middleware of what it closes", LIMIT, async (context) => {
+  const [own, other] = [await open("memory://"), await open("memory://")];
+  context.after(() => own.close());
+  const pool = await own.pool("p", { codec: json() });
+  const gate = {};
+  const opens = new Promise((resolve) => Object.assign(gate, { open: resolve }));
+  pool.use({ enqueue: (_, next) => opens.then(() => next()) });
+  const added = new TaskKind("a", { payload: typedJson(BigInt) }).enqueue(pool, 7n);
+  // A close that waits sets a timer for its limit.
+  const timers = () => process.getActiveResourcesInfo().filter((kind) => kind === "Timeout").length;
+  const namesake = await other.pool("p", { codec: json() });
+  const unrelated = [namesake, other, await own.pool("q"), await own.scope("s").pool("p")];
+  for (const each of unrelated) {
+    const before = timers();
+    const closed = each.close();
+    assert.equal(timers(), before);
+    await closed;
+  }
+  const same = await own.pool("p", { codec: json() });
+  const before = timers();
+  const closed = same.close();
+  assert.equal(timers(), before + 1);
+  gate.open();
+  await Promise.all([added, closed]);
+});
+
 test("a resident moves to the worker that reads its message", LIMIT, async (context) => {
   const client = await open("memory://");
   context.after(() => client.close());

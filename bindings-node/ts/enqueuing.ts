@@ -3,7 +3,7 @@
 import { checked } from "./checks.js";
 import type { Values } from "./codec.js";
 import type { TaskOptions } from "./generated/options.js";
-import { inMiddleware } from "./queue.js";
+import { inMiddleware, origins } from "./queue.js";
 
 /** What a call is about to add: one task, or several with the same options. */
 export interface EnqueueRequest<T> {
@@ -54,6 +54,6 @@ export function addThrough<T, R>(
   const begin = async () =>
     from(0, { kind, payloads: [...payloads], options: { ...checked(options ?? {}) } });
   const added = begin();
-  inMiddleware.add(added);
+  inMiddleware.set(added, origins.get(values));
   return added.finally(() => inMiddleware.delete(added));
 }

@@ -4,6 +4,7 @@ import { type Codec, Values, valuesOf } from "./codec.js";
 import { used } from "./enqueuing.js";
 import type { Handle } from "./handle.js";
 import { type Held, NATIVE, VALUES } from "./held.js";
+import { origins } from "./queue.js";
 
 /** The codecs of a `TaskKind`. They need the name of the pool's codec, which is the default for each. */
 export interface KindCodecs<P, R> {
@@ -20,6 +21,7 @@ export function withCodecs<H extends Held<unknown>>(held: H, codecs?: KindCodecs
   const values = new Values(payloads.codec, opened.of, opened.name, results.results ?? results);
   const middleware = used.get(opened);
   if (middleware !== undefined) used.set(values, middleware);
+  origins.set(values, origins.get(opened));
   const Same = held.constructor as new (native: Handle, values: Values<unknown>) => H;
   return new Same(held[NATIVE], values);
 }

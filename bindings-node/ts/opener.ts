@@ -4,7 +4,7 @@ import { checked, show } from "./checks.js";
 import { bytes, type Codec, type Values, valuesOf } from "./codec.js";
 import type { Handle } from "./handle.js";
 import { Held, NATIVE, OPEN } from "./held.js";
-import { type CallOptions, call } from "./queue.js";
+import { type CallOptions, call, origins } from "./queue.js";
 
 type Opened<O> = new (native: Handle, values: Values<unknown>) => O;
 type Options = CallOptions & { codec?: Codec<unknown> | undefined };
@@ -27,6 +27,10 @@ export abstract class Opener extends Held {
         `a codec has a name, encode and decode; write json(), for example, not ${show(codec)}`,
       );
     const handle = await call<Handle>(this[NATIVE], op, [name, codec.name], { ...named, ...this.#always });
-    return new Opened(handle, valuesOf(codec, op.slice(op.indexOf(".") + 1), name));
+    const values = valuesOf(codec, op.slice(op.indexOf(".") + 1), name);
+    const origin = { client: this[NATIVE], path: JSON.stringify([this.#always.scope ?? name, name]) };
+    origins.set(handle, origin);
+    origins.set(values, origin);
+    return new Opened(handle, values);
   }
 }

@@ -27,14 +27,22 @@ export const waiting = new Map<number, (result: Result) => void>();
 
 /** How many calls that give a pool work wait for their answers. */
 export const adding = { calls: 0 };
-/** Such calls that run through middleware. The core may not know of them yet. */
-export const inMiddleware = new Set<Promise<unknown>>();
+/** Who has opened an object, and its scope and name. A client that opens a name twice has one object. */
+interface Origin {
+  readonly client: Handle;
+  readonly path: string;
+}
+/** The origin of each opened object, by its handle and by its `Values`. */
+export const origins = new WeakMap<object, Origin | undefined>();
+/** The calls that add work through middleware, each with its pool. The core may not know of them yet. */
+export const inMiddleware = new Map<Promise<unknown>, Origin | undefined>();
 /** How long `close` waits for those. The middleware may be what has called it. */
 const MIDDLEWARE_MS = 10_000;
 const ADDING = new Set([
   "pool.enqueue",
   "pool.enqueue_many",
   "pool.enqueue_batch",
+  "pool.enqueue_batch_with",
   "pool.dispatch",
   "pool.notify",
 ]);
@@ -96,14 +104,26 @@ function settle(): void {
  * If the answer is there at once, it is returned without a promise, which would take as long as the call.
  */
 export function call<A>(on: Target, op: string, args: unknown[], options?: CallOptions): A | Promise<A> {
-  if (inMiddleware.size > 0 && (op === "client.close" || op === "pool.close"))
-    return waitForMiddleware().then(() => callNow<A>(on, op, args, options));
+  if (on !== undefined && inMiddleware.size > 0 && (op === "client.close" || op === "pool.close")) {
+    const own = inMiddlewareOf(on);
+    if (own.length > 0) return waitForMiddleware(own).then(() => callNow<A>(on, op, args, options));
+  }
   return callNow(on, op, args, options);
 }
 
-async function waitForMiddleware(): Promise<void> {
+/** The calls in middleware that would fail if this client or pool were closed. */
+function inMiddlewareOf(closed: Handle): Promise<unknown>[] {
+  const pool = origins.get(closed);
+  const isOwn = (origin: Origin | undefined): boolean =>
+    pool === undefined
+      ? origin?.client === closed
+      : origin?.client === pool.client && origin.path === pool.path;
+  return [...inMiddleware.keys()].filter((added) => isOwn(inMiddleware.get(added)));
+}
+
+async function waitForMiddleware(calls: Promise<unknown>[]): Promise<void> {
   const late = new AbortController();
-  await Promise.race([Promise.allSettled(inMiddleware), setTimeout(MIDDLEWARE_MS, undefined, late)]);
+  await Promise.race([Promise.allSettled(calls), setTimeout(MIDDLEWARE_MS, undefined, late)]);
   late.abort();
 }
 
