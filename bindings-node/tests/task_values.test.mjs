@@ -151,6 +151,77 @@ test("a kind with codecs of its own restores its values on a pool without types"
   await declined;
 });
 
+class Money {
+  #cents;
+  constructor(cents) {
+    this.#cents = cents;
+  }
+  get cents() {
+    return this.#cents;
+  }
+}
+
+class Price extends Money {
+  toJSON() {
+    return { cents: this.cents };
+  }
+}
+
+test("typedJson refuses private fields that would be lost", () => {
+  class Tip extends Money {}
+  for (const Type of [Money, Tip]) {
+    const codec = typedJson((all) => new Set(all.map((plain) => new Type(plain.cents))));
+    assert.throws(() => codec.encode(new Set([new Type(5)])), { name: "TypeError", message: /toJSON/ });
+  }
+  const careless = typedJson((plain) => new Price(plain.amount));
+  assert.throws(() => careless.encode(new Price(5)), { name: "TypeError", message: /"cents"/ });
+  const codec = typedJson((plain) => new Price(plain.cents));
+  assert.equal(codec.decode(codec.encode(new Price(5))).cents, 5);
+});
+
+test("a private method is no private field", () => {
+  class Tag {
+    name = "a";
+    #shout() {
+      return this.name.toUpperCase();
+    }
+    toString() {
+      return this.#shout();
+    }
+  }
+  assert.equal(typedJson(() => new Tag()).encode(new Tag()), '{"name":"a"}');
+});
+
+test("a result that loses private fields is stored with a warning", LIMIT, async (context) => {
+  const warnings = [];
+  setLogger(({ target, message }) => target === "ponos" && warnings.push(message), "warn");
+  const pool = await opened(context, json());
+  const pay = new TaskKind("pay", { result: typedJson((plain) => new Money(plain.cents)) });
+  await pool.work(pay.handler(() => new Money(5)));
+  await (await pay.enqueue(pool, 0)).result();
+  assert.match(warnings.join("\n"), /the result of a handler does not arrive/);
+});
+
+test("a result of another type than the pool has arrives as it is", LIMIT, async (context) => {
+  const client = await open("memory://");
+  context.after(() => client.close());
+  const untyped = await client.pool("p", { codec: json() });
+  const typed = await client.pool("p", { codec: typedJson((plain) => ({ at: new Date(plain.at) })) });
+  await untyped.work({ echo: (job) => job.payload });
+  const read = async (result) => typed.task((await untyped.enqueue("echo", result)).id).result();
+  const at = "1970-01-01T01:00:00+01:00";
+  for (const other of ["sent", 7, [], {}, { count: 3 }, { at: 3 }, { at: "gate 3" }, { at, count: 3 }])
+    assert.deepEqual(await read(other), other);
+  for (const own of [{ at }, { at, note: null }]) assert.deepEqual(await read(own), { at: new Date(0) });
+});
+
+test("a kind does not pass another type off as its result", LIMIT, async (context) => {
+  const pool = await opened(context, json());
+  await pool.work({ count: () => "many" });
+  const task = await new TaskKind("count", { result: typedJson(BigInt) }).enqueue(pool, 0);
+  await assert.rejects(task.result(), /cannot read/);
+});
+
 test("a wait may be endless", LIMIT, async (context) => {
   const pool = await opened(context, json());
   await pool.work({ one: () => 1 });

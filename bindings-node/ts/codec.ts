@@ -76,6 +76,8 @@ interface Forms {
   readonly tasks: Codec<unknown>;
   /** For what the handlers of a pool return. It refuses less, because their work is done. */
   readonly results: Codec<unknown>;
+  /** For results whose type a kind declares, if that has other rules: it reads no other type. */
+  readonly ofKind?: Codec<unknown>;
 }
 
 /** @internal */

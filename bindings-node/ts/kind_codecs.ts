@@ -1,6 +1,6 @@
 // The codecs of a kind of task, in place of that of its pool.
 
-import { type Codec, Values, valuesOf } from "./codec.js";
+import { type Codec, forms, Values, valuesOf } from "./codec.js";
 import { used } from "./enqueuing.js";
 import type { Handle } from "./handle.js";
 import { type Held, NATIVE, VALUES } from "./held.js";
@@ -17,13 +17,18 @@ export function withCodecs<H extends Held<unknown>>(held: H, codecs?: KindCodecs
   if (codecs === undefined) return held;
   const opened = held[VALUES];
   const payloads = inPlaceOf(opened, codecs.payload);
-  const results = inPlaceOf(opened, codecs.result);
-  const values = new Values(payloads.codec, opened.of, opened.name, results.results ?? results);
+  const values = new Values(payloads.codec, opened.of, opened.name, resultsOf(opened, codecs.result));
   const middleware = used.get(opened);
   if (middleware !== undefined) used.set(values, middleware);
   origins.set(values, origins.get(opened));
   const Same = held.constructor as new (native: Handle, values: Values<unknown>) => H;
   return new Same(held[NATIVE], values);
+}
+
+function resultsOf(opened: Values<unknown>, codec: Codec<unknown> | undefined): Values<unknown> {
+  const values = inPlaceOf(opened, codec);
+  const declared = codec && forms.get(codec)?.ofKind;
+  return declared ? new Values(declared, opened.of, opened.name) : (values.results ?? values);
 }
 
 function inPlaceOf(opened: Values<unknown>, codec: Codec<unknown> | undefined): Values<unknown> {

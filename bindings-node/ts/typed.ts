@@ -7,12 +7,14 @@ import { show } from "./checks.js";
 import { forms, refuse, type TextCodec } from "./codec.js";
 import { readExact, writeExact } from "./exact.js";
 import { warnOnce } from "./log.js";
+import { hasPrivateFields } from "./private_fields.js";
 
 /**
  * JSON for values that arrive as they were given. `restore` makes a value of plain JSON, and throws if that does not fit;
  * the `parse` of a schema library will do. Each value is read back when it is written: one that differs is a `TypeError`.
  *
  * A `Date` is written as ISO text, a `bigint` as a number, a `Set` as an array, a `Map` as an object, and bytes as base64.
+ * An object with `#private` fields needs a method `toJSON`.
  * `restore` gets whole numbers beyond 2^53 as `bigint`. The name is `json`, so other languages read the same values.
  *
  * @example
@@ -28,33 +30,82 @@ export function typedJson<T>(restore: (plain: any) => T): TextCodec<T> {
     name: "json",
     text: true,
     encode(value) {
-      const text = writeExact(value, plainPart);
-      const place = difference(value, codec.decode(text));
-      if (place !== undefined) throw new TypeError(`value${place} would not arrive as it was given`);
+      const { text, change } = write(value, codec.decode);
+      if (change !== undefined) throw new TypeError(change);
       return text;
     },
     decode: (text) => restore(readExact(text)),
   };
-  forms.set(codec, { unshared: codec, tasks: codec, results: forResults(codec) });
+  const results = forResults(codec, (text) => restoreIfItFits(codec, text));
+  forms.set(codec, { unshared: codec, tasks: codec, results, ofKind: forResults(codec, codec.decode) });
   return codec;
 }
 
-/** A handler may return JSON of another type than the pool has. That arrives as it is, if `restore` throws. */
-function forResults(codec: TextCodec<unknown>): TextCodec<unknown> {
-  const decode = (text: string): unknown => {
-    try {
-      return codec.decode(text);
-    } catch {
-      return readExact(text);
-    }
-  };
+type Decode = (text: string) => unknown;
+
+/** The JSON of a value, and a message if `decode` would not bring the value back. */
+function write(value: unknown, decode: Decode): { text: string; change?: string } {
+  let hidden: object | undefined;
+  let hasOwnForm = false;
+  const text = writeExact(value, function (this: Record<string, unknown>, key, part) {
+    if (hasPrivateFields(part)) hidden ??= part;
+    else if (hasPrivateFields(this[key])) hasOwnForm = true;
+    return plainPart.call(this, key, part);
+  });
+  if (hidden !== undefined) {
+    const name = hidden.constructor.name;
+    return { text, change: `the private fields of a ${name} would be lost: give it a method toJSON` };
+  }
+  const arrived = decode(text);
+  let place = difference(value, arrived);
+  // Objects compare as equal whatever their private fields are. What their `toJSON` says can be compared.
+  if (hasOwnForm) place ??= difference(readExact(text), plainOf(arrived));
+  return place === undefined ? { text } : { text, change: `value${place} would not arrive as it was given` };
+}
+
+/** The work of a handler is done, so a result that would arrive changed is stored. */
+function forResults(codec: TextCodec<unknown>, decode: Decode): TextCodec<unknown> {
   const encode = (value: unknown): string => {
+    try {
+      const { text, change } = write(value, decode);
+      if (change === undefined) return text;
+    } catch {
+      // `restore` refuses it, or it has no JSON, which the next statement reports.
+    }
     const text = writeExact(value, plainPart);
-    if (difference(value, decode(text)) !== undefined)
-      warnOnce("the result of a handler does not arrive as it was given: see the function of typedJson");
+    warnOnce("the result of a handler does not arrive as it was given: see the function of typedJson");
     return text;
   };
   return { ...codec, encode, decode };
+}
+
+/**
+ * A handler may return JSON of another type than its pool has, and `restore` need not throw for that: `new Date(undefined)`
+ * does not. So a result is restored only if it would be written as the same JSON again.
+ */
+function restoreIfItFits(codec: TextCodec<unknown>, text: string): unknown {
+  const plain = readExact(text);
+  try {
+    const restored = codec.decode(text);
+    return saysTheSame(plain, plainOf(restored)) ? restored : plain;
+  } catch {
+    return plain;
+  }
+}
+
+const plainOf = (value: unknown): unknown => readExact(writeExact(value, plainPart));
+
+const ISO_TIME = /^\d{4}-\d\d-\d\dT/;
+
+/** Whether JSON is what it was, except for how other languages spell a time and a missing property. */
+function saysTheSame(stored: unknown, again: unknown): boolean {
+  if (stored === again || (stored === null && again === undefined)) return true;
+  if (typeof stored === "string" && typeof again === "string")
+    return ISO_TIME.test(stored) && Date.parse(stored) === Date.parse(again);
+  const areArrays = Array.isArray(stored) && Array.isArray(again);
+  if (!areArrays && !(isPlain(stored) && isPlain(again))) return false;
+  const keys = Object.keys({ ...stored, ...again });
+  return keys.every((key) => saysTheSame(Reflect.get(stored, key), Reflect.get(again, key)));
 }
 
 function plainPart(this: Record<string, unknown>, key: string, part: unknown): unknown {
