@@ -1,5 +1,6 @@
 package tests
 
+import kotlinx.serialization.SerialName
 import kotlinx.serialization.Serializable
 import kotlinx.serialization.json.Json
 import kotlinx.serialization.json.JsonElement
@@ -48,11 +49,33 @@ private fun Random.draw(depth: Int): Drawn = when (nextInt(if (depth == 0) 2 els
     else -> Drawn.ByNumber(List(nextInt(4)) { nextLong() }.associateWith { it.toByte() to draw(depth - 1) })
 }
 
-private class Declines : Handler() {
+@Serializable
+open class Account(val name: String)
+
+@Serializable
+class Admin(val level: Int) : Account("root")
+
+@Serializable
+@JvmInline
+value class Digest(val bytes: ByteArray)
+
+@Serializable
+sealed interface Upload {
+    @Serializable
+    @SerialName("file")
+    class File(
+        val name: String,
+        val body: ByteArray?,
+        val parts: Map<String, List<Digest>> = emptyMap(),
+        val owners: List<Account?> = emptyList(),
+    ) : Upload
+}
+
+private class Records(private val text: String) : Handler() {
     val count = AtomicInteger()
 
     override fun publish(record: LogRecord) {
-        if ("declines a task" in record.message) count.incrementAndGet()
+        if (text in record.message) count.incrementAndGet()
     }
 
     override fun flush() = Unit
@@ -104,6 +127,55 @@ class TaskValuesTest {
     }
 
     @Test
+    fun `exactJson refuses a subclass that would arrive as its base`() = story { client ->
+        val pool = client.pool("p", Codec.exactJson<Upload>())
+        pool.enqueue("a", Upload.File("a", null, owners = listOf(Account("ann"), null)))
+        val sliced = Upload.File("a", null, owners = listOf(Admin(1)))
+        val error = assertFailsWith<PonosException.Invalid> { pool.enqueue("a", sliced) }
+        assertContains(error.message, "a tests.Admin arrives as a tests.Account")
+        val admins = Codec.exactJson<Admin>()
+        assertEquals(1, admins.decode(admins.encode(Admin(1))).level)
+        assertFails { Codec.exactJson<Account>().decode(admins.encode(Admin(1))) }
+    }
+
+    @Test
+    fun `json and the result of a handler warn once of a subclass`() = story { client ->
+        class Guest : Account("guest")
+
+        class Robot : Account("robot")
+        val warnings = Records("arrives as a tests.Account")
+        Logger.getLogger("").addHandler(warnings)
+        try {
+            val pool = client.pool("p", Codec.json<Account>())
+            val tasks = listOf(Account("ann"), Guest(), Guest()).map { pool.enqueue("a", it, retries = 0) }
+            assertEquals(1, warnings.count.get())
+            client.pool("p", Codec.exactJson<Account>()).work { on("a") { Robot() } }.use {
+                for (task in tasks) assertEquals("robot", task.result()?.name)
+            }
+            assertEquals(2, warnings.count.get())
+        } finally {
+            Logger.getLogger("").removeHandler(warnings)
+        }
+    }
+
+    @Test
+    fun `bytes are read from base64 and from numbers, and exactJson writes base64`() {
+        fun text(bytes: String) = """{"type":"file","name":"AQ==","body":$bytes,"parts":{"a":[$bytes]},"owners":[]}"""
+        val bytes = byteArrayOf(-5, -1)
+        val json = Codec.json<Upload>()
+        for (form in listOf("\"+/8=\"", "\"-_8\"", "[-5,-1]")) {
+            val file = assertIs<Upload.File>(json.decode(text(form).encodeToByteArray()))
+            assertEquals("AQ==", file.name)
+            assertContentEquals(bytes, file.body)
+            assertContentEquals(bytes, file.parts.getValue("a").single().bytes)
+            assertEquals(text("[-5,-1]"), json.encode(file).decodeToString())
+            assertEquals(text("\"+/8=\""), Codec.exactJson<Upload>().encode(file).decodeToString())
+        }
+        assertContentEquals(bytes, Codec.json<ByteArray>().decode("\"+/8=\"".encodeToByteArray()))
+        assertFails { json.decode(text("\"no base64!\"").encodeToByteArray()) }
+    }
+
+    @Test
     fun `a follower goes to the worker that reads its predecessor`() = story { client ->
         val older = client.pool("p", Codec.json<Long>())
         val newer = client.pool("p", Codec.json<String>())
@@ -117,7 +189,7 @@ class TaskValuesTest {
 
     @Test
     fun `a worker declines what it cannot read`() = story { client ->
-        val declines = Declines()
+        val declines = Records("declines a task")
         Logger.getLogger("").addHandler(declines)
         try {
             val pool = client.pool("p", Codec.json<JsonElement>())

@@ -1,9 +1,7 @@
 package ponos
 
 import kotlinx.serialization.KSerializer
-import kotlinx.serialization.builtins.serializer
 import kotlinx.serialization.json.Json
-import kotlinx.serialization.json.JsonElement
 import kotlinx.serialization.serializer
 
 /** Turns values into bytes and back. */
@@ -33,16 +31,27 @@ public interface Codec<T : Any> {
             encodeDefaults = true
         }
 
-        /** JSON, by kotlinx.serialization. `json<JsonElement>()` reads any value. */
+        /**
+         * JSON, by kotlinx.serialization. `json<JsonElement>()` reads any value. It warns once if it writes a subclass
+         * as its declared class. A `ByteArray` is written as numbers, and also read from base64.
+         */
         public inline fun <reified T : Any> json(format: Json = defaultJson): Codec<T> =
             json(format.serializersModule.serializer<T>(), format)
 
         /** JSON, with this serializer. */
-        public fun <T : Any> json(serializer: KSerializer<T>, format: Json = defaultJson): Codec<T> = of(
-            "json",
-            { text.encode(exactText(format, serializer, it)) },
-            { format.decodeFromString(serializer, jsonText(serializer, it)) },
-        )
+        public fun <T : Any> json(serializer: KSerializer<T>, format: Json = defaultJson): Codec<T> =
+            JsonCodec(serializer, format, isExact = false)
+
+        /**
+         * As [json], but it refuses a subclass that would arrive as its declared class, and a field that the type
+         * lacks. It writes a `ByteArray` as base64, as the other languages do. Its name is "json" too.
+         */
+        public inline fun <reified T : Any> exactJson(format: Json = defaultJson): Codec<T> =
+            exactJson(format.serializersModule.serializer<T>(), format)
+
+        /** Exact JSON, with this serializer. */
+        public fun <T : Any> exactJson(serializer: KSerializer<T>, format: Json = defaultJson): Codec<T> =
+            JsonCodec(serializer, Json(format) { ignoreUnknownKeys = false }, isExact = true)
 
         /** A codec of two functions. Call it "json" if another JSON library does the work. */
         public fun <T : Any> of(name: String, encode: (T) -> ByteArray, decode: (ByteArray) -> T): Codec<T> =
@@ -54,19 +63,6 @@ public interface Codec<T : Any> {
                 override fun decode(bytes: ByteArray): T = decode.invoke(bytes)
             }
     }
-}
-
-/** The serializer of a [JsonElement] rounds long numbers to doubles. Its own text has all digits. */
-private fun <T : Any> exactText(format: Json, serializer: KSerializer<T>, value: T): String {
-    val checked = format.encodeToString(serializer, value)
-    return if (value is JsonElement && format === Codec.defaultJson) value.toString() else checked
-}
-
-/** `Unit` is written as `{}`. Other languages say "nothing" by `null`, by no arguments or by no bytes. */
-private fun jsonText(serializer: KSerializer<*>, bytes: ByteArray): String {
-    val text = Codec.text.decode(bytes)
-    val isNothing = serializer === Unit.serializer() && text.trim() in listOf("null", "[]", "")
-    return if (isNothing) "{}" else text
 }
 
 /** The cause of an error of a codec, with the bytes that it could not read. */
@@ -82,6 +78,10 @@ private inline fun <R> Codec<*>.attempt(verb: String, unread: ByteArray? = null,
 }
 
 internal fun <T : Any> Codec<T>.write(value: T): ByteArray = attempt("write") { encode(value) }
+
+/** Only warns of a result that would arrive changed: its work is done, and to refuse it would lose more. */
+internal fun <T : Any> Codec<T>.writeResult(value: T): ByteArray =
+    if (this is JsonCodec) attempt("write") { encode(value, refusesChanges = false) } else write(value)
 
 internal fun <T : Any> Codec<T>.read(bytes: ByteArray): T = attempt("read", bytes) { decode(bytes) }
 

@@ -40,7 +40,7 @@ public class Handlers<J, T : Any> internal constructor(internal val codec: Codec
 
     /** Gives the task up if the codec fails: a retry would repeat work that has succeeded. */
     private fun <R : Any> encode(job: Handle, codec: Codec<R>, result: R): ByteArray? = try {
-        codec.write(result)
+        codec.writeResult(result)
     } catch (error: PonosException) {
         job.now("job.give_up", "its result cannot be encoded: ${describe(error)}")
         Log.write(Level.ERROR, error) { "the result of a handler cannot be encoded" }
