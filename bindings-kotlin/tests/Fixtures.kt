@@ -66,6 +66,8 @@ class Child(vararg arguments: String) : AutoCloseable {
 
     fun readLine(): String? = output.readLine()
 
+    fun proceed() = process.outputStream.use { it.write('\n'.code) }
+
     fun terminate() = process.toHandle().destroy()
 
     /** Its status, and all that it still prints. */

@@ -4,6 +4,7 @@ package tests
 
 import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.CoroutineScope
+import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.awaitCancellation
 import kotlinx.coroutines.launch
@@ -32,6 +33,21 @@ object ExitsInFlight {
             "exit" -> exitProcess(3)
             "signal" -> awaitCancellation()
         }
+    }
+}
+
+object Unawaited {
+    @JvmStatic
+    fun main(args: Array<String>): Unit = runBlocking {
+        val (url, way) = args
+        val pool = Ponos.open(url).pool(way, Codec.text)
+        println("open")
+        readln()
+        // Each is under way when `launch` returns. Children of this coroutine cannot resume after exitProcess.
+        val scope = if (way == "exit") this else CoroutineScope(Dispatchers.Default)
+        repeat(20) { scope.launch(start = CoroutineStart.UNDISPATCHED) { pool.enqueue("a", "x".repeat(200_000)) } }
+        Runtime.getRuntime().addShutdownHook(Thread { println("ending") })
+        if (way == "exit") exitProcess(0)
     }
 }
 

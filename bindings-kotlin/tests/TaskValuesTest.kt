@@ -176,6 +176,33 @@ class TaskValuesTest {
     }
 
     @Test
+    fun `an enqueue that nobody awaits is stored when the JVM ends`() = Redis().use { redis ->
+        for (way in listOf("return", "exit")) {
+            endWhilePaused(redis, way) { child ->
+                redis.resume()
+                assertEquals(0 to "", child.end())
+            }
+            story(redis.url) { assertEquals(20, it.pool(way, Codec.text).tasks(TaskState.QUEUED, 100).size) }
+        }
+    }
+
+    @Test
+    fun `an enqueue that cannot be finished when the JVM ends is warned of`() = Redis().use { redis ->
+        endWhilePaused(redis, "exit") { assertContains(it.end().second, "may not be stored: count=20") }
+    }
+
+    /** Lets a program end while the server has answered none of its enqueues. */
+    private fun endWhilePaused(redis: Redis, way: String, then: (Child) -> Unit) {
+        Child("tests.Unawaited", redis.url, way).use { child ->
+            assertEquals("open", child.readLine())
+            redis.pause()
+            child.proceed()
+            assertEquals("ending", child.readLine())
+            then(child)
+        }
+    }
+
+    @Test
     fun `a follower goes to the worker that reads its predecessor`() = story { client ->
         val older = client.pool("p", Codec.json<Long>())
         val newer = client.pool("p", Codec.json<String>())

@@ -29,18 +29,23 @@ internal fun Handle.now(operation: String, vararg arguments: Any?): Any? {
 
 /** Does an operation that may wait. A coroutine that is already cancelled does not begin it. */
 internal suspend fun Handle.call(operation: String, vararg arguments: Any?): Any? {
-    cooperate()
     val call = NativeCall(this, operation, arguments)
+    val isEnqueue = PendingEnqueues.begin(call)
     try {
+        // An enqueue yields afterwards: the coroutine that runs in its place may end the JVM.
+        if (isEnqueue) currentCoroutineContext().ensureActive() else cooperate()
         when (currentCoroutineContext()[ContinuationInterceptor]) {
             // Such a coroutine would continue on the thread that wakes all callers, and might block it.
             null, Dispatchers.Unconfined -> withContext(Dispatchers.IO) { call.complete() }
 
             else -> call.complete()
         }
+        if (isEnqueue) cooperate()
     } catch (cancelled: CancellationException) {
         call.discard()
         throw cancelled
+    } finally {
+        if (isEnqueue) PendingEnqueues.end(call)
     }
     return call.result()
 }
@@ -57,6 +62,8 @@ internal suspend fun cooperate() {
 }
 
 internal fun keptUntilClosed(handle: Handle): Handle = handle.also(connections::add)
+
+internal fun hasOpenConnections(): Boolean = connections.isNotEmpty()
 
 /** Closes an object, also from the `finally` of a cancelled coroutine. The core limits how long that takes. */
 internal suspend fun closing(handle: Handle, close: suspend () -> Unit) {

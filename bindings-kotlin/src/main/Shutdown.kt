@@ -20,7 +20,7 @@ public fun runUntilSignal(block: suspend CoroutineScope.() -> Unit) {
     val service = Job()
     // A shutdown hook would run beside the one that closes the log, and would hang if the block called exitProcess.
     val before = listOf("TERM", "INT").map(::Signal).associateWith { signal ->
-        Signal.handle(signal) { if (service.isActive) service.cancel() else exitProcess(SIGNAL_STATUS + it.number) }
+        Signal.handle(signal) { if (service.isActive) service.cancel() else exitAtOnce(it) }
     }
     try {
         runBlocking { CoroutineScope(service + Dispatchers.Default).async(block = block).await() }
@@ -29,4 +29,9 @@ public fun runUntilSignal(block: suspend CoroutineScope.() -> Unit) {
     } finally {
         before.forEach { (signal, handler) -> Signal.handle(signal, handler) }
     }
+}
+
+private fun exitAtOnce(signal: Signal) {
+    PendingEnqueues.isHurried = true
+    exitProcess(SIGNAL_STATUS + signal.number)
 }

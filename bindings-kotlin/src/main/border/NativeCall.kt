@@ -1,6 +1,7 @@
 package ponos
 
 import kotlinx.coroutines.Deferred
+import kotlinx.coroutines.ExperimentalCoroutinesApi
 import kotlinx.coroutines.NonCancellable
 import kotlinx.coroutines.withContext
 import java.nio.ByteBuffer
@@ -19,14 +20,22 @@ private val threadBuffer: ThreadLocal<NativeBuffer> = ThreadLocal.withInitial { 
 private val lastNumber: AtomicLong = AtomicLong()
 
 /** One call of the core, from packing its arguments to unpacking its answer. */
-internal class NativeCall(
-    private val on: Handle,
-    private val operation: String,
-    private val arguments: Array<out Any?>,
-) {
+internal class NativeCall(private val on: Handle, val operation: String, private val arguments: Array<out Any?>) {
     private val number: Long = lastNumber.incrementAndGet()
     private var value: Any? = null
     private var error: Any? = null
+
+    @Volatile private var late: Deferred<ByteArray>? = null
+
+    @Volatile private var isRead: Boolean = false
+
+    /** Null until the core has answered. Any thread may ask, also if the caller has not resumed. */
+    @OptIn(ExperimentalCoroutinesApi::class)
+    fun hasSucceeded(): Boolean? {
+        if (isRead) return error == null
+        val answer = late?.takeIf { it.isCompleted } ?: return null
+        return answer.getCompletionExceptionOrNull() == null && answer.getCompleted().first() != ANSWER_ERROR
+    }
 
     /** Begins the call. Returns whether it has its answer already. */
     fun submit(): Boolean {
@@ -42,6 +51,7 @@ internal class NativeCall(
     suspend fun complete() {
         // This comes first, because the answer may arrive before submit returns.
         val answer = LateAnswers.expect(number)
+        late = answer
         try {
             if (!submit()) await(answer)
         } finally {
@@ -83,6 +93,7 @@ internal class NativeCall(
             ANSWER_LARGE -> readLarge(Math.toIntExact(answer.getLong()))
             else -> throw PonosException.Internal("an answer has the unknown form $form")
         }
+        isRead = true
     }
 
     private fun readLarge(length: Int): Unit = NativeBuffer(length).use { buffer ->
