@@ -1013,20 +1013,22 @@ func (t *Task[T]) Cancel(ctx context.Context) error {
 	return tell(ctx, t.handle, "task.cancel")
 }
 
-// Resume starts it again after it was given up or parked, with all its retries.
+// Resume starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it may
+// also be "waiting".
 //
-// Errors: [ErrConflict] if it was not given up.
-func (t *Task[T]) Resume(ctx context.Context) error {
-	return tell(ctx, t.handle, "task.resume")
+// Errors: [ErrConflict] if it was not given up; [ErrInvalid] for the name of a checkpoint that it does not have.
+func (t *Task[T]) Resume(ctx context.Context, options ResumeOptions) error {
+	return tell(ctx, t.handle, "task.resume", options.record())
 }
 
-// ResumeWith starts it again as Resume does, with another payload.
-func (t *Task[T]) ResumeWith(ctx context.Context, payload T) error {
+// ResumeWith starts it again as Resume does, with another payload. If the options do not say which checkpoints it
+// keeps, a warning names them.
+func (t *Task[T]) ResumeWith(ctx context.Context, payload T, options ResumeOptions) error {
 	encoded, err := t.of("task.resume_with").Encode(payload)
 	if err != nil {
 		return err
 	}
-	return tell(ctx, t.handle, "task.resume_with", encoded)
+	return tell(ctx, t.handle, "task.resume_with", encoded, options.record())
 }
 
 // Why says why the task has not ended, and what would end the wait. If there are several causes, it names the first to
@@ -1067,6 +1069,29 @@ func (t *Task[T]) RunNow(ctx context.Context) error {
 // Errors: [ErrConflict] if it runs.
 func (t *Task[T]) Delete(ctx context.Context) error {
 	return tell(ctx, t.handle, "task.delete")
+}
+
+// Signal sends the signal that its handler gets from Wait, now or later. A name takes one signal.
+//
+// Errors: [ErrConflict] if the task has ended, has this signal already, or has stopped waiting for it; [ErrLimited]
+// above the limits of checkpoints; [ErrNotFound], [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Consistency: when this returns, the signal is stored with the task.
+// Cost: one round trip.
+func (t *Task[T]) Signal(ctx context.Context, name string, value T) error {
+	encoded, err := t.of("task.signal").Encode(value)
+	if err != nil {
+		return err
+	}
+	return tell(ctx, t.handle, "task.signal", name, encoded)
+}
+
+// Checkpoints returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
+// KeepCheckpoints.
+//
+// Errors: [ErrNotFound] if it has ended long ago; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: three round trips, and one more for every 125 checkpoints.
+func (t *Task[T]) Checkpoints(ctx context.Context) ([]CheckpointInfo, error) {
+	return do(ctx, t.handle, "task.checkpoints", all(readCheckpointInfo))
 }
 
 // WatchProgress yields the progress that its handler reports, until the task has ended: see NextProgress.
@@ -1917,12 +1942,12 @@ func (j *Job[T]) Version() int {
 	return local(j.handle, "job.version", (*answer).int)
 }
 
-// Remembers returns whether this run or an earlier one has stored a result under this name, by Remember.
+// Remembers returns whether this run or an earlier one has a checkpoint of this name that is done.
 func (j *Job[T]) Remembers(name string) bool {
 	return local(j.handle, "job.remembers", (*answer).flag, name)
 }
 
-// Recall returns the result that Remember has stored under this name.
+// Recall returns the value that Remember or Once has stored under this name.
 //
 // Errors: [ErrNotFound] if there is none.
 func (j *Job[T]) Recall(name string) (T, error) {
@@ -1985,7 +2010,7 @@ func (j *Job[T]) TimeLeft() (time.Duration, bool) {
 
 // StopReason returns why its handler should stop, if it should: the worker closes and it may finish ("draining"), the
 // task was cancelled or its grace is over ("cancelled"), its time limit has ended ("deadline"), or the worker has lost
-// it ("fenced").
+// it or it is suspended ("fenced").
 //
 // It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect that must
 // not be repeated.
@@ -2160,6 +2185,108 @@ func (j *Job[T]) LeaveOpen(within time.Duration) string {
 	return local(j.handle, "job.leave_open", (*answer).text, within)
 }
 
+// Sleep waits for this time, counted from the first run that gets here. Meanwhile the task is suspended: its handler is
+// stopped, it holds no worker, and afterwards the handler is called again from its top.
+// Cost: one round trip; none if it is stored.
+func (j *Job[T]) Sleep(ctx context.Context, name string, time time.Duration) error {
+	return tell(ctx, j.handle, "job.sleep", name, time)
+}
+
+// Wait waits for the Signal of this name and returns its value; nothing if the timeout is over first. The signal may
+// have come earlier. Meanwhile the task is suspended, as in Sleep.
+// Consistency: all runs get the same outcome.
+// Cost: one round trip, and one more for a time-out.
+func (j *Job[T]) Wait(ctx context.Context, name string, options SignalOptions) (T, bool, error) {
+	reply, err := do(ctx, j.handle, "job.wait", readReply, name, options.record())
+	if err != nil || reply == nil {
+		return *new(T), false, err
+	}
+	value, err := j.of("job.wait").Decode(reply)
+	return value, true, err
+}
+
+// First waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the timeout
+// is over first. They are signals, or children of Start. Then Wait or Join returns the value at once.
+// Consistency: all runs get the same name.
+// Cost: three round trips; none if it is stored.
+func (j *Job[T]) First(ctx context.Context, name string, among []string, options SignalOptions) (string, error) {
+	return do(ctx, j.handle, "job.first", (*answer).text, name, listed(among), options.record())
+}
+
+// Call adds a child task, once for all runs, and returns its result: Start, and then Join.
+//
+// Errors: those of both.
+// Cost: two round trips; none if it is stored.
+func (j *Job[T]) Call(ctx context.Context, name string, kind string, payload T, options ...TaskOption) (T, error) {
+	add := func(ctx context.Context, options []TaskOption) (T, error) {
+		encoded, err := j.of("job.call").Encode(payload)
+		if err != nil {
+			return *new(T), err
+		}
+		reply, err := do(ctx, j.handle, "job.call", readReply, name, kind, encoded, named(options))
+		if err != nil || reply == nil {
+			return *new(T), err
+		}
+		return j.of("job.call").Decode(reply)
+	}
+	return addThrough(ctx, j.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
+}
+
+// Start adds a child task, once for all runs, and returns its id. It has the same tenant, if the options name none. A
+// child that has not ended is cancelled when this task is done or cancelled.
+//
+// Errors: those of the pool's Enqueue, where each run gets a [ErrConflict] again; [ErrInvalid] for a child with the key
+// of this task.
+// Cost: one round trip; none if it is stored.
+func (j *Job[T]) Start(ctx context.Context, name string, kind string, payload T, options ...TaskOption) (string, error) {
+	add := func(ctx context.Context, options []TaskOption) (string, error) {
+		encoded, err := j.of("job.start").Encode(payload)
+		if err != nil {
+			return "", err
+		}
+		return do(ctx, j.handle, "job.start", (*answer).text, name, kind, encoded, named(options))
+	}
+	return addThrough(ctx, j.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
+}
+
+// Join waits until the child that Start has added under this name has ended, and returns its result. Meanwhile the task
+// is suspended, as in Sleep.
+//
+// Errors: [ErrConflict] if the child was given up, cancelled or deleted: each run gets that.
+// Cost: one round trip; none if it is stored.
+func (j *Job[T]) Join(ctx context.Context, name string) (T, error) {
+	reply, err := do(ctx, j.handle, "job.join", readReply, name)
+	if err != nil || reply == nil {
+		return *new(T), err
+	}
+	return j.of("job.join").Decode(reply)
+}
+
+// OnceWith does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it counts
+// exactly once, however often the task runs. The pool and all maps and streams of the step have to be in one scope.
+//
+// Errors: [ErrConflict] if a condition of the step does not hold: each run gets that.
+// Cost: one round trip; none if it is stored.
+func (j *Job[T]) OnceWith(ctx context.Context, name string, step *Step) error {
+	return step.tell(ctx, j.handle, "job.once_with", name)
+}
+
+// TokenOf returns a text that is the same for this name in all runs of this task, and for no other. Give it to another
+// system as the idempotency key of a request inside Once. It has up to 32 ASCII characters.
+func (j *Job[T]) TokenOf(name string) string {
+	return local(j.handle, "job.token_of", (*answer).text, name)
+}
+
+// Again begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its
+// id, its key and its options.
+func (j *Job[T]) Again(payload T) error {
+	encoded, err := j.of("job.again").Encode(payload)
+	if err != nil {
+		return err
+	}
+	return tell(context.Background(), j.handle, "job.again", encoded)
+}
+
 // Messages yields the messages to a resident, until it has to end here: see [Job.Receive].
 //
 // Errors: [ErrInvalid] with a message that the codec cannot read: the loop goes on if it is not left; those of
@@ -2178,12 +2305,14 @@ func (j *Job[T]) Messages(ctx context.Context) iter.Seq2[T, error] {
 	}
 }
 
-// Once calls a function and stores its result under a name. A retry of the task gets the stored result, and does not
-// call it again.
+// Once calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
+// does not call it. The result has a type of its own, and may be empty.
 //
-// Errors: those of the function, and of Remember.
-// Consistency: if the worker dies before the result is stored, the function is called again.
-// Cost: as Remember; none in a retry.
+// Errors: those of the function, which is called again in the next attempt; [ErrInvalid] if its result cannot be
+// stored: then it is not; Suspended and [ErrFenced] if this run is over: pass these on.
+// Consistency: if the worker dies before the result is stored, the function is called again: see TokenOf. A name that
+// is used twice gives the first result, and a warning.
+// Cost: one round trip, which concurrent calls share; none if it is stored.
 func (j *Job[T]) Once(ctx context.Context, name string, run func() (T, error)) (T, error) {
 	if j.Remembers(name) {
 		return j.Recall(name)
@@ -2530,8 +2659,6 @@ func (s *Stream[T]) String() string { return fmt.Sprintf("ponos.Stream(%q, %s)",
 type Reader[T any] struct{ coded[T] }
 
 // Job is a task that a handler runs. Its writes are refused if another worker has the task by then.
-//
-// If the task is not done when the handler returns, call GiveUp, Decline, Postpone or LeaveOpen before.
 type Job[T any] struct{ coded[T] }
 
 // Worker is a worker of a pool in this program.

@@ -413,6 +413,28 @@ func (o RedriveOptions) record() *record {
 	return given
 }
 
+// ResumeOptions: which checkpoints a resumed task forgets, so that their calls are made again. Default: it keeps all.
+type ResumeOptions struct {
+
+	// Forget: it forgets these.
+	Forget []string
+	// ForgetFrom: it forgets this one, and all that were stored after it.
+	ForgetFrom string
+	// ForgetAll: it forgets all.
+	ForgetAll bool
+	// Keep: it forgets all but these.
+	Keep []string
+}
+
+func (o ResumeOptions) record() *record {
+	given := new(record)
+	given.add("forget", listed(o.Forget))
+	given.add("forget_from", unless(o.ForgetFrom, ""))
+	given.add("forget_all", unless(o.ForgetAll, false))
+	given.add("keep", listed(o.Keep))
+	return given
+}
+
 // ScanOptions: which entries of a map are read.
 type ScanOptions struct {
 
@@ -430,6 +452,19 @@ func (o ScanOptions) record() *record {
 	given.add("pattern", unless(o.Pattern, ""))
 	given.add("cursor", unless(o.Cursor, ""))
 	given.add("max", unless(o.Max, 0))
+	return given
+}
+
+// SignalOptions: options of a wait for a signal, or for the first of several checkpoints.
+type SignalOptions struct {
+
+	// Timeout: how long it waits at most, counted from the first run that gets here. Default: no limit.
+	Timeout time.Duration
+}
+
+func (o SignalOptions) record() *record {
+	given := new(record)
+	given.add("timeout", unless(o.Timeout, 0))
 	return given
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "cb1c3f1043359e15"
+var schema = "86ebd86ef21db205"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -51,6 +51,38 @@ const (
 	CatchUpOnce CatchUp = "once"
 	// CatchUpAll: each is made up for. They run one after the other, unless the schedule allows overlap.
 	CatchUpAll CatchUp = "all"
+)
+
+// CheckpointKind says: what makes the value of a checkpoint.
+type CheckpointKind string
+
+const (
+	// CheckpointOnce: a function of the handler, or a step on maps and streams.
+	CheckpointOnce CheckpointKind = "once"
+	// CheckpointSleep: the end of a sleep.
+	CheckpointSleep CheckpointKind = "sleep"
+	// CheckpointSignal: a signal.
+	CheckpointSignal CheckpointKind = "signal"
+	// CheckpointCall: a child task.
+	CheckpointCall CheckpointKind = "call"
+	// CheckpointFirst: the first of several other checkpoints.
+	CheckpointFirst CheckpointKind = "first"
+)
+
+// CheckpointState says: how far a checkpoint is. Only a pending one changes.
+type CheckpointState string
+
+const (
+	// CheckpointPending: it has no outcome yet.
+	CheckpointPending CheckpointState = "pending"
+	// CheckpointDone: it has a value, which may be empty.
+	CheckpointDone CheckpointState = "done"
+	// CheckpointFailed: its function or its child task has failed for good.
+	CheckpointFailed CheckpointState = "failed"
+	// CheckpointCancelled: its child task was cancelled.
+	CheckpointCancelled CheckpointState = "cancelled"
+	// CheckpointTimedOut: its time was over first.
+	CheckpointTimedOut CheckpointState = "timed_out"
 )
 
 // ClientStatus says: whether a client reaches its engine.
@@ -105,6 +137,9 @@ const (
 	ErrFenced ErrorKind = "fenced"
 	// ErrInternal: a bug in Ponos or in the engine. Please report it.
 	ErrInternal ErrorKind = "internal"
+	// ErrSuspended: the task waits without a worker, and its handler is called again when the wait is over. Pass this error
+	// on, and undo nothing.
+	ErrSuspended ErrorKind = "suspended"
 )
 
 // EventKind says: what happened to a map.
@@ -287,7 +322,7 @@ type TaskState string
 const (
 	// TaskQueued: it waits for a worker, or for other tasks of its key.
 	TaskQueued TaskState = "queued"
-	// TaskDelayed: its delay has not ended.
+	// TaskDelayed: its delay has not ended, or its handler has postponed it.
 	TaskDelayed TaskState = "delayed"
 	// TaskRunning: a worker runs it.
 	TaskRunning TaskState = "running"
@@ -301,6 +336,8 @@ const (
 	TaskDead TaskState = "dead"
 	// TaskCancelled: it was cancelled.
 	TaskCancelled TaskState = "cancelled"
+	// TaskWaiting: its handler sleeps, or waits for a signal or a child task. It holds no worker.
+	TaskWaiting TaskState = "waiting"
 )
 
 // WaitCause says: the cause of a task's or an event's wait.
@@ -335,6 +372,12 @@ const (
 	CauseBusy WaitCause = "busy"
 	// CauseCompletion: its handler has left it open, and no program has completed it.
 	CauseCompletion WaitCause = "completion"
+	// CauseSleep: its handler sleeps.
+	CauseSleep WaitCause = "sleep"
+	// CauseSignal: its handler waits for a signal.
+	CauseSignal WaitCause = "signal"
+	// CauseChild: its handler waits for a child task.
+	CauseChild WaitCause = "child"
 )
 
 // Behind says: what happens if a stream is full and a group has not acknowledged the oldest events.
@@ -587,6 +630,47 @@ func readChannelPeer(a *answer) (r ChannelPeer) {
 	r.Live = a.flag()
 	r.Member = a.flag()
 	r.Here = a.flag()
+	return r
+}
+
+// CheckpointInfo is a checkpoint of a task.
+type CheckpointInfo struct {
+	// Name: its name.
+	Name string
+	// Kind: what makes its value.
+	Kind CheckpointKind
+	// State: whether it has its outcome, and which.
+	State CheckpointState
+	// Began: when it was first stored.
+	Began time.Time
+	// Ended: when it got its outcome.
+	Ended time.Time
+	// Due: while it is pending: the end of its sleep, its time-out, or its next try.
+	Due time.Time
+	// Failures: how often its function or its child has failed.
+	Failures int
+	// Child: the id of its child task.
+	Child string
+	// Error: the error of its last failure.
+	Error string
+	// Value: its value as it is stored; empty unless it is done.
+	Value []byte
+}
+
+func readCheckpointInfo(a *answer) (r CheckpointInfo) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Name = a.text()
+	r.Kind = CheckpointKind(a.text())
+	r.State = CheckpointState(a.text())
+	r.Began = a.time()
+	r.Ended = a.time()
+	r.Due = a.time()
+	r.Failures = int(a.u64())
+	r.Child = a.text()
+	r.Error = a.text()
+	r.Value = readBytes(a)
 	return r
 }
 
@@ -864,6 +948,8 @@ type KindInfo struct {
 	Oldest time.Duration
 	// OldestTask: the id of that task; if none is due, of one that waits for other tasks.
 	OldestTask string
+	// Waiting: how many are suspended: they sleep, or wait for a signal or a child task.
+	Waiting uint64
 }
 
 func readKindInfo(a *answer) (r KindInfo) {
@@ -887,6 +973,7 @@ func readKindInfo(a *answer) (r KindInfo) {
 	r.DeadTotal = a.u64()
 	r.Oldest = a.duration()
 	r.OldestTask = a.text()
+	r.Waiting = a.u64()
 	return r
 }
 
@@ -1149,6 +1236,8 @@ type PoolInfo struct {
 	Paused bool
 	// Kinds: each kind that has ever had a task, sorted by name.
 	Kinds []KindInfo
+	// Waiting: the tasks that are suspended, by kind, group and version.
+	Waiting []WaitingTasks
 }
 
 func readPoolInfo(a *answer) (r PoolInfo) {
@@ -1160,6 +1249,7 @@ func readPoolInfo(a *answer) (r PoolInfo) {
 	r.Lease = a.duration()
 	r.Paused = a.flag()
 	r.Kinds = all(readKindInfo)(a)
+	r.Waiting = all(readWaitingTasks)(a)
 	return r
 }
 
@@ -1601,7 +1691,7 @@ type TaskInfo struct {
 	Worker string
 	// Enqueued: when it was enqueued.
 	Enqueued time.Time
-	// Due: when its delay or the pause before its retry ends, while it waits for that.
+	// Due: when its delay, its sleep or the pause before its retry ends, while it waits for that.
 	Due time.Time
 	// Started: when it was last started.
 	Started time.Time
@@ -1706,6 +1796,32 @@ func readTxnDone(a *answer) (r TxnDone) {
 	return r
 }
 
+// WaitingTasks is the suspended tasks of one kind, group and version.
+type WaitingTasks struct {
+	// Kind: their kind.
+	Kind string
+	// Group: the group of workers that has run them.
+	Group string
+	// Version: the version of their payload.
+	Version int
+	// Tasks: how many they are.
+	Tasks uint64
+	// Unserved: whether no worker of that group would take them if they woke now.
+	Unserved bool
+}
+
+func readWaitingTasks(a *answer) (r WaitingTasks) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Kind = a.text()
+	r.Group = a.text()
+	r.Version = int(a.u64())
+	r.Tasks = a.u64()
+	r.Unserved = a.flag()
+	return r
+}
+
 // Why is why a task or an event waits, and what would end the wait.
 type Why struct {
 	// Cause: the cause.
@@ -1714,8 +1830,8 @@ type Why struct {
 	Reason string
 	// Remedy: what would end the wait; empty if there is nothing to do.
 	Remedy string
-	// Subject: what it waits for: the id of a task, an event or a worker, or a limit such as "kind:send", "tenant:acme" or
-	// "pool".
+	// Subject: what it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such as
+	// "kind:send", "tenant:acme" or "pool".
 	Subject string
 	// Count: how many are ahead of it, or how many the limit counts now.
 	Count *int

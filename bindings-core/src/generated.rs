@@ -338,6 +338,10 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "task.run_now", writes: true, local: false, begin: task_run_now }
         }
         "task.delete" => &Operation { name: "task.delete", writes: true, local: false, begin: task_delete },
+        "task.signal" => &Operation { name: "task.signal", writes: true, local: false, begin: task_signal },
+        "task.checkpoints" => {
+            &Operation { name: "task.checkpoints", writes: false, local: false, begin: task_checkpoints }
+        }
         "ring.store" => &Operation { name: "ring.store", writes: false, local: false, begin: ring_store },
         "ring.dashboard" => {
             &Operation { name: "ring.dashboard", writes: false, local: false, begin: ring_dashboard }
@@ -675,6 +679,25 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "job.leave_open" => {
             &Operation { name: "job.leave_open", writes: false, local: true, begin: job_leave_open }
         }
+        "job.sleep" => &Operation { name: "job.sleep", writes: true, local: false, begin: job_sleep },
+        "job.wait" => &Operation { name: "job.wait", writes: true, local: false, begin: job_wait },
+        "job.first" => &Operation { name: "job.first", writes: true, local: false, begin: job_first },
+        "job.call" => &Operation { name: "job.call", writes: true, local: false, begin: job_call },
+        "job.start" => &Operation { name: "job.start", writes: true, local: false, begin: job_start },
+        "job.join" => &Operation { name: "job.join", writes: true, local: false, begin: job_join },
+        "job.once_with" => {
+            &Operation { name: "job.once_with", writes: true, local: false, begin: job_once_with }
+        }
+        "job.begin" => &Operation { name: "job.begin", writes: true, local: false, begin: job_begin },
+        "job.finish" => &Operation { name: "job.finish", writes: true, local: false, begin: job_finish },
+        "job.reject" => &Operation { name: "job.reject", writes: true, local: false, begin: job_reject },
+        "job.fail" => &Operation { name: "job.fail", writes: true, local: false, begin: job_fail },
+        "job.token_of" => {
+            &Operation { name: "job.token_of", writes: false, local: true, begin: job_token_of }
+        }
+        "job.again" => &Operation { name: "job.again", writes: false, local: true, begin: job_again },
+        "job.abandon" => &Operation { name: "job.abandon", writes: false, local: true, begin: job_abandon },
+        "job.adopt" => &Operation { name: "job.adopt", writes: false, local: true, begin: job_adopt },
         "worker.wait" => &Operation { name: "worker.wait", writes: false, local: false, begin: worker_wait },
         "worker.turn" => &Operation { name: "worker.turn", writes: false, local: false, begin: worker_turn },
         "worker.running" => {
@@ -1532,15 +1555,17 @@ fn task_cancel(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.cancel()))
 }
 
-fn task_resume(on: &Object, _: &mut Args) -> Result<Begun> {
+fn task_resume(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
-    Ok(waits(on.resume()))
+    let options = args.options()?;
+    Ok(waits(on.resume(options)))
 }
 
 fn task_resume_with(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     let payload = args.take("the payload")?;
-    Ok(waits(on.resume_with(payload)))
+    let options = args.options()?;
+    Ok(waits(on.resume_with(payload, options)))
 }
 
 fn task_why(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -1566,6 +1591,18 @@ fn task_run_now(on: &Object, _: &mut Args) -> Result<Begun> {
 fn task_delete(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     Ok(waits(on.delete()))
+}
+
+fn task_signal(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let name = args.take("the name")?;
+    let value = args.take("the value")?;
+    Ok(waits(on.signal(name, value)))
+}
+
+fn task_checkpoints(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    Ok(waits(on.checkpoints()))
 }
 
 fn ring_store(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -2468,6 +2505,111 @@ fn job_leave_open(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.leave_open(within)?.into()))
 }
 
+fn job_sleep(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let time = args.take("time")?;
+    Ok(waits(on.sleep(name, time)))
+}
+
+fn job_wait(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let options = args.options()?;
+    Ok(waits(on.wait(name, options)))
+}
+
+fn job_first(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let among = args.take("among")?;
+    let options = args.options()?;
+    Ok(waits(on.first(name, among, options)))
+}
+
+fn job_call(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let kind = args.take("the kind")?;
+    let payload = args.take("the payload")?;
+    let options = args.options()?;
+    Ok(waits(on.call(name, kind, payload, options)))
+}
+
+fn job_start(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let kind = args.take("the kind")?;
+    let payload = args.take("the payload")?;
+    let options = args.options()?;
+    Ok(waits(on.start(name, kind, payload, options)))
+}
+
+fn job_join(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(waits(on.join(name)))
+}
+
+fn job_once_with(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let step = args.take("the step")?;
+    Ok(waits(on.once_with(name, step)))
+}
+
+fn job_begin(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(waits(on.begin(name)))
+}
+
+fn job_finish(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let result = args.take("the result")?;
+    Ok(waits(on.finish(name, result)))
+}
+
+fn job_reject(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let reason = args.take("the reason")?;
+    Ok(waits(on.reject(name, reason)))
+}
+
+fn job_fail(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let error = args.take("the error")?;
+    let retries = args.take("the retries")?;
+    Ok(waits(on.fail(name, error, retries)))
+}
+
+fn job_token_of(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.token_of(name)?.into()))
+}
+
+fn job_again(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let payload = args.take("the payload")?;
+    Ok(Begun::Ready(on.again(payload)?.into()))
+}
+
+fn job_abandon(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.abandon(name)?.into()))
+}
+
+fn job_adopt(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let id = args.take("the id")?;
+    Ok(Begun::Ready(on.adopt(id)?.into()))
+}
+
 fn worker_wait(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Worker = target(on)?;
     Ok(waits(on.wait()))
@@ -2812,8 +2954,13 @@ impl Options for api::KeepOptions {
 }
 
 impl Options for api::KindOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("retries", None), ("retry_after", None), ("time_limit", None), ("keep_result", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
+        ("retries", None),
+        ("retry_after", None),
+        ("time_limit", None),
+        ("keep_result", None),
+        ("keep_checkpoints", None),
+    ];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
@@ -2821,6 +2968,7 @@ impl Options for api::KindOptions {
             retry_after: args.option("retry_after")?,
             time_limit: args.option("time_limit")?,
             keep_result: args.option("keep_result")?,
+            keep_checkpoints: args.option("keep_checkpoints")?,
         })
     }
 }
@@ -3113,6 +3261,20 @@ impl Options for api::ResultOptions {
     }
 }
 
+impl Options for api::ResumeOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("forget", None), ("forget_from", None), ("forget_all", None), ("keep", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self {
+            forget: args.option("forget")?,
+            forget_from: args.option("forget_from")?,
+            forget_all: args.option("forget_all")?,
+            keep: args.option("keep")?,
+        })
+    }
+}
+
 impl Options for api::ScanOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] =
         &[("pattern", None), ("cursor", None), ("max", None)];
@@ -3224,6 +3386,14 @@ impl Options for api::SetOptions {
             if_absent: args.option("if_absent")?,
             ttl: args.option("ttl")?,
         })
+    }
+}
+
+impl Options for api::SignalOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("timeout", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { timeout: args.option("timeout")? })
     }
 }
 
@@ -3640,6 +3810,23 @@ impl From<api::ChannelPeer> for Plain {
     }
 }
 
+impl From<ponos::pool::CheckpointInfo> for Plain {
+    fn from(of: ponos::pool::CheckpointInfo) -> Self {
+        Self::List(vec![
+            of.name.into(),
+            of.kind.into(),
+            of.state.into(),
+            of.began.into(),
+            of.ended.into(),
+            of.due.into(),
+            of.failures.into(),
+            of.child.into(),
+            of.error.into(),
+            Self::Bytes(of.value),
+        ])
+    }
+}
+
 impl<N: Into<Self>> From<ponos::Counted<N>> for Plain {
     fn from(of: ponos::Counted<N>) -> Self {
         Self::List(vec![of.revision.into(), of.value.into()])
@@ -3756,6 +3943,7 @@ impl From<ponos::pool::KindInfo> for Plain {
             of.dead_total.into(),
             of.oldest.into(),
             of.oldest_task.into(),
+            of.waiting.into(),
         ])
     }
 }
@@ -3869,6 +4057,7 @@ impl From<ponos::pool::PoolInfo> for Plain {
             of.lease.into(),
             of.paused.into(),
             Self::List(of.kinds.into_iter().map(Into::into).collect()),
+            Self::List(of.waiting.into_iter().map(Into::into).collect()),
         ])
     }
 }
@@ -4082,6 +4271,18 @@ impl From<ponos::TxnDone> for Plain {
     }
 }
 
+impl From<ponos::pool::WaitingTasks> for Plain {
+    fn from(of: ponos::pool::WaitingTasks) -> Self {
+        Self::List(vec![
+            of.kind.into(),
+            of.group.into(),
+            of.version.into(),
+            of.tasks.into(),
+            of.unserved.into(),
+        ])
+    }
+}
+
 impl From<ponos::Why> for Plain {
     fn from(of: ponos::Why) -> Self {
         Self::List(vec![
@@ -4179,6 +4380,26 @@ impl Word for ponos::pool::CatchUp {
         &[("skip", Self::Skip), ("once", Self::Once), ("all", Self::All)];
 }
 
+impl Word for ponos::pool::CheckpointKind {
+    const ALL: &'static [(&'static str, Self)] = &[
+        ("once", Self::Once),
+        ("sleep", Self::Sleep),
+        ("signal", Self::Signal),
+        ("call", Self::Call),
+        ("first", Self::First),
+    ];
+}
+
+impl Word for ponos::pool::CheckpointState {
+    const ALL: &'static [(&'static str, Self)] = &[
+        ("pending", Self::Pending),
+        ("done", Self::Done),
+        ("failed", Self::Failed),
+        ("cancelled", Self::Cancelled),
+        ("timed_out", Self::TimedOut),
+    ];
+}
+
 impl Word for ponos::ClientStatus {
     const ALL: &'static [(&'static str, Self)] =
         &[("live", Self::Live), ("lost", Self::Lost), ("refused", Self::Refused), ("closed", Self::Closed)];
@@ -4201,6 +4422,7 @@ impl Word for ponos::ErrorKind {
         ("limited", Self::Limited),
         ("fenced", Self::Fenced),
         ("internal", Self::Internal),
+        ("suspended", Self::Suspended),
     ];
 }
 
@@ -4293,6 +4515,7 @@ impl Word for ponos::pool::TaskState {
         ("done", Self::Done),
         ("dead", Self::Dead),
         ("cancelled", Self::Cancelled),
+        ("waiting", Self::Waiting),
     ];
 }
 
@@ -4312,6 +4535,9 @@ impl Word for ponos::WaitCause {
         ("worker_lost", Self::WorkerLost),
         ("busy", Self::Busy),
         ("completion", Self::Completion),
+        ("sleep", Self::Sleep),
+        ("signal", Self::Signal),
+        ("child", Self::Child),
     ];
 }
 

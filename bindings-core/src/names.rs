@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "cb1c3f1043359e15";
+pub(crate) const SCHEMA: &str = "86ebd86ef21db205";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -60,6 +60,9 @@ pub(crate) const NAMES: &[&str] = &[
     "expect_last",
     "fanout",
     "force",
+    "forget",
+    "forget_all",
+    "forget_from",
     "from",
     "group",
     "headers",
@@ -72,6 +75,8 @@ pub(crate) const NAMES: &[&str] = &[
     "if_version",
     "in_scope",
     "inspect",
+    "keep",
+    "keep_checkpoints",
     "keep_dead",
     "keep_done",
     "keep_result",

@@ -8,10 +8,10 @@ use ponos::stream::{CancelLevel, Item, Merged, Published, Ticket};
 use ponos::{Bytes, Delivery, Entry, Error, Event, EventId, Key, Shape};
 
 use crate::api::{
-    Announcement, Attempt, Backlog, Channel, ChannelEvent, ChannelPeer, Client, Command, Finding, Job,
-    LimitInfo, Limiter, Log, Map, MergedReader, Multistore, Owners, PendingEvent, Pool, PubSub, Reader,
-    Reads, Ring, RingEvent, ScheduleInfo, Serving, SetResult, Sink, Store, StoreEntry, StoredEvent, Stream,
-    Subscription, Task, TaskCount, TaskInfo, TopicEvent, Watcher, Worker, WorkerInfo,
+    Announcement, Attempt, Backlog, Channel, ChannelEvent, ChannelPeer, CheckpointInfo, Client, Command,
+    Finding, Job, LimitInfo, Limiter, Log, Map, MergedReader, Multistore, Owners, PendingEvent, Pool, PubSub,
+    Reader, Reads, Ring, RingEvent, ScheduleInfo, Serving, SetResult, Sink, Store, StoreEntry, StoredEvent,
+    Stream, Subscription, Task, TaskCount, TaskInfo, TopicEvent, WaitingTasks, Watcher, Worker, WorkerInfo,
 };
 use crate::args::{Headers, Sum, Timestamp};
 use crate::errors::told;
@@ -291,6 +291,7 @@ lists!(
     Backlog,
     ChannelEvent,
     ChannelPeer,
+    CheckpointInfo,
     Finding,
     LimitInfo,
     Option<Bytes>,
@@ -306,6 +307,7 @@ lists!(
     TaskCount,
     TaskInfo,
     TopicEvent,
+    WaitingTasks,
     WorkerInfo
 );
 

@@ -110,17 +110,15 @@ impl Ponos {
 
     #[boxed]
     async fn connect(url: &str, options: OpenOptions, callers: Callers) -> Result<Self> {
-        #[cfg_attr(
-            not(feature = "redis"),
-            expect(unused_variables, reason = "only the Redis engine reads it")
-        )]
         let (settings, deployment) = Settings::with_deployment(url, &options)?;
         let settings = Settings { callers, ..settings };
         if settings.test_clock {
             time::settable::turn_on();
         }
         let engine: Arc<dyn Engine> = match &settings.engine {
-            EngineUrl::Memory { name } => Arc::new(Memory::open(name, settings.max_value, settings.log_len)),
+            EngineUrl::Memory { name } => Arc::new(
+                Memory::open(name, settings.max_value, settings.log_len).replaying(deployment.replays),
+            ),
             #[cfg(feature = "redis")]
             EngineUrl::Redis(_) => {
                 Arc::new(crate::engine::redis::Redis::connect(&settings, deployment, None).await?)

@@ -80,7 +80,7 @@
 //! | | `go_name`, `go_prefix` | Go's type, and the prefix of its constants if that is another |
 //! | operation, object, options, record | `by_hand = "python node go"` | these bindings have a form of their own for it |
 
-pub use ponos::pool::{Attempt, Backlog, BulkResult, CatchUp, KindInfo, Moves, Overlap, PoolInfo};
+pub use ponos::pool::{Attempt, Backlog, BulkResult, CatchUp, CheckpointInfo, Moves, Overlap, WaitingTasks};
 pub use ponos::ring::{RingEvent, RingStatus};
 pub use ponos::stream::{
     Gap, GroupDetails, GroupInfo, Item, Merged, PendingEvent, Published, Redriven, ServeCounts, Start,
@@ -111,6 +111,14 @@ pub use ponos::Shape;
 pub use ponos::WaitCause;
 #[cfg_attr(apigen, go_prefix = "Attempt")]
 pub use ponos::pool::AttemptOutcome;
+#[cfg_attr(apigen, go_prefix = "Checkpoint")]
+pub use ponos::pool::CheckpointKind;
+#[cfg_attr(apigen, go_prefix = "Checkpoint")]
+pub use ponos::pool::CheckpointState;
+#[cfg_attr(apigen, added_from = "waiting")]
+pub use ponos::pool::KindInfo;
+#[cfg_attr(apigen, added_from = "waiting")]
+pub use ponos::pool::PoolInfo;
 #[cfg_attr(apigen, go_prefix = "Task")]
 pub use ponos::pool::TaskState;
 #[cfg_attr(apigen, added_from = "leaving")]
@@ -145,6 +153,7 @@ mod telemetry;
 mod tools;
 mod txn;
 mod worker;
+mod worker_durable;
 
 pub use client::{Client, DestroyOptions, Log, OpenOptions, open, pause, schema, version};
 pub use client_operator::{ImportOptions, MapEntry, MapInfo, MapPage, MapSetOptions, ScanOptions};
@@ -183,3 +192,4 @@ pub use telemetry::MetricsOptions;
 pub use tools::{DashboardOptions, command};
 pub use txn::Txn;
 pub use worker::{Job, Worker};
+pub use worker_durable::{ResumeOptions, SignalOptions};

@@ -11,7 +11,7 @@ use ponos::pool::{
 };
 use ponos::{Error, Result};
 
-use super::{ScheduleInfo, TaskInfo, Worker};
+use super::{ResumeOptions, ScheduleInfo, TaskInfo, Worker};
 use crate::args::{Defaults, Headers, Max, Needed, Timestamp, Value};
 use crate::hosted::HostedWorker;
 
@@ -119,6 +119,8 @@ pub struct KindOptions {
     pub time_limit: Option<Duration>,
     /// Whether results are kept.
     pub keep_result: Option<bool>,
+    /// The checkpoints of a task stay when it is done or cancelled, for as long as the task is kept.
+    pub keep_checkpoints: bool,
 }
 
 /// Options of waiting for a result.
@@ -192,7 +194,7 @@ pub struct WorkOptions {
     /// How long a handler may block the thread that calls all handlers, before other workers take over. This worker joins again when it is
     /// free. Default: 10 min.
     pub max_blocked: Option<Duration>,
-    /// Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit` and `keep_result`. They apply whichever
+    /// Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`, `keep_result` and `keep_checkpoints`. They apply whichever
     /// program adds a task, unless it gives its own.
     pub defaults: Defaults<KindOptions>,
     /// How long after its end a task with a `task_id` is kept however many others end, so that the id protects against repeats. A shorter
@@ -765,17 +767,17 @@ impl Task {
         self.0.cancel().await
     }
 
-    /// Starts it again after it was given up or parked, with all its retries.
+    /// Starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it may also be "waiting".
     ///
-    /// *Errors*: `Conflict` if it was not given up.
-    pub async fn resume(self) -> Result<()> {
-        self.0.resume(None).await
+    /// *Errors*: `Conflict` if it was not given up; `Invalid` for the name of a checkpoint that it does not have.
+    pub async fn resume(self, options: ResumeOptions) -> Result<()> {
+        self.0.resume_with(None, options.core()).await
     }
 
-    /// Starts it again as `resume` does, with another payload.
+    /// Starts it again as `resume` does, with another payload. If the options do not say which checkpoints it keeps, a warning names them.
     #[cfg_attr(apigen, accepts_encoded)]
-    pub async fn resume_with(self, payload: Value) -> Result<()> {
-        self.0.resume(Some(payload)).await
+    pub async fn resume_with(self, payload: Value, options: ResumeOptions) -> Result<()> {
+        self.0.resume_with(Some(payload), options.core()).await
     }
 }
 
@@ -883,6 +885,7 @@ impl KindOptions {
         (options.retries, options.time_limit) = (self.retries, self.time_limit);
         options.backoff = self.retry_after.map(|first| (first, longest_pause(first)));
         options.keep_result = self.keep_result;
+        options.keep_checkpoints = self.keep_checkpoints;
         options
     }
 }

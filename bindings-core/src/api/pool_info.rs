@@ -65,7 +65,7 @@ pub struct TaskInfo {
     pub worker: Option<String>,
     /// When it was enqueued.
     pub enqueued: Option<Deadline>,
-    /// When its delay or the pause before its retry ends, while it waits for that.
+    /// When its delay, its sleep or the pause before its retry ends, while it waits for that.
     pub due: Option<Deadline>,
     /// When it was last started.
     pub started: Option<Deadline>,

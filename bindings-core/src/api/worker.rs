@@ -48,12 +48,12 @@ impl Job {
         Ok(self.0.job().map_or(0, |job| job.version() as usize))
     }
 
-    /// Returns whether this run or an earlier one has stored a result under this name, by `remember`.
+    /// Returns whether this run or an earlier one has a checkpoint of this name that is done.
     pub fn remembers(&self, name: String) -> Result<bool> {
         Ok(self.0.job().is_ok_and(|job| job.recall(&name).is_some()))
     }
 
-    /// Returns the result that `remember` has stored under this name.
+    /// Returns the value that `remember` or `once` has stored under this name.
     ///
     /// *Errors*: `NotFound` if there is none.
     pub fn recall(&self, name: String) -> Result<Value> {
@@ -114,7 +114,7 @@ impl Job {
     }
 
     /// Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"), the task was cancelled or its
-    /// grace is over ("cancelled"), its time limit has ended ("deadline"), or the worker has lost it ("fenced").
+    /// grace is over ("cancelled"), its time limit has ended ("deadline"), or the worker has lost it or it is suspended ("fenced").
     ///
     /// It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect that must not be repeated.
     pub fn stop_reason(&self) -> Result<Option<CancelLevel>> {
@@ -143,6 +143,7 @@ impl Job {
     /// Fails with the error that a handler is cancelled with, if it has to stop.
     #[doc(hidden)]
     pub fn check(&self) -> Result<()> {
+        self.0.job().map_or(Ok(()), ponos::pool::Job::check_awake)?;
         self.stop_reason()?.and_then(|level| stopped(level, &TASK)).map_or(Ok(()), Err)
     }
 }

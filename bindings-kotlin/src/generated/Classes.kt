@@ -2854,8 +2854,9 @@ public class Pool<T : Any> internal constructor(
      * @param keepDeadFor How long it keeps dead letters. Default: 14 days.
      * @param maxBlocked How long a handler may block the thread that calls all handlers, before other
      * workers take over. This worker joins again when it is free. Default: 10 min.
-     * @param defaults Defaults for the tasks of some kinds, by kind: `retries`, `retryAfter`, `timeLimit`
-     * and `keepResult`. They apply whichever program adds a task, unless it gives its own.
+     * @param defaults Defaults for the tasks of some kinds, by kind: `retries`, `retryAfter`, `timeLimit`,
+     * `keepResult` and `keepCheckpoints`. They apply whichever program adds a task, unless it gives its
+     * own.
      * @param keepIdsFor How long after its end a task with a `taskId` is kept however many others end, so
      * that the id protects against repeats. A shorter `keepDoneFor` or `keepDeadFor` comes first. Default:
      * 10 min.
@@ -3451,19 +3452,55 @@ public class Task<T : Any> internal constructor(
     }
 
     /**
-     * Starts it again after it was given up or parked, with all its retries.
+     * Starts it again after it was given up or parked, with all its retries. If it is to forget
+     * checkpoints, it may also be "waiting".
      *
-     * Errors: [PonosException.Conflict] if it was not given up.
+     * Errors: [PonosException.Conflict] if it was not given up; [PonosException.Invalid] for the name of a
+     * checkpoint that it does not have.
+     *
+     * @param forget It forgets these.
+     * @param forgetFrom It forgets this one, and all that were stored after it.
+     * @param forgetAll It forgets all.
+     * @param keep It forgets all but these.
      */
-    public suspend fun resume() {
-        handle.call("task.resume")
+    public suspend fun resume(
+        forget: List<String> = emptyList(),
+        forgetFrom: String? = null,
+        forgetAll: Boolean = false,
+        keep: List<String> = emptyList(),
+    ) {
+        val options = listOf<Any?>(
+            forget,
+            forgetFrom,
+            forgetAll,
+            keep,
+        )
+        handle.call("task.resume", options)
     }
 
-    /** Starts it again as `resume` does, with another payload. */
+    /**
+     * Starts it again as `resume` does, with another payload. If the options do not say which checkpoints
+     * it keeps, a warning names them.
+     *
+     * @param forget It forgets these.
+     * @param forgetFrom It forgets this one, and all that were stored after it.
+     * @param forgetAll It forgets all.
+     * @param keep It forgets all but these.
+     */
     public suspend fun resumeWith(
         payload: T,
+        forget: List<String> = emptyList(),
+        forgetFrom: String? = null,
+        forgetAll: Boolean = false,
+        keep: List<String> = emptyList(),
     ) {
-        handle.call("task.resume_with", codec.write(payload))
+        val options = listOf<Any?>(
+            forget,
+            forgetFrom,
+            forgetAll,
+            keep,
+        )
+        handle.call("task.resume_with", codec.write(payload), options)
     }
 
     /**
@@ -3524,6 +3561,38 @@ public class Task<T : Any> internal constructor(
      */
     public suspend fun delete() {
         handle.call("task.delete")
+    }
+
+    /**
+     * Sends the signal that its handler gets from `wait`, now or later. A name takes one signal.
+     *
+     * Errors: [PonosException.Conflict] if the task has ended, has this signal already, or has stopped
+     * waiting for it; [PonosException.Limited] above the limits of checkpoints; [PonosException.NotFound],
+     * [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Consistency: when this returns, the signal is stored with the task.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun signal(
+        name: String,
+        value: T,
+    ) {
+        handle.call("task.signal", name, codec.write(value))
+    }
+
+    /**
+     * Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind
+     * has `keepCheckpoints`.
+     *
+     * Errors: [PonosException.NotFound] if it has ended long ago; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: three round trips, and one more for every 125 checkpoints.
+     */
+    public suspend fun checkpoints(): List<CheckpointInfo> {
+        val answer = handle.call("task.checkpoints")
+        return answer.asListOf { it.asCheckpointInfo() }
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
@@ -5598,6 +5667,9 @@ public class MergedReader<T : Any> internal constructor(
  *
  * If the task is not done when the handler returns, call `giveUp`, `decline`, `postpone` or
  * `leaveOpen` before.
+ *
+ * Errors: `Suspended` if the task goes on in a later run, and [PonosException.Fenced] if another
+ * worker has it: pass these on; [PonosException.Invalid] for a name that is used twice in a run.
  */
 public class PonosJob<T : Any> internal constructor(
     internal val handle: Handle,
@@ -5624,7 +5696,7 @@ public class PonosJob<T : Any> internal constructor(
     public val version: Int
         get() = handle.now("job.version").asCount()
 
-    /** Returns whether this run or an earlier one has stored a result under this name, by `remember`. */
+    /** Returns whether this run or an earlier one has a checkpoint of this name that is done. */
     public fun remembers(
         name: String,
     ): Boolean {
@@ -5633,7 +5705,7 @@ public class PonosJob<T : Any> internal constructor(
     }
 
     /**
-     * Returns the result that `remember` has stored under this name.
+     * Returns the value that `remember` or `once` has stored under this name.
      *
      * Errors: [PonosException.NotFound] if there is none.
      */
@@ -5694,7 +5766,7 @@ public class PonosJob<T : Any> internal constructor(
     /**
      * Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"),
      * the task was cancelled or its grace is over ("cancelled"), its time limit has ended ("deadline"), or
-     * the worker has lost it ("fenced").
+     * the worker has lost it or it is suspended ("fenced").
      *
      * It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an
      * effect that must not be repeated.
@@ -6002,6 +6074,394 @@ public class PonosJob<T : Any> internal constructor(
     ): String {
         val answer = handle.now("job.leave_open", within)
         return answer.asText()
+    }
+
+    /**
+     * Waits for this time, counted from the first run that gets here. Meanwhile the task is suspended: its
+     * handler is stopped, it holds no worker, and afterwards the handler is called again from its top.
+     *
+     * Cost: one round trip; none if it is stored.
+     */
+    public suspend fun sleep(
+        name: String,
+        time: Duration,
+    ) {
+        handle.call("job.sleep", name, time)
+    }
+
+    /**
+     * Waits for the `signal` of this name and returns its value; nothing if the `timeout` is over first.
+     * The signal may have come earlier. Meanwhile the task is suspended, as in `sleep`.
+     *
+     * Consistency: all runs get the same outcome.
+     *
+     * Cost: one round trip, and one more for a time-out.
+     *
+     * @param timeout How long it waits at most, counted from the first run that gets here. Default: no
+     * limit.
+     */
+    public suspend fun wait(
+        name: String,
+        timeout: Duration? = null,
+    ): T? {
+        val options = listOf<Any?>(
+            timeout,
+        )
+        val answer = handle.call("job.wait", name, options)
+        return answer?.asValue(codec)
+    }
+
+    /**
+     * Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if
+     * the `timeout` is over first. They are signals, or children of `start`. Then `wait` or `join` returns
+     * the value at once.
+     *
+     * Consistency: all runs get the same name.
+     *
+     * Cost: three round trips; none if it is stored.
+     *
+     * @param timeout How long it waits at most, counted from the first run that gets here. Default: no
+     * limit.
+     */
+    public suspend fun first(
+        name: String,
+        among: List<String>,
+        timeout: Duration? = null,
+    ): String {
+        val options = listOf<Any?>(
+            timeout,
+        )
+        val answer = handle.call("job.first", name, among, options)
+        return answer.asText()
+    }
+
+    /**
+     * Adds a child task, once for all runs, and returns its result: `start`, and then `join`.
+     *
+     * Errors: those of both.
+     *
+     * Cost: two round trips; none if it is stored.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting.
+     * @param delay How long to wait before it may start.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
+    public suspend fun call(
+        name: String,
+        kind: String,
+        payload: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): T? {
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
+        )
+        val answer = handle.call("job.call", name, kind, codec.write(payload), options)
+        return answer?.asValue(codec)
+    }
+
+    /**
+     * Adds a child task, once for all runs, and returns its id. It has the same tenant, if the options
+     * name none. A child that has not ended is cancelled when this task is done or cancelled.
+     *
+     * Errors: those of the pool's `enqueue`, where each run gets a [PonosException.Conflict] again;
+     * [PonosException.Invalid] for a child with the key of this task.
+     *
+     * Cost: one round trip; none if it is stored.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting.
+     * @param delay How long to wait before it may start.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
+    public suspend fun start(
+        name: String,
+        kind: String,
+        payload: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): String {
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
+        )
+        val answer = handle.call("job.start", name, kind, codec.write(payload), options)
+        return answer.asText()
+    }
+
+    /**
+     * Waits until the child that `start` has added under this name has ended, and returns its result.
+     * Meanwhile the task is suspended, as in `sleep`.
+     *
+     * Errors: [PonosException.Conflict] if the child was given up, cancelled or deleted: each run gets
+     * that.
+     *
+     * Cost: one round trip; none if it is stored.
+     */
+    public suspend fun join(
+        name: String,
+    ): T? {
+        val answer = handle.call("job.join", name)
+        return answer?.asValue(codec)
+    }
+
+    /**
+     * Does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it
+     * counts exactly once, however often the task runs. The pool and all maps and streams of the step have
+     * to be in one scope.
+     *
+     * Errors: [PonosException.Conflict] if a condition of the step does not hold: each run gets that.
+     *
+     * Cost: one round trip; none if it is stored.
+     */
+    public suspend fun onceWith(
+        name: String,
+        step: Step,
+    ) {
+        handle.call("job.once_with", name, step.parts)
+    }
+
+    /**
+     * Returns whether the function of a `once` has to run. If so, `finish`, `reject`, `fail` or `abandon`
+     * has to follow.
+     */
+    internal suspend fun begin(
+        name: String,
+    ): Boolean {
+        val answer = handle.call("job.begin", name)
+        return answer.asBoolean()
+    }
+
+    /** Stores the result of the function, which may be empty. */
+    internal suspend fun finish(
+        name: String,
+        result: T,
+    ) {
+        handle.call("job.finish", name, codec.write(result))
+    }
+
+    /**
+     * The function has succeeded, but its result cannot be encoded. It fails with the error that each run
+     * gets.
+     */
+    internal suspend fun reject(
+        name: String,
+        reason: String,
+    ) {
+        handle.call("job.reject", name, reason)
+    }
+
+    /**
+     * Stores a failure of a function that has retries. The next `begin` waits for its retry, or fails with
+     * the stored error.
+     */
+    internal suspend fun fail(
+        name: String,
+        error: String,
+        retries: Int,
+    ) {
+        handle.call("job.fail", name, error, retries)
+    }
+
+    /**
+     * Returns a text that is the same for this name in all runs of this task, and for no other. Give it to
+     * another system as the idempotency key of a request inside `once`. It has up to 32 ASCII characters.
+     */
+    public fun tokenOf(
+        name: String,
+    ): String {
+        val answer = handle.now("job.token_of", name)
+        return answer.asText()
+    }
+
+    /**
+     * Begins the task again when the handler has returned, with this payload and without checkpoints. It
+     * keeps its id, its key and its options.
+     */
+    public fun again(
+        payload: T,
+    ) {
+        handle.now("job.again", codec.write(payload))
+    }
+
+    /** The function of a `once` has failed or was cancelled, and nothing is stored. */
+    internal fun abandon(
+        name: String,
+    ) {
+        handle.now("job.abandon", name)
+    }
+
+    /** Says that a wait for the result of this task is one of this handler, which then lends its room. */
+    internal fun adopt(
+        id: String,
+    ) {
+        handle.now("job.adopt", id)
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
@@ -6319,17 +6779,21 @@ public class Message<T : Any>(
  * @param retryAfter The pause after the first failure.
  * @param timeLimit How long one attempt may run.
  * @param keepResult Whether results are kept.
+ * @param keepCheckpoints The checkpoints of a task stay when it is done or cancelled, for as long as
+ * the task is kept.
  */
 public class KindOptions(
     public val retries: Int? = null,
     public val retryAfter: Duration? = null,
     public val timeLimit: Duration? = null,
     public val keepResult: Boolean? = null,
+    public val keepCheckpoints: Boolean = false,
 ) {
     internal fun lower(): Map<String, Any?> = mapOf(
         "retries" to retries,
         "retry_after" to retryAfter,
         "time_limit" to timeLimit,
         "keep_result" to keepResult,
+        "keep_checkpoints" to keepCheckpoints,
     )
 }

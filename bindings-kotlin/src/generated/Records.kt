@@ -262,6 +262,47 @@ internal fun Any?.asChannelPeer(): ChannelPeer {
     )
 }
 
+/** A checkpoint of a task. */
+@ConsistentCopyVisibility
+public data class CheckpointInfo internal constructor(
+    /** Its name. */
+    val name: String,
+    /** What makes its value. */
+    val kind: CheckpointKind,
+    /** Whether it has its outcome, and which. */
+    val state: CheckpointState,
+    /** When it was first stored. */
+    val began: Instant?,
+    /** When it got its outcome. */
+    val ended: Instant?,
+    /** While it is pending: the end of its sleep, its time-out, or its next try. */
+    val due: Instant?,
+    /** How often its function or its child has failed. */
+    val failures: Int,
+    /** The id of its child task. */
+    val child: String?,
+    /** The error of its last failure. */
+    val error: String?,
+    /** Its value as it is stored; empty unless it is done. */
+    val value: ByteArray,
+)
+
+internal fun Any?.asCheckpointInfo(): CheckpointInfo {
+    val raw = asFields()
+    return CheckpointInfo(
+        name = raw[0].asText(),
+        kind = raw[1].asEnum<CheckpointKind>(),
+        state = raw[2].asEnum<CheckpointState>(),
+        began = raw[3]?.asInstant(),
+        ended = raw[4]?.asInstant(),
+        due = raw[5]?.asInstant(),
+        failures = raw[6].asCount(),
+        child = raw[7]?.asText(),
+        error = raw[8]?.asText(),
+        value = raw[9].asBytes(),
+    )
+}
+
 /** The result of a change of a counter. */
 @ConsistentCopyVisibility
 public data class Counted internal constructor(
@@ -586,6 +627,8 @@ public data class KindInfo internal constructor(
     val oldest: Duration,
     /** The id of that task; if none is due, of one that waits for other tasks. */
     val oldestTask: String?,
+    /** How many are suspended: they sleep, or wait for a signal or a child task. */
+    val waiting: Long,
 )
 
 internal fun Any?.asKindInfo(): KindInfo {
@@ -608,6 +651,7 @@ internal fun Any?.asKindInfo(): KindInfo {
         deadTotal = raw[14].asUnsigned(),
         oldest = raw[15].asDuration(),
         oldestTask = raw[16]?.asText(),
+        waiting = raw[17].asUnsigned(),
     )
 }
 
@@ -873,6 +917,8 @@ public data class PoolInfo internal constructor(
     val paused: Boolean,
     /** Each kind that has ever had a task, sorted by name. */
     val kinds: List<KindInfo>,
+    /** The tasks that are suspended, by kind, group and version. */
+    val waiting: List<WaitingTasks>,
 )
 
 internal fun Any?.asPoolInfo(): PoolInfo {
@@ -883,6 +929,7 @@ internal fun Any?.asPoolInfo(): PoolInfo {
         lease = raw[2].asDuration(),
         paused = raw[3].asBoolean(),
         kinds = raw[4].asListOf { it.asKindInfo() },
+        waiting = raw[5].asListOf { it.asWaitingTasks() },
     )
 }
 
@@ -1336,7 +1383,7 @@ public data class TaskInfo internal constructor(
     val worker: String?,
     /** When it was enqueued. */
     val enqueued: Instant?,
-    /** When its delay or the pause before its retry ends, while it waits for that. */
+    /** When its delay, its sleep or the pause before its retry ends, while it waits for that. */
     val due: Instant?,
     /** When it was last started. */
     val started: Instant?,
@@ -1440,6 +1487,32 @@ internal fun Any?.asTxnDone(): TxnDone {
     )
 }
 
+/** The suspended tasks of one kind, group and version. */
+@ConsistentCopyVisibility
+public data class WaitingTasks internal constructor(
+    /** Their kind. */
+    val kind: String,
+    /** The group of workers that has run them. */
+    val group: String,
+    /** The version of their payload. */
+    val version: Int,
+    /** How many they are. */
+    val tasks: Long,
+    /** Whether no worker of that group would take them if they woke now. */
+    val unserved: Boolean,
+)
+
+internal fun Any?.asWaitingTasks(): WaitingTasks {
+    val raw = asFields()
+    return WaitingTasks(
+        kind = raw[0].asText(),
+        group = raw[1].asText(),
+        version = raw[2].asCount(),
+        tasks = raw[3].asUnsigned(),
+        unserved = raw[4].asBoolean(),
+    )
+}
+
 /** Why a task or an event waits, and what would end the wait. */
 @ConsistentCopyVisibility
 public data class Why internal constructor(
@@ -1450,8 +1523,8 @@ public data class Why internal constructor(
     /** What would end the wait; empty if there is nothing to do. */
     val remedy: String,
     /**
-     * What it waits for: the id of a task, an event or a worker, or a limit such as "kind:send",
-     * "tenant:acme" or "pool".
+     * What it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such
+     * as "kind:send", "tenant:acme" or "pool".
      */
     val subject: String?,
     /** How many are ahead of it, or how many the limit counts now. */
@@ -1731,6 +1804,34 @@ public enum class CatchUp {
     ALL,
 }
 
+/** What makes the value of a checkpoint. */
+public enum class CheckpointKind {
+    /** A function of the handler, or a step on maps and streams. */
+    ONCE,
+    /** The end of a sleep. */
+    SLEEP,
+    /** A signal. */
+    SIGNAL,
+    /** A child task. */
+    CALL,
+    /** The first of several other checkpoints. */
+    FIRST,
+}
+
+/** How far a checkpoint is. Only a pending one changes. */
+public enum class CheckpointState {
+    /** It has no outcome yet. */
+    PENDING,
+    /** It has a value, which may be empty. */
+    DONE,
+    /** Its function or its child task has failed for good. */
+    FAILED,
+    /** Its child task was cancelled. */
+    CANCELLED,
+    /** Its time was over first. */
+    TIMED_OUT,
+}
+
 /** Whether a client reaches its engine. */
 public enum class ClientStatus {
     /** It is connected, as far as it knows. */
@@ -1811,6 +1912,13 @@ public abstract class PonosException private constructor(
     /** A bug in Ponos or in the engine. Please report it. */
     public class Internal(message: String, maybeApplied: Boolean = false, cause: Throwable? = null) :
         PonosException(message, maybeApplied, cause)
+
+    /**
+     * The task waits without a worker, and its handler is called again when the wait is over. Pass this
+     * error on, and undo nothing.
+     */
+    public class Suspended(message: String, maybeApplied: Boolean = false, cause: Throwable? = null) :
+        PonosException(message, maybeApplied, cause)
 }
 
 internal fun exceptionOf(kind: String, text: String, maybeApplied: Boolean, cause: Throwable?): PonosException = when (kind) {
@@ -1823,6 +1931,7 @@ internal fun exceptionOf(kind: String, text: String, maybeApplied: Boolean, caus
     "quorum" -> PonosException.Quorum(text, maybeApplied, cause)
     "limited" -> PonosException.Limited(text, maybeApplied, cause)
     "fenced" -> PonosException.Fenced(text, maybeApplied, cause)
+    "suspended" -> PonosException.Suspended(text, maybeApplied, cause)
     else -> PonosException.Internal(text, maybeApplied, cause)
 }
 
@@ -1986,7 +2095,7 @@ public enum class State {
 public enum class TaskState {
     /** It waits for a worker, or for other tasks of its key. */
     QUEUED,
-    /** Its delay has not ended. */
+    /** Its delay has not ended, or its handler has postponed it. */
     DELAYED,
     /** A worker runs it. */
     RUNNING,
@@ -2000,6 +2109,8 @@ public enum class TaskState {
     DEAD,
     /** It was cancelled. */
     CANCELLED,
+    /** Its handler sleeps, or waits for a signal or a child task. It holds no worker. */
+    WAITING,
 }
 
 /** The cause of a task's or an event's wait. */
@@ -2032,6 +2143,12 @@ public enum class WaitCause {
     BUSY,
     /** Its handler has left it open, and no program has completed it. */
     COMPLETION,
+    /** Its handler sleeps. */
+    SLEEP,
+    /** Its handler waits for a signal. */
+    SIGNAL,
+    /** Its handler waits for a child task. */
+    CHILD,
 }
 
 /** What happens if a stream is full and a group has not acknowledged the oldest events. */

@@ -78,8 +78,8 @@ export interface WorkOptions<T> extends CallOptions {
    */
   maxBlockedMs?: number | undefined;
   /**
-   * Defaults for the tasks of some kinds, by kind: `retries`, `retryAfterMs`, `timeLimitMs` and `keepResult`.
-   * They apply whichever program adds a task, unless it gives its own.
+   * Defaults for the tasks of some kinds, by kind: `retries`, `retryAfterMs`, `timeLimitMs`, `keepResult` and
+   * `keepCheckpoints`. They apply whichever program adds a task, unless it gives its own.
    */
   defaults?: Readonly<Record<string, KindOptions>> | undefined;
   /**

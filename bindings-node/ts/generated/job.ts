@@ -13,6 +13,9 @@ import type { CancelLevel } from "./words.js";
  *
  * If the task is not done when the handler returns, call `giveUp`, `decline`, `postpone` or `leaveOpen`
  * before.
+ *
+ * *Errors*: `Suspended` if the task goes on in a later run, and `fenced` if another worker has it: pass
+ * these on; `invalid` for a name that is used twice in a run.
  */
 export class Job<T> extends Held<T> {
   /** Returns the id of its task. */
@@ -40,13 +43,13 @@ export class Job<T> extends Held<T> {
     return read(this[NATIVE], "job.version");
   }
 
-  /** Returns whether this run or an earlier one has stored a result under this name, by `remember`. */
+  /** Returns whether this run or an earlier one has a checkpoint of this name that is done. */
   remembers(name: string): boolean {
     return read(this[NATIVE], "job.remembers", [name]);
   }
 
   /**
-   * Returns the result that `remember` has stored under this name.
+   * Returns the value that `remember` or `once` has stored under this name.
    *
    * *Errors*: `not_found` if there is none.
    */
@@ -107,7 +110,7 @@ export class Job<T> extends Held<T> {
   /**
    * Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"), the
    * task was cancelled or its grace is over ("cancelled"), its time limit has ended ("deadline"), or the
-   * worker has lost it ("fenced").
+   * worker has lost it or it is suspended ("fenced").
    *
    * It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an
    * effect that must not be repeated.
@@ -272,18 +275,123 @@ export class Job<T> extends Held<T> {
     return read(this[NATIVE], "job.leave_open", [withinMs]);
   }
 
+  /**
+   * Waits for this time, counted from the first run that gets here. Meanwhile the task is suspended: its
+   * handler is stopped, it holds no worker, and afterwards the handler is called again from its top.
+   * *Cost*: one round trip; none if it is stored.
+   */
+  async sleep(name: string, timeMs: number, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "job.sleep", [name, timeMs], options);
+  }
+
+  /**
+   * Waits for the `signal` of this name and returns its value; nothing if the `timeoutMs` is over first. The
+   * signal may have come earlier. Meanwhile the task is suspended, as in `sleep`.
+   * *Consistency*: all runs get the same outcome.
+   * *Cost*: one round trip, and one more for a time-out.
+   */
+  async wait(name: string, options?: Options.SignalOptions): Promise<T | undefined> {
+    const found = await call<Content | undefined>(this[NATIVE], "job.wait", [name], options);
+    return found === undefined ? undefined : this[VALUES].decodeResult(found);
+  }
+
+  /**
+   * Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the
+   * `timeoutMs` is over first. They are signals, or children of `start`. Then `waitMs` or `join` returns the
+   * value at once.
+   * *Consistency*: all runs get the same name.
+   * *Cost*: three round trips; none if it is stored.
+   */
+  async first(name: string, among: Iterable<string>, options?: Options.SignalOptions): Promise<string> {
+    return await call(this[NATIVE], "job.first", [name, [...among]], options);
+  }
+
+  /**
+   * Adds a child task, once for all runs, and returns its result: `start`, and then `join`.
+   *
+   * *Errors*: those of both.
+   * *Cost*: two round trips; none if it is stored.
+   */
+  call(name: string, kind: string, payload: T, options?: Options.TaskOptions): Promise<T | undefined> {
+    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
+      const found = await call<Content | undefined>(
+        this[NATIVE],
+        "job.call",
+        [name, kind, this[VALUES].encode(payload)],
+        options,
+      );
+      return found === undefined ? undefined : this[VALUES].decodeResult(found);
+    });
+  }
+
+  /**
+   * Adds a child task, once for all runs, and returns its id. It has the same tenant, if the options name
+   * none. A child that has not ended is cancelled when this task is done or cancelled.
+   *
+   * *Errors*: those of the pool's `enqueue`, where each run gets a `conflict` again; `invalid` for a child
+   * with the key of this task.
+   * *Cost*: one round trip; none if it is stored.
+   */
+  start(name: string, kind: string, payload: T, options?: Options.TaskOptions): Promise<string> {
+    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
+      return await call(this[NATIVE], "job.start", [name, kind, this[VALUES].encode(payload)], options);
+    });
+  }
+
+  /**
+   * Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile
+   * the task is suspended, as in `sleep`.
+   *
+   * *Errors*: `conflict` if the child was given up, cancelled or deleted: each run gets that.
+   * *Cost*: one round trip; none if it is stored.
+   */
+  async join(name: string, options?: CallOptions): Promise<T | undefined> {
+    const found = await call<Content | undefined>(this[NATIVE], "job.join", [name], options);
+    return found === undefined ? undefined : this[VALUES].decodeResult(found);
+  }
+
+  /**
+   * Does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it counts
+   * exactly once, however often the task runs. The pool and all maps and streams of the step have to be in one
+   * scope.
+   *
+   * *Errors*: `conflict` if a condition of the step does not hold: each run gets that.
+   * *Cost*: one round trip; none if it is stored.
+   */
+  async onceWith(name: string, step: Step, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "job.once_with", [name, step[PARTS]], options);
+  }
+
+  /**
+   * Returns a text that is the same for this name in all runs of this task, and for no other. Give it to
+   * another system as the idempotency key of a request inside `once`. It has up to 32 ASCII characters.
+   */
+  tokenOf(name: string): string {
+    return read(this[NATIVE], "job.token_of", [name]);
+  }
+
+  /**
+   * Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps
+   * its id, its key and its options.
+   */
+  again(payload: T): void {
+    read(this[NATIVE], "job.again", [this[VALUES].encode(payload)]);
+  }
+
   /** Yields the messages to a resident, until it has to end here: see `receive`. */
   async *[Symbol.asyncIterator](): AsyncGenerator<T, void, undefined> {
     while (await this.receive()) yield this.message;
   }
 
   /**
-   * Calls a function and stores its result under a name. A retry of the task gets the stored result, and does
-   * not call it again.
+   * Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result,
+   * and does not call it. The result has a type of its own, and may be empty.
    *
-   * *Errors*: those of the function, and of `remember`.
-   * *Consistency*: if the worker dies before the result is stored, the function is called again.
-   * *Cost*: as `remember`; none in a retry.
+   * *Errors*: those of the function, which is called again in the next attempt; `invalid` if its result cannot
+   * be stored: then it is not; `Suspended` and `fenced` if this run is over: pass these on.
+   * *Consistency*: if the worker dies before the result is stored, the function is called again: see
+   * `tokenOf`. A name that is used twice gives the first result, and a warning.
+   * *Cost*: one round trip, which concurrent calls share; none if it is stored.
    */
   async once<R extends T>(name: string, run: () => R | Promise<R>): Promise<R> {
     if (!this.remembers(name)) await this.remember(name, await run());

@@ -277,6 +277,8 @@ export interface KindOptions {
   timeLimitMs?: number | undefined;
   /** Whether results are kept. */
   keepResult?: boolean | undefined;
+  /** The checkpoints of a task stay when it is done or cancelled, for as long as the task is kept. */
+  keepCheckpoints?: boolean | undefined;
 }
 
 /** Limits for the tasks of a tenant, a kind or a key, over all workers. */
@@ -545,6 +547,18 @@ export interface ResultOptions extends CallOptions {
   timeoutMs?: number | undefined;
 }
 
+/** Which checkpoints a resumed task forgets, so that their calls are made again. Default: it keeps all. */
+export interface ResumeOptions extends CallOptions {
+  /** It forgets these. */
+  forget?: readonly string[] | undefined;
+  /** It forgets this one, and all that were stored after it. */
+  forgetFrom?: string | undefined;
+  /** It forgets all. */
+  forgetAll?: boolean | undefined;
+  /** It forgets all but these. */
+  keep?: readonly string[] | undefined;
+}
+
 /** Which entries of a map are read. */
 export interface ScanOptions extends CallOptions {
   /**
@@ -616,6 +630,12 @@ export interface SetOptions<T> extends CallOptions {
   ifAbsent?: boolean | undefined;
   /** How many milliseconds the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for ever. */
   ttlMs?: number | undefined;
+}
+
+/** Options of a wait for a signal, or for the first of several checkpoints. */
+export interface SignalOptions extends CallOptions {
+  /** How many milliseconds it waits at most, counted from the first run that gets here. Default: no limit. */
+  timeoutMs?: number | undefined;
 }
 
 /**

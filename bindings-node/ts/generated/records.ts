@@ -6,6 +6,8 @@ import { formerly } from "../deprecated.js";
 import type { Content } from "../packed.js";
 import type {
   AttemptOutcome,
+  CheckpointKind,
+  CheckpointState,
   ObjectKind,
   Persistence,
   Reason,
@@ -253,6 +255,59 @@ export type ChannelPeerFields = [id: string, address: string, live: boolean, mem
 /** @internal */
 export const channelPeer = ([id, address, live, member, here]: ChannelPeerFields): ChannelPeer =>
   data({ id, address, live, member, here });
+
+/** A checkpoint of a task. */
+export interface CheckpointInfo {
+  /** Its name. */
+  readonly name: string;
+  /** What makes its value. */
+  readonly kind: CheckpointKind;
+  /** Whether it has its outcome, and which. */
+  readonly state: CheckpointState;
+  /** When it was first stored. */
+  readonly began: Date | undefined;
+  /** When it got its outcome. */
+  readonly ended: Date | undefined;
+  /** While it is pending: the end of its sleep, its time-out, or its next try. */
+  readonly due: Date | undefined;
+  /** How often its function or its child has failed. */
+  readonly failures: number;
+  /** The id of its child task. */
+  readonly child: string | undefined;
+  /** The error of its last failure. */
+  readonly error: string | undefined;
+  /** Its value as it is stored; empty unless it is done. */
+  readonly value: Uint8Array;
+}
+
+/** @internal As it crosses the border. */
+export type CheckpointInfoFields = [
+  name: string,
+  kind: CheckpointKind,
+  state: CheckpointState,
+  began: Date | undefined,
+  ended: Date | undefined,
+  due: Date | undefined,
+  failures: number,
+  child: string | undefined,
+  error: string | undefined,
+  value: Uint8Array,
+];
+
+/** @internal */
+export const checkpointInfo = ([
+  name,
+  kind,
+  state,
+  began,
+  ended,
+  due,
+  failures,
+  child,
+  error,
+  value,
+]: CheckpointInfoFields): CheckpointInfo =>
+  data({ name, kind, state, began, ended, due, failures, child, error, value });
 
 /** The result of a change of a counter. */
 export interface Counted<N> {
@@ -588,6 +643,8 @@ export interface KindInfo {
   readonly oldestMs: number;
   /** The id of that task; if none is due, of one that waits for other tasks. */
   readonly oldestTask: string | undefined;
+  /** How many are suspended: they sleep, or wait for a signal or a child task. */
+  readonly waiting: number;
 }
 
 /** @internal As it crosses the border. */
@@ -609,6 +666,7 @@ export type KindInfoFields = [
   deadTotal: bigint,
   oldestMs: bigint,
   oldestTask: string | undefined,
+  waiting: bigint,
 ];
 
 /** @internal */
@@ -630,6 +688,7 @@ export const kindInfo = ([
   deadTotal,
   oldestMs,
   oldestTask,
+  waiting,
 ]: KindInfoFields): KindInfo =>
   data({
     kind,
@@ -649,6 +708,7 @@ export const kindInfo = ([
     deadTotal: Number(deadTotal),
     oldestMs: Number(oldestMs) / 1e3,
     oldestTask,
+    waiting: Number(waiting),
   });
 
 /** A limit or a pause that is set. Without a tenant, a kind and a key it is that of the pool. */
@@ -957,6 +1017,8 @@ export interface PoolInfo {
   readonly paused: boolean;
   /** Each kind that has ever had a task, sorted by name. */
   readonly kinds: KindInfo[];
+  /** The tasks that are suspended, by kind, group and version. */
+  readonly waiting: WaitingTasks[];
 }
 
 /** @internal As it crosses the border. */
@@ -966,11 +1028,19 @@ export type PoolInfoFields = [
   leaseMs: bigint,
   paused: boolean,
   kinds: KindInfoFields[],
+  waiting: WaitingTasksFields[],
 ];
 
 /** @internal */
-export const poolInfo = ([codec, slots, leaseMs, paused, kinds]: PoolInfoFields): PoolInfo =>
-  data({ codec, slots, leaseMs: Number(leaseMs) / 1e3, paused, kinds: kinds.map(kindInfo) });
+export const poolInfo = ([codec, slots, leaseMs, paused, kinds, waiting]: PoolInfoFields): PoolInfo =>
+  data({
+    codec,
+    slots,
+    leaseMs: Number(leaseMs) / 1e3,
+    paused,
+    kinds: kinds.map(kindInfo),
+    waiting: waiting.map(waitingTasks),
+  });
 
 /**
  * A point in the history of one map: a revision inside a generation.
@@ -1478,7 +1548,7 @@ export interface TaskInfo {
   readonly worker: string | undefined;
   /** When it was enqueued. */
   readonly enqueued: Date | undefined;
-  /** When its delay or the pause before its retry ends, while it waits for that. */
+  /** When its delay, its sleep or the pause before its retry ends, while it waits for that. */
   readonly due: Date | undefined;
   /** When it was last started. */
   readonly started: Date | undefined;
@@ -1628,6 +1698,33 @@ export type TxnDoneFields = [revision: bigint, matched: boolean, changed: boolea
 export const txnDone = ([revision, matched, changed]: TxnDoneFields): TxnDone =>
   data({ revision, matched, changed });
 
+/** The suspended tasks of one kind, group and version. */
+export interface WaitingTasks {
+  /** Their kind. */
+  readonly kind: string;
+  /** The group of workers that has run them. */
+  readonly group: string;
+  /** The version of their payload. */
+  readonly version: number;
+  /** How many they are. */
+  readonly tasks: number;
+  /** Whether no worker of that group would take them if they woke now. */
+  readonly unserved: boolean;
+}
+
+/** @internal As it crosses the border. */
+export type WaitingTasksFields = [
+  kind: string,
+  group: string,
+  version: number,
+  tasks: bigint,
+  unserved: boolean,
+];
+
+/** @internal */
+export const waitingTasks = ([kind, group, version, tasks, unserved]: WaitingTasksFields): WaitingTasks =>
+  data({ kind, group, version, tasks: Number(tasks), unserved });
+
 /** Why a task or an event waits, and what would end the wait. */
 export interface Why {
   /** The cause. */
@@ -1637,8 +1734,8 @@ export interface Why {
   /** What would end the wait; empty if there is nothing to do. */
   readonly remedy: string;
   /**
-   * What it waits for: the id of a task, an event or a worker, or a limit such as "kind:send", "tenant:acme"
-   * or "pool".
+   * What it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such as
+   * "kind:send", "tenant:acme" or "pool".
    */
   readonly subject: string | undefined;
   /** How many are ahead of it, or how many the limit counts now. */

@@ -75,16 +75,20 @@ export class Task<T> extends Held<T> {
   }
 
   /**
-   * Starts it again after it was given up or parked, with all its retries.
+   * Starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it
+   * may also be "waiting".
    *
-   * *Errors*: `conflict` if it was not given up.
+   * *Errors*: `conflict` if it was not given up; `invalid` for the name of a checkpoint that it does not have.
    */
-  async resume(options?: CallOptions): Promise<void> {
+  async resume(options?: Options.ResumeOptions): Promise<void> {
     await call(this[NATIVE], "task.resume", [], options);
   }
 
-  /** Starts it again as `resume` does, with another payload. */
-  async resumeWith(payload: T, options?: CallOptions): Promise<void> {
+  /**
+   * Starts it again as `resume` does, with another payload. If the options do not say which checkpoints it
+   * keeps, a warning names them.
+   */
+  async resumeWith(payload: T, options?: Options.ResumeOptions): Promise<void> {
     await call(this[NATIVE], "task.resume_with", [this[VALUES].encode(payload)], options);
   }
 
@@ -138,6 +142,31 @@ export class Task<T> extends Held<T> {
    */
   async delete(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "task.delete", [], options);
+  }
+
+  /**
+   * Sends the signal that its handler gets from `waitMs`, now or later. A name takes one signal.
+   *
+   * *Errors*: `conflict` if the task has ended, has this signal already, or has stopped waiting for it;
+   * `limited` above the limits of checkpoints; `not_found`, `closed`, `timeout`, `unavailable`.
+   * *Consistency*: when this returns, the signal is stored with the task.
+   * *Cost*: one round trip.
+   */
+  async signal(name: string, value: T, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "task.signal", [name, this[VALUES].encode(value)], options);
+  }
+
+  /**
+   * Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
+   * `keepCheckpoints`.
+   *
+   * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
+   * *Cost*: three round trips, and one more for every 125 checkpoints.
+   */
+  async checkpoints(options?: CallOptions): Promise<records.CheckpointInfo[]> {
+    return (await call<records.CheckpointInfoFields[]>(this[NATIVE], "task.checkpoints", [], options)).map(
+      records.checkpointInfo,
+    );
   }
 
   /** Yields the progress that its handler reports, until the task has ended: see `nextProgress`. */

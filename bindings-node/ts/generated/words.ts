@@ -31,6 +31,28 @@ export type CancelLevel = "draining" | "cancelled" | "deadline" | "fenced" | "cl
 export type CatchUp = "skip" | "once" | "all";
 
 /**
+ * What makes the value of a checkpoint.
+ *
+ * - `"once"`: A function of the handler, or a step on maps and streams.
+ * - `"sleep"`: The end of a sleep.
+ * - `"signal"`: A signal.
+ * - `"call"`: A child task.
+ * - `"first"`: The first of several other checkpoints.
+ */
+export type CheckpointKind = "once" | "sleep" | "signal" | "call" | "first";
+
+/**
+ * How far a checkpoint is. Only a pending one changes.
+ *
+ * - `"pending"`: It has no outcome yet.
+ * - `"done"`: It has a value, which may be empty.
+ * - `"failed"`: Its function or its child task has failed for good.
+ * - `"cancelled"`: Its child task was cancelled.
+ * - `"timed_out"`: Its time was over first.
+ */
+export type CheckpointState = "pending" | "done" | "failed" | "cancelled" | "timed_out";
+
+/**
  * Whether a client reaches its engine.
  *
  * - `"live"`: It is connected, as far as it knows.
@@ -67,6 +89,8 @@ export type Consistency = "one" | "quorum" | "all";
  * - `"limited"`: A limit was reached. Wait, or ask for less.
  * - `"fenced"`: Another consumer or worker owns the event or the task now. Stop working on it.
  * - `"internal"`: A bug in Ponos or in the engine. Please report it.
+ * - `"suspended"`: The task waits without a worker, and its handler is called again when the wait is over.
+ * Pass this error on, and undo nothing.
  */
 export type ErrorKind =
   | "invalid"
@@ -78,7 +102,8 @@ export type ErrorKind =
   | "quorum"
   | "limited"
   | "fenced"
-  | "internal";
+  | "internal"
+  | "suspended";
 
 /**
  * What happened to a map.
@@ -218,13 +243,14 @@ export type State = "live" | "stale" | "resyncing" | "closed";
  * The state of a task.
  *
  * - `"queued"`: It waits for a worker, or for other tasks of its key.
- * - `"delayed"`: Its delay has not ended.
+ * - `"delayed"`: Its delay has not ended, or its handler has postponed it.
  * - `"running"`: A worker runs it.
  * - `"retrying"`: It failed and waits for a retry.
  * - `"parked"`: Its retries are used up, and tasks of its key wait until somebody resumes or cancels it.
  * - `"done"`: It has succeeded.
  * - `"dead"`: It was given up.
  * - `"cancelled"`: It was cancelled.
+ * - `"waiting"`: Its handler sleeps, or waits for a signal or a child task. It holds no worker.
  */
 export type TaskState =
   | "queued"
@@ -234,7 +260,8 @@ export type TaskState =
   | "parked"
   | "done"
   | "dead"
-  | "cancelled";
+  | "cancelled"
+  | "waiting";
 
 /**
  * The cause of a task's or an event's wait.
@@ -253,6 +280,9 @@ export type TaskState =
  * - `"worker_lost"`: The worker or consumer that has it is silent, and the others have not taken over yet.
  * - `"busy"`: It waits for its turn: the workers or consumers are busy.
  * - `"completion"`: Its handler has left it open, and no program has completed it.
+ * - `"sleep"`: Its handler sleeps.
+ * - `"signal"`: Its handler waits for a signal.
+ * - `"child"`: Its handler waits for a child task.
  */
 export type WaitCause =
   | "nothing"
@@ -268,7 +298,10 @@ export type WaitCause =
   | "no_worker"
   | "worker_lost"
   | "busy"
-  | "completion";
+  | "completion"
+  | "sleep"
+  | "signal"
+  | "child";
 
 /**
  * What happens if a stream is full and a group has not acknowledged the oldest events.

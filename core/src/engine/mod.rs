@@ -189,6 +189,11 @@ pub trait Engine: Send + Sync {
         self.pool(id, sink)
     }
 
+    /// Whether workers suspend a task after each checkpoint, so that a test notices effects outside of them.
+    fn replays(&self) -> bool {
+        false
+    }
+
     /// Does several things to objects of one scope, or none of them.
     fn step(&self, step: Step) -> Reply<'_, Outcome>;
 

@@ -46,7 +46,9 @@ impl Pool {
         let (now, mut classes) = (self.shared.engine.now(), BTreeMap::new());
         let read = async {
             let _pass = self.shared.enter()?;
-            for state in [State::Ready, State::InLine, State::Held, State::Delayed, State::Retrying] {
+            for state in
+                [State::Ready, State::InLine, State::Held, State::Delayed, State::Retrying, State::Waiting]
+            {
                 let visit = self.shared.each_task(state, |task| {
                     let Some(wait) = task.waited(now) else { return false };
                     let class = (task.spec.tenant, task.spec.kind, task.spec.priority);

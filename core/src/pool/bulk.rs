@@ -10,7 +10,7 @@ use super::scan::{Order, PAGE, Scan};
 use super::shared::after;
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::pool::records::State::{
-    Blocked, Cancelled, Dead, Delayed, Done, Held, InLine, Open, Parked, Ready, Retrying, Running,
+    Blocked, Cancelled, Dead, Delayed, Done, Held, InLine, Open, Parked, Ready, Retrying, Running, Waiting,
 };
 use crate::model::pool::records::{State, Task};
 
@@ -50,11 +50,11 @@ impl Action {
             }
             Self::Resume => (&[Delayed, Retrying, Parked, Dead], "must be dead, parked, retrying or delayed"),
             Self::Cancel => (
-                &[Blocked, Delayed, InLine, Held, Retrying, Parked, Ready, Running, Open],
+                &[Blocked, Delayed, InLine, Held, Retrying, Waiting, Parked, Ready, Running, Open],
                 "has ended already: such tasks can be deleted",
             ),
             Self::Delete => (
-                &[Blocked, Delayed, InLine, Held, Retrying, Parked, Ready, Dead, Cancelled, Done],
+                &[Blocked, Delayed, InLine, Held, Retrying, Waiting, Parked, Ready, Dead, Cancelled, Done],
                 "cannot be deleted: cancel such tasks first",
             ),
         };

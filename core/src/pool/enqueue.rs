@@ -37,6 +37,14 @@ impl NewTasks {
     pub fn payloads(&mut self) -> &mut [Bytes] {
         &mut self.payloads
     }
+
+    /// Marks the tasks of a command if their caller has chosen their id.
+    pub(super) fn marked(&self, mut add: Add) -> Add {
+        if self.options.id.is_some() {
+            add.append_to_specs(&[OWN_ID]);
+        }
+        add
+    }
 }
 
 type Hook = Arc<dyn Fn(&mut NewTasks) -> Result<()> + Send + Sync>;
@@ -187,53 +195,28 @@ impl Pool {
         Add { deadline: options.expires.map_or(0, after), token, after: stored.after, ..add }
     }
 
-    /// Adds one task or resident. With a `parent`, only while that run counts.
-    pub(super) async fn add_one(&self, new: NewTasks, is_resident: bool, parent: Claim) -> Result<Task> {
+    /// The id of one task or resident, and the command that adds it.
+    pub(super) fn add_of_one(&self, new: &NewTasks, is_resident: bool) -> (TaskId, Add) {
         let name = new.options.id.as_deref().map_or_else(|| self.shared.new_name(), Into::into);
         let id = task::id(&new.options.tenant, &name);
-        let add = Add { parent, ..self.command(&new, std::slice::from_ref(&id), is_resident) };
-        let explain = |error: Error| {
-            let (options, key) = (&new.options, new.options.key.as_deref().unwrap_or_default());
-            let message = match (error.kind(), &options.unique) {
-                (ErrorKind::Conflict, Some(unique)) if options.id.is_some() => {
-                    format!(
-                        "another task has the unique name {:?}, or one of another kind has the id {name:?}",
-                        unique.name
-                    )
-                }
-                (ErrorKind::Conflict, Some(unique)) => {
-                    format!("another task has the unique name {:?}", unique.name)
-                }
-                (ErrorKind::Conflict, None) if !is_resident => {
-                    format!(
-                        "a task of another kind or of a batch, or a resident, has the id {name:?}: choose another task_id"
-                    )
-                }
-                (ErrorKind::Conflict, None) if options.id.is_some() => {
-                    format!("the key {key:?} has a resident already, or another task has the id {name:?}")
-                }
-                (ErrorKind::Conflict, None) => {
-                    format!("the key {key:?} has a resident already: notify it, or stop it first")
-                }
-                (ErrorKind::NotFound, _) => {
-                    "a task that it comes after is unknown, or not kept any more".to_owned()
-                }
-                _ => return error,
-            };
-            Error::new(error.kind(), message).with_maybe_applied(error.maybe_applied())
-        };
-        Ok(match self.add(&new, add).await.map_err(explain)? {
+        let add = self.command(new, std::slice::from_ref(&id), is_resident);
+        (id, add)
+    }
+
+    /// Adds one task or resident. With a `parent`, only while that run counts.
+    pub(super) async fn add_one(&self, new: NewTasks, is_resident: bool, parent: Claim) -> Result<Task> {
+        let (id, add) = self.add_of_one(&new, is_resident);
+        let added = self.add(&new, Add { parent, ..add }).await;
+        Ok(match added.map_err(|error| explain_refusal(&new, is_resident, error))? {
             Some(other) => self.handle(other),
             None => Task { is_new: true, ..self.handle(id) },
         })
     }
 
     /// Adds tasks. If they were there, or another task has got the payload, it returns the id of that task.
-    pub(super) async fn add(&self, new: &NewTasks, mut add: Add) -> Result<Option<TaskId>> {
+    pub(super) async fn add(&self, new: &NewTasks, add: Add) -> Result<Option<TaskId>> {
         let has_own_id = new.options.id.is_some();
-        if has_own_id {
-            add.append_to_specs(&[OWN_ID]);
-        }
+        let add = new.marked(add);
         let first = add.tasks.first().map(|(id, _)| id.clone());
         let began = self.shared.engine.now();
         let command = Arc::new(Command::Add(add));
@@ -254,4 +237,33 @@ impl Pool {
         let task = self.shared.task(id).await.ok().flatten();
         task.is_none_or(|task| task.head.order / 1_000 >= time)
     }
+}
+
+/// Says why one task or resident was not added.
+pub(super) fn explain_refusal(NewTasks { options, .. }: &NewTasks, is_resident: bool, error: Error) -> Error {
+    let name = options.id.as_deref().unwrap_or_default();
+    let key = options.key.as_deref().unwrap_or_default();
+    let message = match (error.kind(), &options.unique) {
+        (ErrorKind::Conflict, Some(unique)) if options.id.is_some() => {
+            format!(
+                "another task has the unique name {:?}, or one of another kind has the id {name:?}",
+                unique.name
+            )
+        }
+        (ErrorKind::Conflict, Some(unique)) => format!("another task has the unique name {:?}", unique.name),
+        (ErrorKind::Conflict, None) if !is_resident => {
+            format!(
+                "a task of another kind or of a batch, or a resident, has the id {name:?}: choose another task_id"
+            )
+        }
+        (ErrorKind::Conflict, None) if options.id.is_some() => {
+            format!("the key {key:?} has a resident already, or another task has the id {name:?}")
+        }
+        (ErrorKind::Conflict, None) => {
+            format!("the key {key:?} has a resident already: notify it, or stop it first")
+        }
+        (ErrorKind::NotFound, _) => "a task that it comes after is unknown, or not kept any more".to_owned(),
+        _ => return error,
+    };
+    Error::new(error.kind(), message).with_maybe_applied(error.maybe_applied())
 }

@@ -13,13 +13,13 @@ use super::task::Task;
 use crate::error::{Error, Result};
 use crate::model::pool::keys::{self, Fields};
 use crate::model::pool::records::State::{
-    Blocked, Cancelled, Dead, Delayed, Done, Held, InLine, Open, Parked, Ready, Retrying, Running,
+    Blocked, Cancelled, Dead, Delayed, Done, Held, InLine, Open, Parked, Ready, Retrying, Running, Waiting,
 };
 use crate::model::pool::records::{self, State};
 
 /// What needs attention is first.
-pub(super) const SEARCHED: [State; 12] =
-    [Dead, Parked, Retrying, Running, Open, Ready, Held, InLine, Blocked, Delayed, Cancelled, Done];
+pub(super) const SEARCHED: [State; 13] =
+    [Dead, Parked, Retrying, Running, Open, Ready, Held, InLine, Blocked, Waiting, Delayed, Cancelled, Done];
 
 /// Some tasks of a search or of the feed.
 #[derive(Clone, Debug)]

@@ -10,6 +10,7 @@ use super::shared::{Shared, after};
 use super::task::{Task, gone};
 use crate::error::{Error, ErrorKind, Result, excerpt};
 use crate::model::map::value::Deadline;
+use crate::model::pool::NEVER;
 use crate::model::pool::keys::{self, Fields, part};
 use crate::model::pool::records::{self, Cause, Head, State};
 use crate::model::pool::task::{Options, is_shadow};
@@ -23,7 +24,7 @@ const SEARCHED: usize = 100;
 pub enum TaskState {
     /// It waits for a worker, or for other tasks of its key.
     Queued,
-    /// Its delay has not ended.
+    /// Its delay has not ended, or its handler has postponed it.
     Delayed,
     /// A worker runs it.
     Running,
@@ -37,6 +38,8 @@ pub enum TaskState {
     Dead,
     /// It was cancelled.
     Cancelled,
+    /// Its handler sleeps, or waits for a signal or a child task. It holds no worker.
+    Waiting,
 }
 
 impl TaskState {
@@ -52,6 +55,7 @@ impl TaskState {
             Self::Done => "done",
             Self::Dead => "dead",
             Self::Cancelled => "cancelled",
+            Self::Waiting => "waiting",
         }
     }
 }
@@ -88,7 +92,7 @@ pub struct TaskInfo {
     pub worker: Option<u64>,
     /// When it was enqueued, in milliseconds since 1970.
     pub enqueued: Option<Deadline>,
-    /// When its delay or the pause before its retry ends, while it waits for that.
+    /// When its delay, its sleep or the pause before its retry ends, while it waits for that.
     pub due: Option<Deadline>,
     /// When it was last started.
     pub started: Option<Deadline>,
@@ -108,6 +112,7 @@ impl TaskState {
             Self::Done => &[State::Done],
             Self::Dead => &[State::Dead],
             Self::Cancelled => &[State::Cancelled],
+            Self::Waiting => &[State::Waiting],
         }
     }
 
@@ -120,12 +125,13 @@ impl TaskState {
             Self::Done,
             Self::Dead,
             Self::Cancelled,
+            Self::Waiting,
         ];
         others.into_iter().find(|each| each.stored().contains(&state)).unwrap_or(Self::Queued)
     }
 
     const fn waits(self) -> bool {
-        matches!(self, Self::Queued | Self::Delayed | Self::Retrying)
+        matches!(self, Self::Queued | Self::Delayed | Self::Retrying | Self::Waiting)
     }
 }
 
@@ -230,8 +236,7 @@ impl Shared {
                 worker: (matches!(head.state, State::Running | State::Done) && head.worker != 0)
                     .then_some(head.worker),
                 enqueued: Deadline::new(head.order / 1_000),
-                due: Deadline::new(head.at)
-                    .filter(|_| matches!(head.state, State::Delayed | State::Retrying)),
+                due: Deadline::new(head.at).filter(|_| head.state.is_timed() && head.at < NEVER),
                 started: started(head),
                 ended: Deadline::new(head.at / 1_000)
                     .filter(|_| head.state.has_ended() || head.state == State::Parked),

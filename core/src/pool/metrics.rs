@@ -56,6 +56,7 @@ impl Pool {
         {
             out.add(&names::TASKS, &labels.with("state", state), count);
         }
+        out.add(&names::TASKS, &labels.with("state", "waiting"), kind.waiting);
         out.add(&names::OLDEST_WAIT, labels, kind.oldest.as_secs_f64());
         out.add(&names::ENQUEUED, labels, kind.enqueued_total);
         out.add(&names::STARTED, labels, kind.started_total);

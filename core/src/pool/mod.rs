@@ -8,6 +8,9 @@
 //! it is stopped. Other programs send it messages and requests, in order. If it moves to another worker, it
 //! gets the state that it has saved.
 //!
+//! A **durable function** is a task whose handler has named checkpoints: [`Job::once`], [`Job::sleep`], [`Job::wait`] and
+//! [`Job::call`]. While it waits it holds no worker. Afterwards its handler runs again from the top, and stored checkpoints return at once.
+//!
 //! **What is promised.** An accepted task runs until it has ended, as long as there is a worker for its kind.
 //! Two workers never own a task at the same time: a worker that cannot reach the engine stops its handlers
 //! before others take over, and its late writes are refused. So a handler can start again after a failure or
@@ -26,6 +29,7 @@ mod attempts;
 mod backlog;
 mod batch;
 mod bulk;
+mod checkpoints;
 mod enqueue;
 mod filter;
 mod find;
@@ -40,6 +44,7 @@ mod pause;
 mod reads;
 mod reconcile;
 mod resident;
+mod resume;
 mod scan;
 mod schedule;
 mod shared;
@@ -51,6 +56,7 @@ pub(crate) mod worker;
 mod workers;
 mod zones;
 
+pub use crate::model::pool::checkpoint::{CheckpointKind, CheckpointState};
 pub use crate::model::pool::cron::ClockChanges;
 pub use crate::model::pool::limit::{Limit, Rate};
 pub use crate::model::pool::retry::{Retry, UsedUp};
@@ -60,14 +66,16 @@ pub use attempts::{Attempt, AttemptOutcome};
 pub use backlog::Backlog;
 pub use batch::{Batch, BatchCounts, BatchOptions};
 pub use bulk::BulkResult;
+pub use checkpoints::CheckpointInfo;
 pub use enqueue::NewTasks;
 pub use filter::TaskFilter;
 pub use find::TaskPage;
 pub use info::{TaskInfo, TaskState};
 pub use limits::{Count, LimitInfo};
 pub use options::{KindOptions, PoolOptions, TaskOptions, WorkOptions};
-pub use overview::{KindInfo, PoolInfo};
+pub use overview::{KindInfo, PoolInfo, WaitingTasks};
 pub use reconcile::Reconciled;
+pub use resume::ResumeOptions;
 pub use schedule::{ScheduleInfo, ScheduleOptions, When};
 pub use task::Task;
 pub use whose::Whose;

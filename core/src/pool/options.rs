@@ -351,6 +351,8 @@ pub struct KindOptions {
     pub time_limit: Option<Duration>,
     /// Whether results are kept.
     pub keep_result: Option<bool>,
+    /// Whether the checkpoints of a task stay when it is done or cancelled, for as long as the task is kept.
+    pub keep_checkpoints: bool,
 }
 
 impl KindOptions {
@@ -379,6 +381,13 @@ impl KindOptions {
     #[must_use]
     pub const fn keep_result(mut self, keep: bool) -> Self {
         self.keep_result = Some(keep);
+        self
+    }
+
+    /// Keeps the checkpoints of tasks that are done or cancelled.
+    #[must_use]
+    pub const fn keep_checkpoints(mut self) -> Self {
+        self.keep_checkpoints = true;
         self
     }
 

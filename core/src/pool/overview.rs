@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use bytes::Bytes;
 use ponos_macros::boxed;
 use smol_str::SmolStr;
 
@@ -11,7 +12,7 @@ use super::shared::Shared;
 use crate::error::{Error, Result};
 use crate::model::pool::TaskId;
 use crate::model::pool::keys::{self, Class, Fields, Key};
-use crate::model::pool::records::State;
+use crate::model::pool::records::{Account, State};
 use crate::model::pool::store::Table;
 use crate::model::pool::tally::Tally;
 use crate::model::pool::task::is_shadow;
@@ -37,6 +38,24 @@ pub struct PoolInfo {
     pub paused: bool,
     /// Each kind that has ever had a task, sorted by name.
     pub kinds: Vec<KindInfo>,
+    /// The tasks that are suspended, by kind, group and version.
+    pub waiting: Vec<WaitingTasks>,
+}
+
+/// The suspended tasks of one kind, group and version.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct WaitingTasks {
+    /// Their kind.
+    pub kind: String,
+    /// The group of workers that has run them.
+    pub group: String,
+    /// The version of their payload.
+    pub version: usize,
+    /// How many they are.
+    pub tasks: u64,
+    /// Whether no worker of that group would take them if they woke now.
+    pub unserved: bool,
 }
 
 /// How many tasks of a kind are in each state, and totals that only rise.
@@ -78,11 +97,14 @@ pub struct KindInfo {
     pub oldest: Duration,
     /// The id of that task; if none is due, of one that waits for other tasks.
     pub oldest_task: Option<String>,
+    /// How many are suspended: they sleep, or wait for a signal or a child task.
+    pub waiting: u64,
 }
 
 impl KindInfo {
-    fn new(kind: SmolStr, tally: &Tally, oldest: Option<(u64, TaskId)>) -> Self {
+    fn new(kind: SmolStr, tally: &Tally, oldest: Option<(u64, TaskId)>, waiting: &[WaitingTasks]) -> Self {
         Self {
+            waiting: waiting.iter().filter(|each| each.kind == kind).map(|each| each.tasks).sum(),
             kind: kind.into(),
             queued: tally.queued,
             delayed: tally.delayed,
@@ -114,8 +136,7 @@ impl Shared {
             ids.extend(entries.iter().filter_map(|entry| keys::task_of(entry)));
             let Some(last) = entries.get(SAMPLE - 1) else { break };
             // Tasks of all kinds share the queue of a time, and stay there while the pool has no worker.
-            let is_overdue = matches!(state, State::Delayed | State::Retrying)
-                && keys::split(&prefix, last).0 <= self.engine.now();
+            let is_overdue = state.is_timed() && keys::split(&prefix, last).0 <= self.engine.now();
             from = if is_overdue {
                 last.clone().then([0])
             } else {
@@ -131,13 +152,39 @@ impl Shared {
         Ok(ids)
     }
 
+    #[boxed]
+    async fn waiting(&self) -> Result<Vec<WaitingTasks>> {
+        let names = self.entries(keys::SUSPENDED).await?;
+        let workers = if names.is_empty() { Vec::new() } else { self.living_workers().await? };
+        let count = |(name, account): (&Key, Option<Bytes>)| {
+            let (kind, (group, version)) = keys::split_suspended(name)?;
+            let tasks = Account::decode(account?)?.waiting;
+            let is_served =
+                workers.iter().any(|worker| !worker.draining && worker.member.runs(&group, &kind, version));
+            Some(WaitingTasks {
+                kind: kind.into(),
+                group: group.into(),
+                version: version as usize,
+                tasks,
+                unserved: !is_served,
+            })
+        };
+        Ok(names.iter().zip(self.rows(Table::Accounts, &names).await?).filter_map(count).collect())
+    }
+
     /// By kind: the longest wait that was found, and its task.
     #[boxed]
     async fn oldest(&self) -> Result<BTreeMap<SmolStr, (u64, TaskId)>> {
         let (mut ids, mut oldest) = (Vec::new(), BTreeMap::<_, (u64, _)>::new());
-        for state in
-            [State::Ready, State::InLine, State::Held, State::Delayed, State::Retrying, State::Blocked]
-        {
+        for state in [
+            State::Ready,
+            State::InLine,
+            State::Held,
+            State::Delayed,
+            State::Retrying,
+            State::Waiting,
+            State::Blocked,
+        ] {
             ids.extend(self.fronts(state).await?);
         }
         // Nobody takes over from the last workers that die, so their tasks wait too.
@@ -169,17 +216,18 @@ impl Shared {
 impl Pool {
     /// Returns the settings of the pool, and the numbers of each kind.
     ///
-    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: twelve round trips and one for each long queue, however many tasks there are.
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: fourteen round trips and one for each long queue, however many tasks there are.
     #[boxed]
     pub async fn info(&self) -> Result<PoolInfo> {
         let info = async {
             let (_pass, shared) = (self.shared.enter()?, &self.shared);
             let (names, mut oldest) = (shared.entries(&keys::tally("")).await?, shared.oldest().await?);
+            let waiting = shared.waiting().await?;
             let mut kinds = Vec::new();
             for (name, tally) in names.iter().zip(shared.rows(Table::Accounts, &names).await?) {
                 let (kind, tally) =
                     (keys::text(&name[1..]), tally.and_then(Tally::decode).unwrap_or_default());
-                kinds.push(KindInfo::new(kind.clone(), &tally, oldest.remove(&kind)));
+                kinds.push(KindInfo::new(kind.clone(), &tally, oldest.remove(&kind), &waiting));
             }
             let paused =
                 shared.rows(Table::Limits, &[keys::pause(keys::POOL)]).await?.iter().any(Option::is_some);
@@ -190,6 +238,7 @@ impl Pool {
                 lease: options.lease,
                 paused,
                 kinds,
+                waiting,
             })
         };
         info.await.map_err(|error: Error| error.at("pool.info", self.name()))

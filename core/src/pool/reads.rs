@@ -127,11 +127,16 @@ impl Shared {
     }
 
     /// All entries with a prefix.
-    #[boxed]
     pub(super) async fn entries(&self, prefix: &[u8]) -> Result<Vec<Key>> {
+        self.entries_from(prefix, Key::new()).await
+    }
+
+    /// Those of them that are not below `start`.
+    #[boxed]
+    pub(super) async fn entries_from(&self, prefix: &[u8], start: Key) -> Result<Vec<Key>> {
         let mut entries: Vec<Key> = Vec::new();
         loop {
-            let from = entries.last().map(|last| last.clone().then([0])).unwrap_or_default();
+            let from = entries.last().map_or_else(|| start.clone(), |last| last.clone().then([0]));
             let page = self.range(prefix, &from, PAGE).await?;
             let is_last = page.len() < PAGE;
             entries.extend(page);
@@ -164,7 +169,10 @@ impl Shared {
     #[boxed]
     pub(super) async fn with_groups(&self, tasks: &[Task]) -> Result<Vec<Task>> {
         let mut tasks = tasks.to_vec();
-        let is_early = |task: &&mut Task| task.head.state.waits() && task.head.state != State::Ready;
+        let is_early = |task: &&mut Task| match task.head.state {
+            State::Ready => false,
+            state => state.waits() || state == State::Waiting,
+        };
         let early: Vec<_> = tasks.iter_mut().filter(is_early).collect();
         let keys: Vec<_> = early.iter().map(|task| keys::assignment(&*task.spec.tenant)).collect();
         for (task, group) in early.into_iter().zip(self.get(&keys).await?) {

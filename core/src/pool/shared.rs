@@ -1,5 +1,6 @@
 //! What all handles of one pool in one client share, and how they send commands.
 
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -12,6 +13,7 @@ use super::meters::PoolMeters;
 use super::options::PoolOptions;
 use super::waiters::Waiters;
 use super::whose::Whose;
+use super::worker::Parents;
 use crate::engine::Engine;
 use crate::engine::pool::{PoolEngine, PoolId, PoolSink, unreadable};
 use crate::engine::step::Home;
@@ -40,6 +42,9 @@ pub(crate) struct Shared {
     pub(super) timeout: Duration,
     pub(super) max_value: usize,
     pub(super) waiters: Arc<Waiters>,
+    pub(super) parents: Parents,
+    /// Whether the pool is known to have the newest format.
+    pub(super) is_upgraded: AtomicBool,
     pub(crate) meters: PoolMeters,
     chance: time::RandomNumbers,
     gate: Gate,
@@ -89,6 +94,8 @@ impl Shared {
             timeout,
             max_value,
             waiters,
+            parents: Parents::default(),
+            is_upgraded: AtomicBool::new(false),
             meters,
             chance,
             gate,

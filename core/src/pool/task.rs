@@ -13,7 +13,7 @@ use super::shared::Shared;
 use crate::engine::pool::Topic;
 use crate::error::{Error, ErrorKind, Result, quoted};
 use crate::model::pool::TaskId;
-use crate::model::pool::command::{Command, Reply, Resume};
+use crate::model::pool::command::{Command, Reply};
 use crate::model::pool::keys::{self, Fields, part};
 use crate::model::pool::records::{self, State};
 use crate::model::pool::task::{Options, Outcome, is_id};
@@ -204,7 +204,8 @@ impl Task {
     }
 
     /// Waits until the task has ended, and returns the result of its handler; an empty one if that is not
-    /// [kept](TaskOptions::keep_result).
+    /// [kept](TaskOptions::keep_result). A handler of the same pool that waits here does not count for the concurrency of its
+    /// worker meanwhile. [`Job::call`](super::Job::call) also frees its memory and its place in the limits.
     ///
     /// *Errors*: `Conflict` if it was given up or cancelled, with the reason; `NotFound` if it ended long
     /// ago; `Closed`, `Timeout`, `Unavailable`. Cancel safe: you can call it again. *Cost*: a round trip, another
@@ -219,7 +220,8 @@ impl Task {
                 _ => Ok(None),
             }
         };
-        self.shared.wait(&self.id, end).await.map_err(self.at("task.result"))
+        let result = self.shared.parents.lend_during(&self.id, self.shared.wait(&self.id, end));
+        result.await.map_err(self.at("task.result"))
     }
 
     /// As [`Task::result`], but waits at most for this time.
@@ -249,28 +251,6 @@ impl Task {
             self.shared.apply(Command::Cancel(self.id.clone())).await.map(drop)
         };
         cancelled.await.map_err(self.at("task.cancel"))
-    }
-
-    /// Starts a task again that was given up or parked, with all its retries, and with another payload if
-    /// there is one.
-    ///
-    /// *Errors*: `Conflict` if it was not given up; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*:
-    /// one round trip; two with a payload.
-    #[boxed]
-    pub async fn resume(&self, payload: Option<Bytes>) -> Result<()> {
-        let resumed = async {
-            let _pass = self.shared.enter()?;
-            let mut resume =
-                Resume { token: self.shared.new_token(), id: self.id.clone(), body: Bytes::new() };
-            if let Some(payload) = payload {
-                self.shared.check_size("the payload", &payload)?;
-                // If it has no body to keep, the engine says why it cannot be resumed.
-                let (_, body) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
-                resume.body = Options::of_body(&body).unwrap_or_default().0.body(&payload);
-            }
-            self.shared.apply(Command::Resume(resume)).await.map(drop)
-        };
-        resumed.await.map_err(self.at("task.resume"))
     }
 
     /// Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.

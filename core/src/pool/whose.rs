@@ -51,7 +51,7 @@ impl Whose {
         let (key, tenant) = keys::split_tenant(key);
         let (letter, name) = key.split_first()?;
         let name = String::from_utf8_lossy(name).into_owned();
-        if let Some(tenant) = tenant {
+        if let Some(tenant) = tenant.filter(|_| key.starts_with(&keys::key_limit(""))) {
             return Some(Self::TenantKey { tenant: tenant.into(), key: name });
         }
         [Self::Tenant(name.clone()), Self::Kind(name.clone()), Self::Key(name), Self::Pool]

@@ -1,6 +1,7 @@
 //! Reads the facts from which `model/pool/why.rs` says why a task waits.
 
 use ponos_macros::boxed;
+use smol_str::SmolStr;
 
 use super::Pool;
 use super::filter::TaskFilter;
@@ -11,6 +12,7 @@ use super::shared::Shared;
 use super::task::Task;
 use crate::error::{Error, Result, excerpt, quoted};
 use crate::handler::first_line;
+use crate::model::pool::checkpoint::Checkpoint;
 use crate::model::pool::keys;
 use crate::model::pool::records::{self, Line, Spec, State};
 use crate::model::pool::task::Options;
@@ -27,9 +29,31 @@ impl Shared {
         facts.blocker = match task.head.state {
             State::InLine => self.holder(&task.spec).await?,
             State::Blocked => self.first_predecessor(task).await?,
+            State::Waiting => self.awaited_child(&facts.pending).await?,
             _ => None,
         };
         Ok(why(task, &facts))
+    }
+
+    /// A child that has not ended. A parked one comes first, because only an operator can end that wait.
+    async fn awaited_child(&self, pending: &[(SmolStr, Checkpoint)]) -> Result<Option<(records::Task, Why)>> {
+        let ids = pending.iter().map(|(_, checkpoint)| checkpoint.child.clone()).filter(|id| !id.is_empty());
+        let children = self.tasks(&ids.take(CHAIN).collect::<Vec<_>>()).await?;
+        let Some(child) = children.into_iter().min_by_key(|child| child.head.state != State::Parked) else {
+            return Ok(None);
+        };
+        let why = why(&child, &self.facts(&child).await?);
+        Ok(Some((child, why)))
+    }
+
+    /// The checkpoints that a suspended task may be waiting for.
+    async fn pending(&self, task: &records::Task) -> Result<Vec<(SmolStr, Checkpoint)>> {
+        if task.head.state != State::Waiting {
+            return Ok(Vec::new());
+        }
+        let all = self.checkpoints(task).await?.1.into_iter().map(|(name, stored)| (name, stored.checkpoint));
+        // A wait that an earlier run has left behind may have a time before that of the task.
+        Ok(all.filter(|(_, checkpoint)| checkpoint.is_pending() && checkpoint.due >= task.head.at).collect())
     }
 
     /// All facts but the blocker.
@@ -50,6 +74,7 @@ impl Shared {
             } else {
                 super::info::explain(task, error)
             },
+            pending: self.pending(task).await?,
             blocker: None,
             now: self.engine.now(),
         })

@@ -8,7 +8,7 @@ use ponos::pool::{
 use ponos::{Error, ErrorKind, Ponos, Result};
 use ponos_test_support::{RedisServer, until};
 
-use super::{everywhere, sleepers};
+use super::{everywhere, reaches, sleepers};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 const MOMENT: Duration = Duration::from_millis(1);
@@ -60,10 +60,6 @@ impl Way {
         }
         pool.enqueue_with("work", "", options).await
     }
-}
-
-async fn reaches(task: &Task, state: TaskState) -> Result<()> {
-    until(&format!("it is {state:?}"), async || task.info().await.map(|info| info.state == state)).await
 }
 
 #[tokio::test]
@@ -151,7 +147,7 @@ async fn a_batch_gives_its_last_task_its_urgency_and_waits_again_for_a_resumed_m
         let options =
             BatchOptions::default().task(TaskOptions::default().priority(200).version(2)).then("last", "");
         let batch = pool.enqueue_many("member", ["bad", "slow"], options).await?;
-        for (task, state) in batch.tasks.iter().zip([TaskState::Dead, TaskState::Retrying]) {
+        for (task, state) in batch.tasks.iter().zip([TaskState::Dead, TaskState::Delayed]) {
             reaches(task, state).await?;
             task.resume(Some("good".into())).await?;
         }

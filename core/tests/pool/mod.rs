@@ -2,6 +2,8 @@
 
 mod batches;
 mod calls;
+mod checkpoints;
+mod children;
 mod composition;
 mod contention;
 mod costs;
@@ -28,12 +30,14 @@ mod stopped;
 mod tenants;
 mod traces;
 mod values;
+mod waits;
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use ponos::pool::{Handlers, Job};
-use ponos::{Error, Result};
-use ponos_test_support::{RedisServer, soon};
+use ponos::pool::{Handlers, Job, Task, TaskState};
+use ponos::{Bytes, Error, Result};
+use ponos_test_support::{RedisServer, soon, until};
 
 /// Runs a story on every engine, with a URL of its own.
 async fn everywhere<F: Future<Output = Result<()>>>(story: impl Fn(String) -> F) {
@@ -67,5 +71,35 @@ async fn fetch(worker: &ponos::pool::Worker) -> Box<ponos::border::HostedTask> {
         if let Some(task) = fetched.expect("it has not ended").begins.pop() {
             return task;
         }
+    }
+}
+
+async fn reaches(task: &Task, state: TaskState) -> Result<()> {
+    until(state.as_str(), async || Ok(task.info().await?.state == state)).await
+}
+
+/// What handlers have done to the world, in order.
+#[derive(Clone, Default)]
+struct Effects(Arc<parking_lot::Mutex<Vec<String>>>);
+
+impl Effects {
+    /// Notes an effect, and returns its name as its result.
+    async fn make(&self, name: &str) -> Result<Bytes> {
+        self.0.lock().push(name.to_owned());
+        Ok(name.to_owned().into())
+    }
+
+    fn all(&self) -> Vec<String> {
+        self.0.lock().clone()
+    }
+
+    /// Handlers for one kind, which get these effects.
+    fn on<R, F>(&self, kind: &str, handler: impl Fn(Job, Self) -> F + Send + Sync + 'static) -> Handlers
+    where
+        F: Future<Output = Result<R>> + Send + 'static,
+        R: Into<ponos::pool::Done> + 'static,
+    {
+        let effects = self.clone();
+        Handlers::new().on(kind, move |job| handler(job, effects.clone()))
     }
 }

@@ -10,6 +10,7 @@ const KINDS: &[&str] = &[
     "Limited",
     "NotFound",
     "Quorum",
+    "Suspended",
     "Timeout",
     "Unavailable",
 ];

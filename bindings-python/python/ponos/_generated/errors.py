@@ -71,6 +71,14 @@ class InternalError(PonosError):
     kind = "internal"
 
 
+class SuspendedError(PonosError):
+    """The task waits without a worker, and its handler is called again when the wait is over. Pass this error on,
+    and undo nothing.
+    """
+
+    kind = "suspended"
+
+
 __all__ = [
     "ClosedError",
     "ConflictError",
@@ -80,5 +88,6 @@ __all__ = [
     "LimitedError",
     "NotFoundError",
     "QuorumError",
+    "SuspendedError",
     "UnavailableError",
 ]

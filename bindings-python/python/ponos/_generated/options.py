@@ -16,6 +16,7 @@ class KindOptions(TypedDict, total=False):
     retry_after: float | timedelta | None
     time_limit: float | timedelta | None
     keep_result: bool | None
+    keep_checkpoints: bool
 
 
 class ScheduleOptions(TypedDict, total=False):

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "cb1c3f1043359e15"
+SCHEMA = "86ebd86ef21db205"
 
 
 class Announcement(Data, Generic[V]):
@@ -122,6 +122,32 @@ class ChannelPeer(Data):
     """Whether it is a member of the ring."""
     here: bool
     """Whether it is this peer."""
+
+
+@dataclass(frozen=True)
+class CheckpointInfo(Data):
+    """A checkpoint of a task."""
+
+    name: str
+    """Its name."""
+    kind: Literal["once", "sleep", "signal", "call", "first"]
+    """What makes its value."""
+    state: Literal["pending", "done", "failed", "cancelled", "timed_out"]
+    """Whether it has its outcome, and which."""
+    began: float | None
+    """When it was first stored."""
+    ended: float | None
+    """When it got its outcome."""
+    due: float | None
+    """While it is pending: the end of its sleep, its time-out, or its next try."""
+    failures: int
+    """How often its function or its child has failed."""
+    child: str | None
+    """The id of its child task."""
+    error: str | None
+    """The error of its last failure."""
+    value: bytes
+    """Its value as it is stored; empty unless it is done."""
 
 
 @dataclass(frozen=True)
@@ -364,8 +390,10 @@ class KindInfo(Data):
     """The longest wait of the due tasks at the front of the queues, and of those on dead workers. With priorities,
     or very many tenants or keys, another task may have waited longer: `backlog` is exact. In seconds.
     """
-    oldest_task: str | None = None
+    oldest_task: str | None
     """The id of that task; if none is due, of one that waits for other tasks."""
+    waiting: int = 0
+    """How many are suspended: they sleep, or wait for a signal or a child task."""
 
     @classmethod
     def _of(cls, found: Any) -> KindInfo:
@@ -387,6 +415,7 @@ class KindInfo(Data):
             found[14],
             found[15] / 1e6,
             found[16],
+            found[17],
         )
 
 
@@ -597,10 +626,19 @@ class PoolInfo(Data):
     """Whether the whole pool is paused."""
     kinds: list[KindInfo]
     """Each kind that has ever had a task, sorted by name."""
+    waiting: list[WaitingTasks] = None
+    """The tasks that are suspended, by kind, group and version."""
 
     @classmethod
     def _of(cls, found: Any) -> PoolInfo:
-        return cls(found[0], found[1], found[2] / 1e6, found[3], [KindInfo._of(each) for each in found[4]])
+        return cls(
+            found[0],
+            found[1],
+            found[2] / 1e6,
+            found[3],
+            [KindInfo._of(each) for each in found[4]],
+            [WaitingTasks(*each) for each in found[5]],
+        )
 
 
 @dataclass(frozen=True)
@@ -932,7 +970,9 @@ class TaskInfo(Data):
     """Its key, if it has one."""
     tenant: str
     """Its tenant; empty if it has none."""
-    state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"]
+    state: Literal[
+        "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+    ]
     """Whether it waits, runs or has ended, and how."""
     unserved: bool
     """Whether it waits, and no worker of its group has a handler for its kind and version."""
@@ -955,7 +995,7 @@ class TaskInfo(Data):
     enqueued: float | None = None
     """When it was enqueued."""
     due: float | None = None
-    """When its delay or the pause before its retry ends, while it waits for that."""
+    """When its delay, its sleep or the pause before its retry ends, while it waits for that."""
     started: float | None = None
     """When it was last started."""
     ended: float | None = None
@@ -1022,6 +1062,22 @@ class TxnDone(Data):
 
 
 @dataclass(frozen=True)
+class WaitingTasks(Data):
+    """The suspended tasks of one kind, group and version."""
+
+    kind: str
+    """Their kind."""
+    group: str
+    """The group of workers that has run them."""
+    version: int
+    """The version of their payload."""
+    tasks: int
+    """How many they are."""
+    unserved: bool
+    """Whether no worker of that group would take them if they woke now."""
+
+
+@dataclass(frozen=True)
 class Why(Data):
     """Why a task or an event waits, and what would end the wait."""
 
@@ -1040,6 +1096,9 @@ class Why(Data):
         "worker_lost",
         "busy",
         "completion",
+        "sleep",
+        "signal",
+        "child",
     ]
     """The cause."""
     reason: str
@@ -1047,8 +1106,8 @@ class Why(Data):
     remedy: str
     """What would end the wait; empty if there is nothing to do."""
     subject: str | None
-    """What it waits for: the id of a task, an event or a worker, or a limit such as "kind:send", "tenant:acme" or
-    "pool".
+    """What it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such as
+    "kind:send", "tenant:acme" or "pool".
     """
     count: int | None
     """How many are ahead of it, or how many the limit counts now."""
@@ -1329,6 +1388,7 @@ __all__ = [
     "ChannelReset",
     "ChannelUp",
     "ChannelWithdrawn",
+    "CheckpointInfo",
     "Counted",
     "Decision",
     "Deleted",
@@ -1372,6 +1432,7 @@ __all__ = [
     "TopicMessage",
     "Transfer",
     "TxnDone",
+    "WaitingTasks",
     "Why",
     "WorkerInfo",
     "Written",

@@ -121,7 +121,7 @@ pub struct TlsFiles {
 }
 
 const COMMON: &[&str] = &["timeout", "max_value", "log_len"];
-const MEMORY: &[&str] = &["clock"];
+const MEMORY: &[&str] = &["clock", "replay"];
 const MAX_VALUE_LIMIT: usize = 64 << 20;
 
 impl Settings {
@@ -162,7 +162,7 @@ impl Settings {
             ))
         })?;
         options.add_to(&mut url)?;
-        let (parameters, engine, deployment) = if url.scheme() == "memory" {
+        let (parameters, engine, mut deployment) = if url.scheme() == "memory" {
             let engine = memory(&url, options)?;
             (Parameters::read(&url, &[COMMON, MEMORY].concat())?, engine, Deployment::default())
         } else {
@@ -180,6 +180,14 @@ impl Settings {
         if let Some(clock) = test_clock.filter(|clock| *clock != "test") {
             return Err(Error::invalid(format!("clock={} must be \"test\", or be left out", shown(clock))));
         }
+        let replay = parameters.text("replay");
+        if let Some(replay) = replay.filter(|replay| *replay != "always") {
+            return Err(Error::invalid(format!(
+                "replay={} must be \"always\", or be left out",
+                shown(replay)
+            )));
+        }
+        deployment.replays = replay.is_some();
         let settings = Self {
             engine,
             timeout: parameters.duration("timeout")?.unwrap_or(Duration::from_secs(5)),

@@ -89,6 +89,17 @@ pub enum Interrupt {
     Lost,
     /// Its language was too busy to start it.
     Unfetched,
+    /// Its task goes on in a later call.
+    Suspended,
+}
+
+/// Whether a limited call has its room. One that waits for another task lends it, or that task might never start.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Room {
+    Kept,
+    Lent,
+    /// No new call is admitted to it, but another handler may still run there.
+    Reclaimed,
 }
 
 /// What a handler and the owner of its call can see.
@@ -111,6 +122,7 @@ pub struct Call<T> {
     pub data: T,
     status: Status,
     terms: Terms,
+    room: Room,
     grace_ends: Option<Duration>,
     /// When it is reported that its handler has not stopped.
     overdue: Option<Duration>,
@@ -255,8 +267,17 @@ impl<T> Calls<T> {
         self.last += 1;
         let id = self.last;
         self.admitted += usize::from(!terms.is_unlimited);
-        self.calls
-            .insert(id, Call { data, status: Status::default(), terms, grace_ends: None, overdue: None });
+        self.calls.insert(
+            id,
+            Call {
+                data,
+                status: Status::default(),
+                terms,
+                room: Room::Kept,
+                grace_ends: None,
+                overdue: None,
+            },
+        );
         if self.has_ended {
             self.stop(id, CancelLevel::Closed, Interrupt::Lost);
         } else if self.now.term.is_none() {
@@ -278,10 +299,7 @@ impl<T> Calls<T> {
 
     /// The oldest call of the queue, if the limit lets it start.
     pub fn next(&self) -> Option<CallId> {
-        self.queue
-            .first()
-            .copied()
-            .filter(|id| self.started < self.limit || self.calls[id].terms.is_unlimited)
+        self.queue.first().copied().filter(|id| self.may_start() || self.calls[id].terms.is_unlimited)
     }
 
     /// Starts the [next](Self::next) call.
@@ -310,6 +328,33 @@ impl<T> Calls<T> {
         });
     }
 
+    /// Lets other calls have the room of a handler that waits.
+    pub fn lend_room(&mut self, id: CallId) {
+        self.set_room(id, Room::Lent);
+    }
+
+    /// Asks for a lent room back. Returns whether the handler has it now; otherwise ask again when [one may start](Self::may_start).
+    /// If it `insists`, it gets the room above the limit.
+    pub fn reclaim_room(&mut self, id: CallId, insists: bool) -> bool {
+        let has_room =
+            insists || self.may_start() || self.calls.get(&id).is_none_or(|call| call.room == Room::Kept);
+        self.set_room(id, if has_room { Room::Kept } else { Room::Reclaimed });
+        has_room
+    }
+
+    /// Whether fewer handlers run than the limit allows.
+    pub const fn may_start(&self) -> bool {
+        self.started < self.limit
+    }
+
+    fn set_room(&mut self, id: CallId, room: Room) {
+        let is_counted = |call: &&mut Call<T>| !call.terms.is_unlimited && call.status.stage > Stage::Waiting;
+        let Some(call) = self.calls.get_mut(&id).filter(is_counted) else { return };
+        let before = std::mem::replace(&mut call.room, room);
+        self.admitted = self.admitted + usize::from(room != Room::Lent) - usize::from(before != Room::Lent);
+        self.started = self.started + usize::from(room == Room::Kept) - usize::from(before == Room::Kept);
+    }
+
     /// Its handler has ended.
     pub fn returned(&mut self, id: CallId) {
         self.change(id, |call, _| call.status.stage = Stage::Returned);
@@ -322,8 +367,8 @@ impl<T> Calls<T> {
         self.queue.remove(&id);
         call.timer().map(|due| self.timers.remove(&(due, id)));
         if !call.terms.is_unlimited {
-            self.admitted -= 1;
-            self.started -= usize::from(call.status.stage > Stage::Waiting);
+            self.admitted -= usize::from(call.room != Room::Lent);
+            self.started -= usize::from(call.status.stage > Stage::Waiting && call.room == Room::Kept);
         }
         Some(call)
     }

@@ -39,6 +39,8 @@ pub enum ErrorKind {
     Fenced,
     /// A bug in Ponos or in the engine. Please report it.
     Internal,
+    /// The task waits without a worker, and its handler is called again when the wait is over. Pass this error on, and undo nothing.
+    Suspended,
 }
 
 impl ErrorKind {
@@ -56,6 +58,7 @@ impl ErrorKind {
             Self::Limited => "limited",
             Self::Fenced => "fenced",
             Self::Internal => "internal",
+            Self::Suspended => "suspended",
         }
     }
 }

@@ -35,6 +35,12 @@ pub enum WaitCause {
     Busy,
     /// Its handler has left it open, and no program has completed it.
     Completion,
+    /// Its handler sleeps.
+    Sleep,
+    /// Its handler waits for a signal.
+    Signal,
+    /// Its handler waits for a child task.
+    Child,
 }
 
 impl WaitCause {
@@ -56,6 +62,9 @@ impl WaitCause {
             Self::WorkerLost => "worker_lost",
             Self::Busy => "busy",
             Self::Completion => "completion",
+            Self::Sleep => "sleep",
+            Self::Signal => "signal",
+            Self::Child => "child",
         }
     }
 }
@@ -70,7 +79,7 @@ pub struct Why {
     pub reason: String,
     /// What would end the wait; empty if there is nothing to do.
     pub remedy: String,
-    /// What it waits for: the id of a task, an event or a worker, or a limit such as "kind:send", "tenant:acme" or "pool".
+    /// What it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such as "kind:send", "tenant:acme" or "pool".
     pub subject: Option<String>,
     /// How many are ahead of it, or how many the limit counts now.
     pub count: Option<usize>,

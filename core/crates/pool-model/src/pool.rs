@@ -10,10 +10,12 @@
 
 pub mod assign;
 pub mod attempts;
+pub mod checkpoint;
 pub mod command;
 pub mod cron;
 pub mod format2;
 pub mod history;
+pub mod journal;
 pub mod keys;
 pub mod limit;
 pub mod machine;

@@ -102,6 +102,7 @@ pub struct Memory {
     clock: Clock,
     max_value: usize,
     log_len: usize,
+    replays: bool,
 }
 
 impl Memory {
@@ -121,7 +122,14 @@ impl Memory {
             store: Mutex::new(Some(store)),
             max_value,
             log_len: usize::try_from(log_len).unwrap_or(usize::MAX),
+            replays: false,
         }
+    }
+
+    /// See [`Engine::replays`].
+    pub(crate) const fn replaying(mut self, replays: bool) -> Self {
+        self.replays = replays;
+        self
     }
 }
 
@@ -132,6 +140,10 @@ impl Memory {
 }
 
 impl Engine for Memory {
+    fn replays(&self) -> bool {
+        self.replays
+    }
+
     fn now(&self) -> u64 {
         self.clock.now()
     }

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use crate::model::pool::attempts::Failure;
+use crate::model::pool::checkpoint::{Checkpoint, MAX_BYTES, MAX_CHECKPOINTS, Seen, Summary};
 use crate::model::pool::command::{
-    Accept, Add, Claim, Declare, End, Leave, Open, Post, Receive, Resume, Row, Swept, Sync, Synced, Tick,
-    Write,
+    Accept, Add, Claim, Declare, End, Leave, Open, Post, Receive, Record, Resume, Row, Signal, Swept, Sync,
+    Synced, Tick, Write,
 };
-use crate::model::pool::machine::{FEW_CLASSES, SWEPT};
+use crate::model::pool::machine::{FEW_CLASSES, QUIET, SWEPT};
 use crate::model::pool::records::{
     Account, AgeCursor, Bounds, Extension, Head, Header, Holder, Inbox, Line, Member, Merged, Queue,
     Schedule, Seat, Served, Session, Settings, Share, Spec,
@@ -51,6 +52,8 @@ pub(super) fn text() -> String {
         include_str!("lua/pool/merge.lua"),
         include_str!("lua/pool/timers.lua"),
         include_str!("lua/pool/attempts.lua"),
+        include_str!("lua/pool/checkpoints.lua"),
+        include_str!("lua/pool/children.lua"),
         include_str!("lua/pool/names.lua"),
         include_str!("lua/pool/followers.lua"),
         include_str!("lua/pool/retention.lua"),
@@ -117,10 +120,10 @@ macro_rules! definitions {
 /// Replaces each name in angle brackets.
 fn fill_in(script: String) -> String {
     let definitions = definitions! {
-        Account AgeCursor Bounds Extension Failure Head Header Holder Inbox Line Member Merged Queue Retention Schedule Seat Served
-        Session Settings Share Spec Tally
-        Accept Add Claim Declare End Leave Open Post Receive Resume Row Swept Sync Synced Tick Write;
-        BASE_FORMAT FORMAT FEW_CLASSES SWEPT
+        Account AgeCursor Bounds Checkpoint Extension Failure Head Header Holder Inbox Line Member Merged Queue Retention Schedule Seat
+        Seen Served Session Settings Share Spec Summary Tally
+        Accept Add Claim Declare End Leave Open Post Receive Record Resume Row Signal Swept Sync Synced Tick Write;
+        BASE_FORMAT FORMAT FEW_CLASSES MAX_BYTES MAX_CHECKPOINTS QUIET SWEPT
     };
     definitions.iter().fold(script, |script, (name, value)| script.replace(&format!("<{name}>"), value))
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use crate::model::pool::task::Outcome;
+use crate::model::pool::task::{Options, Outcome};
 use crate::time;
 
 /// How a handler ends without an error.
@@ -20,6 +20,8 @@ pub enum Done {
     Later(Duration),
     /// A retry makes no sense: the task is given up, for this reason.
     GiveUp(String),
+    /// The task begins again with this payload and without checkpoints. It keeps its id, its key and its options.
+    Again(Bytes),
 }
 
 impl From<()> for Done {
@@ -42,8 +44,13 @@ macro_rules! results {
 results!(Bytes, Vec<u8>, String, &'static str);
 
 impl Done {
-    pub(super) fn outcome(self) -> Outcome {
+    /// `body` is that of its task.
+    pub(super) fn outcome(self, body: &Bytes) -> Outcome {
         match self {
+            Self::Again(payload) => {
+                let options = Options::of_body(body).unwrap_or_default().0;
+                Outcome::Again(Options { after: Vec::new(), batch: 0, ..options }.body(&payload))
+            }
             Self::Later(time) => Outcome::Open(time::whole_ms(time)),
             Self::Result(result) => Outcome::Done(result),
             Self::Back(time) => Outcome::Postponed(time::whole_ms(time)),

@@ -1,5 +1,6 @@
 //! How a claimed task is run: its handler is called, and its end is queued for the next sync.
 
+use std::borrow::Cow;
 use std::future::pending;
 use std::pin::pin;
 use std::sync::Arc;
@@ -16,7 +17,7 @@ use crate::error::{ErrorKind, Result};
 use crate::handler::{Admission, Host, Permit, first_line};
 use crate::model::call::{CancelLevel, Interrupt, Stage, Terms};
 use crate::model::pool::command::{Claim, Claimed, End};
-use crate::model::pool::keys::{self, Fields, part};
+use crate::model::pool::journal::Journal;
 use crate::model::pool::records::Task;
 use crate::model::pool::task::{Options, Outcome, shadow};
 use crate::pool::reads::unreadable;
@@ -58,7 +59,7 @@ impl Runner {
         let time_limit = options.time_limit.map(Duration::from_millis);
         let permit =
             self.runtime.admit(Terms { is_unlimited: task.is_resident(), is_cooperative: false, time_limit });
-        let run = Arc::new(Run::new(task, options, payload, permit.call.clone()));
+        let run = Arc::new(Run::new(task, options, body, payload, permit.call.clone()));
         state.runs.insert((run.task.id.clone(), run.task.head.fence), run.clone());
         self.tasks.spawn(self.clone().run(run, permit, Some(admission), Busy::handler()));
     }
@@ -75,21 +76,30 @@ impl Runner {
         }
         let ended = run.call.unless_interrupted(pin!(self.call(&run))).await;
         let mut decided = None;
+        let mut children = Vec::new();
         run.control.send_modify(|control| {
             control.is_over = true;
             decided = control.outcome.take();
+            children = std::mem::take(&mut control.children);
         });
-        let outcome =
-            decided.unwrap_or_else(|| ended.unwrap_or_else(|interrupt| interrupted(&run, interrupt)));
-        let chance = if matches!(outcome, Outcome::Failed(_)) { time::random_u64() } else { 0 };
+        self.pool.shared.parents.remove(&run, children);
+        if ended == Err(Interrupt::Suspended) {
+            Box::pin(self.until_unwound(&run)).await;
+        }
         let now = self.pool.shared.engine.now();
+        let outcome = decided.unwrap_or_else(|| conclude(&run, ended, now));
+        let chance = if matches!(outcome, Outcome::Failed(_)) { time::random_u64() } else { 0 };
         if let Some(meters) = self.meters.get(&run.task.spec.kind) {
             meters.record(&run.task, &outcome, now);
         }
         // Nobody here can end a handler of another language. It keeps its room until it has returned.
         let lingers = self.runtime.host == Host::Foreign && run.call.status().stage == Stage::Running;
         let fence = run.task.head.fence;
-        let mut end = End { lingers, ..run.task.end(&run.options, outcome, now, chance) };
+        let mut task = Cow::Borrowed(&run.task);
+        if run.journal.lock().resets_failures() {
+            task.to_mut().head.failures = 0;
+        }
+        let mut end = End { lingers, ..task.end(&run.options, outcome, now, chance) };
         if lingers {
             self.report_end(&mut self.state.lock(), end, true);
             run.call.until(|status| status.stage == Stage::Returned).await;
@@ -126,7 +136,7 @@ impl Runner {
         let call = |SharedRun(run)| self.handlers.call(Job::new(self.clone(), run));
         let handler = async {
             match self.runtime.host {
-                Host::Rust => run.call.run(SharedRun(run.clone()), call).await,
+                Host::Rust => self.in_handler(run, run.call.run(SharedRun(run.clone()), call)).await,
                 Host::Foreign => run.host().await,
             }
         };
@@ -140,6 +150,9 @@ impl Runner {
         if run.control.borrow().writes > 0 {
             run.until(|control| control.writes == 0).await;
         }
+        if let Some(suspension) = run.journal.lock().suspension() {
+            return suspension.clone();
+        }
         let is_given_up = matches!(ended, Ok(Done::GiveUp(_)));
         let declined = run.control.borrow().declined.clone();
         match declined.filter(|_| !is_given_up) {
@@ -150,13 +163,9 @@ impl Runner {
 
     /// Reads what earlier runs have stored.
     async fn load(&self, run: &Run) -> Result<()> {
-        let (shared, prefix) = (&self.pool.shared, keys::parts(&run.task).then(part::STEP));
         if run.task.head.starts > 1 {
-            let keys = shared.entries(&prefix).await?;
-            let steps = keys.iter().zip(shared.get(&keys).await?);
-            let steps =
-                steps.filter_map(|(key, result)| Some((keys::text(&key[prefix.len()..]).into(), result?)));
-            *run.steps.lock() = steps.collect();
+            let (summary, checkpoints) = self.pool.shared.checkpoints(&run.task).await?;
+            *run.journal.lock() = Journal::new(summary.news, checkpoints);
         }
         if run.task.is_resident() { self.receive(run, true).await } else { Ok(()) }
     }
@@ -170,7 +179,14 @@ impl Runner {
                 // A retry would do the same work for the same result.
                 Err(error) => Outcome::GiveUp(error.message().to_owned()),
             },
-            Ok(done) => done.outcome(),
+            Ok(Done::Again(_)) if run.task.is_resident() => {
+                Outcome::GiveUp("a resident cannot begin again: let it keep its state".to_owned())
+            }
+            Ok(Done::Again(payload)) => match self.pool.shared.check_size("the payload", &payload) {
+                Ok(()) => Done::Again(payload).outcome(&run.body),
+                Err(error) => Outcome::GiveUp(error.message().to_owned()),
+            },
+            Ok(done) => done.outcome(&run.body),
             // A handler that keeps the time itself, as a context of Go does, may fail just before the timer here.
             Err(_) if run.call.deadline().is_some_and(|deadline| deadline <= time::now() + EARLY) => {
                 time_out(run)
@@ -179,23 +195,36 @@ impl Runner {
             Err(error) if run.call.status().level == Some(CancelLevel::Cancelled) => Outcome::Failed(error),
             Err(error) => {
                 tracing::warn!(?id, ?kind, attempt, error = ?first_line(&error), "the handler failed");
-                Outcome::Failed(error)
+                let is_final = run.journal.lock().is_final(&error) && !run.task.is_resident();
+                if is_final { Outcome::GiveUp(error) } else { Outcome::Failed(error) }
             }
         }
     }
+}
+
+/// The outcome of a run that no step has ended.
+fn conclude(run: &Run, ended: Result<Outcome, Interrupt>, now: u64) -> Outcome {
+    let mut journal = run.journal.lock();
+    // The time that a handler waits is not held against it.
+    if matches!(ended, Err(Interrupt::TimeLimit | Interrupt::Grace)) {
+        journal.suspend(now);
+    }
+    let suspension = journal.suspension().cloned();
+    drop(journal);
+    suspension.unwrap_or_else(|| ended.unwrap_or_else(|interrupt| interrupted(run, interrupt)))
 }
 
 fn interrupted(run: &Run, interrupt: Interrupt) -> Outcome {
     match interrupt {
         Interrupt::TimeLimit => time_out(run),
         Interrupt::Unfetched => Outcome::Unstarted,
-        Interrupt::Grace if run.control.borrow().ends_with_grace => Done::from(()).outcome(),
+        Interrupt::Grace if run.control.borrow().ends_with_grace => Done::from(()).outcome(&run.body),
         Interrupt::Grace if !run.task.is_resident() => {
             let Task { id, spec, .. } = &run.task;
             tracing::warn!(?id, kind = ?spec.kind, "the handler is stopped at the end of its grace; unless cancelled, the task runs again");
             Outcome::Postponed(0)
         }
-        Interrupt::Grace | Interrupt::Lost => Outcome::Postponed(0),
+        Interrupt::Grace | Interrupt::Lost | Interrupt::Suspended => Outcome::Postponed(0),
     }
 }
 

@@ -12,9 +12,8 @@ use crate::error::{Error, Result};
 use crate::handler::Cancellation;
 use crate::model::call::CancelLevel;
 use crate::model::pool::command::{Command, Write};
-use crate::model::pool::keys::{self, Fields, part};
+use crate::model::pool::keys::part;
 use crate::model::pool::task::Outcome;
-use crate::pool::options::check_name;
 use crate::pool::shared::fenced;
 use crate::pool::{BatchCounts, Task, TaskOptions};
 use crate::step::StepBuilder;
@@ -125,7 +124,8 @@ impl Job {
         results.map_err(|error| error.at("job.results", self.kind()))
     }
 
-    fn check_run(&self) -> Result<()> {
+    pub(super) fn check_run(&self) -> Result<()> {
+        self.check_awake()?;
         if self.runner.counts(&self.run) { Ok(()) } else { Err(fenced()) }
     }
 
@@ -185,19 +185,13 @@ impl Job {
     pub async fn progress(&self, progress: impl Into<Bytes>) -> Result<()> {
         let progress = progress.into();
         self.check_size("job.progress", "the progress", &progress)?;
-        self.write_part(part::PROGRESS.to_vec(), progress)
-            .await
-            .map_err(|error| error.at("job.progress", self.kind()))
+        self.write_progress(progress).await.map_err(|error| error.at("job.progress", self.kind()))
     }
 
     #[boxed]
-    async fn write_part(&self, part: keys::Key, value: Bytes) -> Result<()> {
-        self.write(
-            Command::Write(Write { claim: self.run.task.claim(), part: part.into(), value }),
-            None,
-            |_, _| {},
-        )
-        .await
+    async fn write_progress(&self, value: Bytes) -> Result<()> {
+        let write = Write { claim: self.run.task.claim(), part: part::PROGRESS.into(), value };
+        self.write(Command::Write(write), None, |_, _| {}).await.map(drop)
     }
 
     /// Enqueues a child task in the same pool, unless another worker owns this task by now. It has the same tenant, if
@@ -225,48 +219,13 @@ impl Job {
         let (pool, payload) = (self.runner.pool.for_tenant(self.tenant()), payload.into());
         let added = async {
             self.check_run()?;
-            pool.add_one(pool.prepare(kind, vec![payload], options)?, false, self.run.task.claim()).await
+            let child = pool
+                .add_one(pool.prepare(kind, vec![payload], options)?, false, self.run.task.claim())
+                .await?;
+            self.adopt(&child.id);
+            Ok::<_, Error>(child)
         };
         added.await.map_err(|error| error.at("job.enqueue", self.kind()))
-    }
-
-    /// Runs `step` and stores its result, so that a retry of the task does not run it again but gets the
-    /// stored result.
-    ///
-    /// *Errors*: those of `step`; `Fenced` if another worker owns the task now. *Consistency*: if the worker
-    /// dies after `step` and before its result is stored, it runs again. *Cost*: one round trip, shared with
-    /// others.
-    pub async fn once<E: From<Error>>(
-        &self,
-        name: &str,
-        step: impl Future<Output = Result<Bytes, E>>,
-    ) -> Result<Bytes, E> {
-        if let Some(result) = self.recall(name) {
-            return Ok(result);
-        }
-        let result = step.await?;
-        self.remember(name, result.clone()).await?;
-        Ok(result)
-    }
-
-    /// The result that this run or an earlier one has [stored](Job::remember) under this name.
-    #[must_use]
-    pub fn recall(&self, name: &str) -> Option<Bytes> {
-        self.run.steps.lock().get(name).cloned()
-    }
-
-    /// Stores the result of a finished part of the task until the task is done: see [`Job::once`].
-    ///
-    /// *Errors*: `Fenced` if another worker owns the task now; `Invalid` above `max_value`. *Cost*: one round
-    /// trip, shared with others.
-    pub async fn remember(&self, name: &str, result: impl Into<Bytes>) -> Result<()> {
-        let result = result.into();
-        check_name("the name", name).map_err(|error| error.at("job.remember", self.kind()))?;
-        self.check_size("job.remember", "the result", &result)?;
-        let written = self.write_part(part::STEP.to_vec().then(name), result.clone()).await;
-        written.map_err(|error| error.at("job.remember", self.kind()))?;
-        self.run.steps.lock().insert(name.to_owned(), result);
-        Ok(())
     }
 
     /// Ends the task with this result, together with a step on maps and streams: all is stored, or nothing. What
@@ -303,10 +262,10 @@ impl Job {
         }
         let end = run.task.end(&run.options, Outcome::Done(result), 0, 0);
         // The end that the worker sends later changes nothing. But if the engine has lost this one, it makes the task run again.
-        let done = self.write(Command::End(end), Some(step.into()), |control, is_done| {
-            control.outcome = control.outcome.take().or(is_done.then_some(Outcome::Postponed(0)));
+        let done = self.write(Command::End(end), Some(step.into()), |control, reply| {
+            control.outcome = control.outcome.take().or_else(|| reply.map(|_| Outcome::Postponed(0)));
         });
-        done.await.map_err(|error| error.at("job.done_with", self.kind()))
+        done.await.map(drop).map_err(|error| error.at("job.done_with", self.kind()))
     }
 
     /// Refuses a value that is too large to be stored with the task.

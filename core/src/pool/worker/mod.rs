@@ -1,5 +1,6 @@
 //! Workers: handlers of a program that run tasks of a pool.
 
+mod children;
 mod chores;
 mod decline;
 mod done;
@@ -8,15 +9,20 @@ mod hosted;
 mod inbox;
 mod inputs;
 mod job;
+mod lending;
 mod losses;
 mod mailbox;
 mod membership;
+mod once;
+mod records;
 mod resident;
 mod retention;
 mod run;
 mod runner;
 mod scheduler;
 mod session;
+mod suspension;
+mod waits;
 mod writes;
 
 use std::collections::BTreeMap;
@@ -28,6 +34,7 @@ use std::sync::Arc;
 pub use self::done::Done;
 pub use self::hosted::HostedTask;
 pub use self::job::Job;
+pub(super) use self::lending::Parents;
 pub use self::resident::{Letter, Resident, Turn};
 use ponos_macros::boxed;
 
@@ -182,6 +189,10 @@ impl Handlers {
 
     fn defaults_of(&self, kind: &str) -> Options {
         self.defaults.get(kind).and_then(|options| options.stored().ok()).unwrap_or_default()
+    }
+
+    fn keeps_checkpoints(&self, kind: &str) -> bool {
+        self.defaults.get(kind).is_some_and(|options| options.keep_checkpoints)
     }
 
     async fn call(&self, job: Job) -> Result<Done, String> {

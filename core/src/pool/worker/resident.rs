@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::job::Job;
 use super::run::Control;
 use crate::error::{Error, Result};
-use crate::model::pool::command::{Accept, Command};
+use crate::model::pool::command::{Accept, Command, Reply};
 use crate::model::pool::task::{Message, Outcome};
 use crate::pool::resident::answer;
 use crate::step::StepBuilder;
@@ -179,9 +179,9 @@ impl Resident {
             bytes,
             kept: kept.iter().cloned().collect(),
         };
-        let settle = move |control: &mut Control, is_done: bool| {
+        let settle = move |control: &mut Control, reply: Option<&Reply>| {
             control.mail.is_accepting = false;
-            if !is_done {
+            if reply.is_none() {
                 return;
             }
             control.mail.messages.drain(..count);

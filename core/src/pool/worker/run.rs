@@ -1,16 +1,18 @@
 //! The state of a run of a claimed task.
 
-use std::collections::{BTreeMap, VecDeque};
-use std::sync::Arc;
+use std::collections::VecDeque;
+use std::sync::{Arc, Once};
 use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 use super::done::Done;
 use crate::handler::{Call, Work};
 use crate::model::call::CancelLevel;
+use crate::model::pool::TaskId;
+use crate::model::pool::journal::Journal;
 use crate::model::pool::records::Task;
 use crate::model::pool::task::{Message, Moves, Options, Outcome};
 
@@ -18,11 +20,25 @@ use crate::model::pool::task::{Message, Moves, Options, Outcome};
 pub(super) struct Run {
     pub(super) task: Task,
     pub(super) options: Options,
+    /// Its own options and its payload, as they are stored.
+    pub(super) body: Bytes,
     pub(super) payload: Bytes,
     pub(super) call: Call<SharedRun>,
-    /// The results that this run and earlier ones have stored.
-    pub(super) steps: Mutex<BTreeMap<String, Bytes>>,
+    pub(super) journal: Mutex<Journal>,
+    pub(super) wakers: Wakers,
     pub(super) control: watch::Sender<Control>,
+}
+
+/// What wakes the tasks that follow the journal of a run.
+pub(super) struct Wakers {
+    /// The engine has news about its checkpoints.
+    pub(super) news: Notify,
+    /// A wait of its handler may be over.
+    pub(super) outcomes: Notify,
+    /// Its handler may have become idle.
+    pub(super) idleness: Notify,
+    /// Starts the task that follows its waits.
+    pub(super) start: Once,
 }
 
 /// A run, as the runtime holds it.
@@ -51,6 +67,9 @@ pub(super) struct Control {
     pub(super) outcome: Option<Outcome>,
     /// Whether the end of its grace ends the task for good: it is a resident that was stopped.
     pub(super) ends_with_grace: bool,
+    /// The tasks for whose results it lends its room, and how many calls wait for those now.
+    pub(super) children: Vec<TaskId>,
+    pub(super) lenders: usize,
     /// The messages of a resident.
     pub(super) mail: Mail,
 }
@@ -79,8 +98,29 @@ pub(super) struct Mail {
 }
 
 impl Run {
-    pub(super) fn new(task: Task, options: Options, payload: Bytes, call: Call<SharedRun>) -> Self {
-        Self { task, options, payload, call, steps: Mutex::default(), control: watch::Sender::default() }
+    pub(super) fn new(
+        task: Task,
+        options: Options,
+        body: Bytes,
+        payload: Bytes,
+        call: Call<SharedRun>,
+    ) -> Self {
+        let wakers = Wakers {
+            news: Notify::new(),
+            outcomes: Notify::new(),
+            idleness: Notify::new(),
+            start: Once::new(),
+        };
+        Self {
+            task,
+            options,
+            body,
+            payload,
+            call,
+            journal: Mutex::default(),
+            wakers,
+            control: watch::Sender::default(),
+        }
     }
 
     /// Waits until the control is as `is_so` wants it.

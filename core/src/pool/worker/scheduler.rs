@@ -11,7 +11,8 @@ use super::runner::{Runner, State};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::backoff::doubled;
 use crate::model::pool::command::{Command, Reply, Sync};
-use crate::model::pool::{NEVER, keys};
+use crate::model::pool::task::NEWS;
+use crate::model::pool::{NEVER, TaskId, keys};
 use crate::pool::shared::accepted;
 use crate::time::{self, Instant};
 
@@ -232,8 +233,12 @@ impl Runner {
             // Tokio runs the task that was spawned last before the others. This one takes that place, so handlers start in order.
             self.tasks.spawn(async {});
         }
-        for id in std::mem::take(&mut synced.signals) {
-            state.runs.range((id.clone(), 0)..=(id, u64::MAX)).for_each(|(_, run)| run.signal());
+        for subject in std::mem::take(&mut synced.signals) {
+            let with_news = subject.strip_prefix(NEWS);
+            let id = TaskId::new(with_news.unwrap_or(&subject));
+            for (_, run) in state.runs.range((id.clone(), 0)..=(id, u64::MAX)) {
+                if with_news.is_some() { run.wakers.news.notify_one() } else { run.signal() }
+            }
         }
         let session = &mut state.session;
         (session.confirmed, session.signalled) = (session.number, session.signalled.max(synced.signalled));

@@ -10,6 +10,7 @@ use super::run::{Control, Run};
 use super::runner::Runner;
 use super::scheduler::backoff;
 use crate::error::{ErrorKind, Result};
+use crate::model::pool::checkpoint::Stored;
 use crate::model::pool::command::{Command, Reply};
 use crate::model::pool::keys::{self, Fields, part};
 use crate::model::pool::records::{Inbox, State};
@@ -19,14 +20,15 @@ use crate::step::{Companion, StepBuilder};
 use crate::time;
 
 impl Job {
-    /// Applies a command, together with a step if there is one. `settle` learns whether it was applied. All this also happens if
+    /// Applies a command, together with a step if there is one. `settle` gets the reply, unless it was refused. All this also happens if
     /// the handler stops waiting for it.
     pub(super) async fn write(
         &self,
         command: Command,
         step: Option<StepBuilder>,
-        settle: impl FnOnce(&mut Control, bool) + Send + 'static,
-    ) -> Result<()> {
+        settle: impl FnOnce(&mut Control, Option<&Reply>) + Send + 'static,
+    ) -> Result<Reply> {
+        self.check_awake()?;
         let (Self { runner, run, .. }, (done, written)) = (self.clone(), oneshot::channel());
         let companion =
             step.map(|step| step.beside(runner.pool.shared.home(), runner.pool.name())).transpose();
@@ -39,12 +41,12 @@ impl Job {
                 Err(error) => (Err(error), None),
             };
             run.control.send_modify(|control| {
-                settle(control, applied.is_ok());
+                settle(control, applied.as_ref().ok());
                 control.writes -= 1;
             });
             drop(done.send(match (applied, companion) {
-                (Ok(_), Some(companion)) => companion.shown().await,
-                (Ok(_), None) => Ok(()),
+                (Ok(reply), Some(companion)) => companion.shown().await.map(|()| reply),
+                (Ok(reply), None) => Ok(reply),
                 // Of a refusal the step knows more than the pool.
                 (Err(error), companion) => Err(companion.and_then(Companion::refusal).unwrap_or(error)),
             }));
@@ -112,9 +114,15 @@ impl Runner {
         Ok(reply)
     }
 
-    /// Whether an attempt whose reply was lost has ended the task or the turn.
+    /// Whether an attempt whose reply was lost has ended the task or the turn, or has stored a checkpoint.
     async fn was_applied(&self, run: &Run, command: &Command) -> Result<bool> {
         let (shared, id) = (&self.pool.shared, &run.task.id);
+        if let Command::Record(record) = command {
+            let (_, mut found) =
+                shared.named_checkpoints(&run.task, std::slice::from_ref(&record.name)).await?;
+            let is_same = |stored: Stored| stored.checkpoint.began == record.new.checkpoint.began;
+            return Ok(found.pop().flatten().is_some_and(is_same));
+        }
         let mut records = shared.get(&[keys::head(&**id), keys::parts(&run.task).then(part::INBOX)]).await?;
         let inbox = records.pop().flatten().and_then(Inbox::decode);
         let head = records.pop().flatten().and_then(crate::model::pool::records::Head::decode);

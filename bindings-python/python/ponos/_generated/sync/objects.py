@@ -41,6 +41,7 @@ from ..records import (
     BulkResult,
     ChannelEvent,
     ChannelPeer,
+    CheckpointInfo,
     Counted,
     Decision,
     Deleted,
@@ -1981,7 +1982,9 @@ class Pool(Held[V]):
 
     def resume_all(
         self,
-        state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"],
+        state: Literal[
+            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        ],
         max: int,
     ) -> int:
         """Resumes the tasks in a state (`dead`, `parked` or `retrying`), at most `max`, and returns how many.
@@ -2031,7 +2034,9 @@ class Pool(Held[V]):
 
     def tasks(
         self,
-        state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"],
+        state: Literal[
+            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        ],
         max: int,
     ) -> list[TaskInfo]:
         """Returns the tasks in a state, at most `max`; for example those that were given up (`dead`).
@@ -2130,8 +2135,8 @@ class Pool(Held[V]):
         - `keep_dead_for`, in seconds: How long it keeps dead letters. Default: 14 days.
         - `max_blocked`, in seconds: How long a handler may block the thread that calls all handlers, before other
           workers take over. This worker joins again when it is free. Default: 10 min.
-        - `defaults`: Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit` and
-          `keep_result`. They apply whichever program adds a task, unless it gives its own.
+        - `defaults`: Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`,
+          `keep_result` and `keep_checkpoints`. They apply whichever program adds a task, unless it gives its own.
         - `keep_ids_for`, in seconds: How long after its end a task with a `task_id` is kept however many others end,
           so that the id protects against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. Default: 10
           min.
@@ -2186,7 +2191,9 @@ class Pool(Held[V]):
     def find(
         self,
         *,
-        state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"]
+        state: Literal[
+            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        ]
         | None = None,
         kind: str | None = None,
         tenant: str | None = None,
@@ -2279,7 +2286,9 @@ class Pool(Held[V]):
     def resume_where(
         self,
         *,
-        state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"]
+        state: Literal[
+            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        ]
         | None = None,
         kind: str | None = None,
         tenant: str | None = None,
@@ -2344,7 +2353,9 @@ class Pool(Held[V]):
     def cancel_where(
         self,
         *,
-        state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"]
+        state: Literal[
+            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        ]
         | None = None,
         kind: str | None = None,
         tenant: str | None = None,
@@ -2407,7 +2418,9 @@ class Pool(Held[V]):
     def delete_where(
         self,
         *,
-        state: Literal["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"]
+        state: Literal[
+            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        ]
         | None = None,
         kind: str | None = None,
         tenant: str | None = None,
@@ -2611,16 +2624,50 @@ class Task(Held[V]):
         """Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried."""
         do(self._ask, "task.cancel")
 
-    def resume(self) -> None:
-        """Starts it again after it was given up or parked, with all its retries.
+    def resume(
+        self,
+        *,
+        forget: Topics = (),
+        forget_from: str | None = None,
+        forget_all: bool = False,
+        keep: Topics = (),
+    ) -> None:
+        """Starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it may
+        also be "waiting".
 
-        Errors: `ConflictError` if it was not given up.
+        - `forget`: It forgets these.
+        - `forget_from`: It forgets this one, and all that were stored after it.
+        - `forget_all`: It forgets all.
+        - `keep`: It forgets all but these.
+
+        Errors: `ConflictError` if it was not given up; `InvalidError` for the name of a checkpoint that it does not
+        have.
         """
-        do(self._ask, "task.resume")
+        do(self._ask, "task.resume", [forget, forget_from, forget_all, keep])
 
-    def resume_with(self, payload: V) -> None:
-        """Starts it again as `resume` does, with another payload."""
-        do(self._ask, "task.resume_with", payload if isinstance(payload, bytes) else self._encode(payload))
+    def resume_with(
+        self,
+        payload: V,
+        *,
+        forget: Topics = (),
+        forget_from: str | None = None,
+        forget_all: bool = False,
+        keep: Topics = (),
+    ) -> None:
+        """Starts it again as `resume` does, with another payload. If the options do not say which checkpoints it keeps,
+        a warning names them.
+
+        - `forget`: It forgets these.
+        - `forget_from`: It forgets this one, and all that were stored after it.
+        - `forget_all`: It forgets all.
+        - `keep`: It forgets all but these.
+        """
+        do(
+            self._ask,
+            "task.resume_with",
+            payload if isinstance(payload, bytes) else self._encode(payload),
+            [forget, forget_from, forget_all, keep],
+        )
 
     def why(self) -> Why:
         """Says why the task has not ended, and what would end the wait. If there are several causes, it names the first
@@ -2662,6 +2709,26 @@ class Task(Held[V]):
         Errors: `ConflictError` if it runs.
         """
         do(self._ask, "task.delete")
+
+    def signal(self, name: str, value: V) -> None:
+        """Sends the signal that its handler gets from `wait`, now or later. A name takes one signal.
+
+        Errors: `ConflictError` if the task has ended, has this signal already, or has stopped waiting for it;
+        `LimitedError` above the limits of checkpoints; `NotFoundError`, `ClosedError`, `TimeoutError`,
+        `UnavailableError`.
+        Consistency: when this returns, the signal is stored with the task.
+        Cost: one round trip.
+        """
+        do(self._ask, "task.signal", name, self._encode(value))
+
+    def checkpoints(self) -> list[CheckpointInfo]:
+        """Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
+        `keep_checkpoints`.
+
+        Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: three round trips, and one more for every 125 checkpoints.
+        """
+        return [CheckpointInfo(*each) for each in do(self._ask, "task.checkpoints")]
 
     def watch_progress(self) -> Iterator[str]:
         """Yields the progress that its handler reports, until the task has ended: see `next_progress`."""
@@ -4479,6 +4546,9 @@ class Job(Held[V]):
 
     If the task is not done when the handler returns, call `give_up`, `decline`, `postpone` or `leave_open`
     before.
+
+    Errors: `Suspended` if the task goes on in a later run, and `FencedError` if another worker has it: pass these
+    on; `InvalidError` for a name that is used twice in a run.
     """
 
     __slots__ = ()
@@ -4509,11 +4579,11 @@ class Job(Held[V]):
         return self._ask("job.version")
 
     def remembers(self, name: str) -> bool:
-        """Returns whether this run or an earlier one has stored a result under this name, by `remember`."""
+        """Returns whether this run or an earlier one has a checkpoint of this name that is done."""
         return self._ask("job.remembers", name)
 
     def recall(self, name: str) -> V:
-        """Returns the result that `remember` has stored under this name.
+        """Returns the value that `remember` or `once` has stored under this name.
 
         Errors: `NotFoundError` if there is none.
         """
@@ -4571,7 +4641,7 @@ class Job(Held[V]):
     def stop_reason(self) -> Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None:
         """Returns why its handler should stop, if it should: the worker closes and it may finish ("draining"), the task
         was cancelled or its grace is over ("cancelled"), its time limit has ended ("deadline"), or the worker has
-        lost it ("fenced").
+        lost it or it is suspended ("fenced").
 
         It checks the lease by the clock, so it is right at once after a pause of the process. Ask before an effect
         that must not be repeated.
@@ -4820,18 +4890,310 @@ class Job(Held[V]):
         """
         return self._ask("job.leave_open", within)
 
+    def sleep(self, name: str, time: float | timedelta) -> None:
+        """Waits for this time, counted from the first run that gets here. Meanwhile the task is suspended: its handler
+        is stopped, it holds no worker, and afterwards the handler is called again from its top.
+
+        Cost: one round trip; none if it is stored.
+        """
+        do(self._ask, "job.sleep", name, time)
+
+    def wait(self, name: str, *, timeout: float | timedelta | None = None) -> V | None:
+        """Waits for the `signal` of this name and returns its value; nothing if the `timeout` is over first. The signal
+        may have come earlier. Meanwhile the task is suspended, as in `sleep`.
+
+        - `timeout`, in seconds: How long it waits at most, counted from the first run that gets here. Default: no
+          limit.
+
+        Consistency: all runs get the same outcome.
+        Cost: one round trip, and one more for a time-out.
+        """
+        found = do(self._ask, "job.wait", name, [timeout])
+        return None if found is None else self._codec.decode_result(found.encoded())
+
+    def first(self, name: str, among: Topics, *, timeout: float | timedelta | None = None) -> str:
+        """Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the
+        `timeout` is over first. They are signals, or children of `start`. Then `wait` or `join` returns the value at
+        once.
+
+        - `timeout`, in seconds: How long it waits at most, counted from the first run that gets here. Default: no
+          limit.
+
+        Consistency: all runs get the same name.
+        Cost: three round trips; none if it is stored.
+        """
+        return do(self._ask, "job.first", name, among, [timeout])
+
+    def call(
+        self,
+        name: str,
+        kind: str,
+        payload: V,
+        *,
+        task_id: str | None = None,
+        key: str | None = None,
+        at_once: int | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
+        expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
+        retries: int | None = None,
+        retry_after: float | timedelta | None = None,
+        unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        after: Topics = (),
+        moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
+    ) -> V | None:
+        """Adds a child task, once for all runs, and returns its result: `start`, and then `join`.
+
+        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
+          empty one: a random id.
+        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
+          on the key's worker.
+        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
+        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
+        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
+          minute of waiting.
+        - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
+        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
+          not stop a running handler: see `time_limit`. Default: no limit.
+        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
+          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
+          or no limit.
+        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
+        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
+          failure, up to 5 minutes. Default: as its kind says, or 1 s.
+        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
+          refused.
+        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
+        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
+          not.
+        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
+          not refused: it replaces the payload and the options, and the wait begins again.
+        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
+        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
+          cancelled. Default: it is given up, and they continue.
+        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
+          Default: 0.
+        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
+          fails. Callers that wait are not served in order. Default: it fails at once.
+        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
+        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
+        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
+          worker.
+        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
+          most 16 KiB.
+        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
+          as its kind says, or yes.
+
+        Errors: those of both.
+        Cost: two round trips; none if it is stored.
+        """
+        found = do(
+            self._ask,
+            "job.call",
+            name,
+            kind,
+            self._encode(payload),
+            [
+                task_id,
+                key,
+                at_once,
+                tenant,
+                priority,
+                delay,
+                not_before,
+                expires,
+                time_limit,
+                retries,
+                retry_after,
+                unique,
+                unique_until_start,
+                unique_for,
+                debounce,
+                debounce_max,
+                park,
+                version,
+                wait_for_room,
+                after,
+                moves,
+                any_worker,
+                headers,
+                keep_result,
+            ],
+        )
+        return None if found is None else self._codec.decode_result(found.encoded())
+
+    def start(
+        self,
+        name: str,
+        kind: str,
+        payload: V,
+        *,
+        task_id: str | None = None,
+        key: str | None = None,
+        at_once: int | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
+        expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
+        retries: int | None = None,
+        retry_after: float | timedelta | None = None,
+        unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        after: Topics = (),
+        moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
+    ) -> str:
+        """Adds a child task, once for all runs, and returns its id. It has the same tenant, if the options name none. A
+        child that has not ended is cancelled when this task is done or cancelled.
+
+        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
+          empty one: a random id.
+        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
+          on the key's worker.
+        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
+        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
+        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
+          minute of waiting.
+        - `delay`, in seconds: How long to wait before it may start.
+        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
+        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
+          not stop a running handler: see `time_limit`. Default: no limit.
+        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
+          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
+          or no limit.
+        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
+        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
+          failure, up to 5 minutes. Default: as its kind says, or 1 s.
+        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
+          refused.
+        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
+        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
+          not.
+        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
+          not refused: it replaces the payload and the options, and the wait begins again.
+        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
+        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
+          cancelled. Default: it is given up, and they continue.
+        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
+          Default: 0.
+        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
+          fails. Callers that wait are not served in order. Default: it fails at once.
+        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
+        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
+        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
+          worker.
+        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
+          most 16 KiB.
+        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
+          as its kind says, or yes.
+
+        Errors: those of the pool's `enqueue`, where each run gets a `ConflictError` again; `InvalidError` for a child
+        with the key of this task.
+        Cost: one round trip; none if it is stored.
+        """
+        return do(
+            self._ask,
+            "job.start",
+            name,
+            kind,
+            self._encode(payload),
+            [
+                task_id,
+                key,
+                at_once,
+                tenant,
+                priority,
+                delay,
+                not_before,
+                expires,
+                time_limit,
+                retries,
+                retry_after,
+                unique,
+                unique_until_start,
+                unique_for,
+                debounce,
+                debounce_max,
+                park,
+                version,
+                wait_for_room,
+                after,
+                moves,
+                any_worker,
+                headers,
+                keep_result,
+            ],
+        )
+
+    def join(self, name: str) -> V | None:
+        """Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile the
+        task is suspended, as in `sleep`.
+
+        Errors: `ConflictError` if the child was given up, cancelled or deleted: each run gets that.
+        Cost: one round trip; none if it is stored.
+        """
+        found = do(self._ask, "job.join", name)
+        return None if found is None else self._codec.decode_result(found.encoded())
+
+    def once_with(self, name: str, step: Step) -> None:
+        """Does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it counts exactly
+        once, however often the task runs. The pool and all maps and streams of the step have to be in one scope.
+
+        Errors: `ConflictError` if a condition of the step does not hold: each run gets that.
+        Cost: one round trip; none if it is stored.
+        """
+        do(self._ask, "job.once_with", name, getattr(step, "_parts", step))
+
+    def token_of(self, name: str) -> str:
+        """Returns a text that is the same for this name in all runs of this task, and for no other. Give it to another
+        system as the idempotency key of a request inside `once`. It has up to 32 ASCII characters.
+        """
+        return self._ask("job.token_of", name)
+
+    def again(self, payload: V) -> None:
+        """Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its
+        id, its key and its options.
+        """
+        self._ask("job.again", self._encode(payload))
+
     def __iter__(self) -> Iterator[V]:
         """Yields the messages of a resident, until it ends: see `receive`."""
         while self.receive():
             yield self.message
 
     def once(self, name: str, run: Callable[[], V]) -> V:
-        """Calls a function and stores its result under a name. A retry of the task gets the stored result, and does not
-        call it again.
+        """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
+        does not call it. The result has a type of its own, and may be empty.
 
-        Errors: those of the function, and of `remember`.
-        Consistency: if the worker dies before the result is stored, the function is called again.
-        Cost: as `remember`; none in a retry.
+        Errors: those of the function, which is called again in the next attempt; `InvalidError` if its result cannot
+        be stored: then it is not; `Suspended` and `FencedError` if this run is over: pass these on.
+        Consistency: if the worker dies before the result is stored, the function is called again: see `token_of`. A
+        name that is used twice gives the first result, and a warning.
+        Cost: one round trip, which concurrent calls share; none if it is stored.
         """
         if not self.remembers(name):
             self.remember(name, run())

@@ -38,7 +38,9 @@ impl<W: Work> Runtime<W> {
     /// Starts at most `most` calls; `None` at the end. `take` gets the free room, and may fill it with work that no task waits for.
     pub fn fetch(&self, most: usize, take: impl FnOnce(usize) -> Vec<(Terms, W)>) -> Option<Fetched<W>> {
         self.turn(|state| {
-            state.asked = None;
+            if state.asked.take().is_some() {
+                self.fetches.notify_waiters();
+            }
             for (terms, work) in take(most.min(state.calls.room())) {
                 let id = state.calls.admit(terms, Entry::new(Some(work), None));
                 state.calls.queue(id);
@@ -93,6 +95,15 @@ impl<W: Work> Runtime<W> {
         self.reply(ends);
         let Fetched { first, begins, ends } = self.fetch(most, |_| Vec::new())?;
         Some(Fetched { first, begins: begins.into_iter().map(view).collect(), ends })
+    }
+
+    /// Waits until the loop of the language has had a turn. By then it has run what was ready before.
+    pub async fn until_fetch(&self) {
+        if self.host == Host::Foreign {
+            let fetched = self.fetches.notified();
+            self.turn(|state| *state.asked.get_or_insert_with(time::machine));
+            fetched.await;
+        }
     }
 
     /// Keeps the timers and watches the language. The owner of a runtime runs this for as long as that lives.

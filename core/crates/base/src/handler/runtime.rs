@@ -30,13 +30,17 @@ pub struct Runtime<W> {
     pub(super) began: Instant,
     pub(super) state: Mutex<State<W>>,
     /// One for each [`Condition`].
-    wakers: [Notify; 6],
+    wakers: [Notify; 7],
+    /// Wakes those that wait for the next fetch of the language.
+    pub(super) fetches: Notify,
 }
 
 /// What can be waited for.
 #[derive(Clone, Copy, Debug)]
 pub enum Condition {
     HasRoom,
+    /// Fewer handlers run than the limit allows.
+    MayStart,
     IsClosing,
     IsClosed,
     /// The language has something to fetch.
@@ -83,7 +87,7 @@ pub(super) struct State<W> {
     pub(super) has_ended: bool,
     timer: Duration,
     /// The conditions that a task waits for.
-    awaited: [Option<Condition>; 6],
+    awaited: [Option<Condition>; 7],
 }
 
 impl<W: Work> Runtime<W> {
@@ -98,7 +102,14 @@ impl<W: Work> Runtime<W> {
             timer: Duration::MAX,
             awaited: Default::default(),
         });
-        Arc::new(Self { host, lease, began: time::now(), state, wakers: Default::default() })
+        Arc::new(Self {
+            host,
+            lease,
+            began: time::now(),
+            state,
+            wakers: Default::default(),
+            fetches: Notify::new(),
+        })
     }
 
     /// Reads or changes the calls, as they are at this moment.
@@ -168,6 +179,7 @@ impl<W: Work> State<W> {
         let calls = &self.calls;
         match condition {
             Condition::HasRoom => calls.room() > 0,
+            Condition::MayStart => calls.may_start(),
             Condition::IsClosing => calls.is_closing(),
             Condition::IsClosed => calls.is_closed(),
             Condition::HasNews => {

@@ -61,7 +61,8 @@ pub(super) fn ahead_awake() -> Duration {
     if is_on() { Duration::from_nanos(AHEAD_AWAKE.load(Ordering::SeqCst)) } else { Duration::ZERO }
 }
 
-pub(super) fn is_on() -> bool {
+/// Whether the clock can be set.
+pub fn is_on() -> bool {
     ON.load(Ordering::Relaxed)
 }
 

@@ -45,6 +45,8 @@ pub struct Deployment {
     pub tls_name: Option<String>,
     /// Whether any certificate is accepted.
     pub skips_verify: bool,
+    /// Whether a task is suspended after each checkpoint (`replay=always`, embedded only).
+    pub replays: bool,
 }
 
 /// What to ask sentinels for, and as whom.
@@ -192,6 +194,7 @@ impl Parts<'_> {
             address_map: self.address_map()?,
             tls_name: parameters.text("tls_name").map(str::to_owned),
             skips_verify: flag(parameters, "tls_verify")? == Some(false),
+            replays: false,
         };
         Ok((server, deployment))
     }

@@ -5,6 +5,7 @@
 use bytes::Bytes;
 use smol_str::SmolStr;
 
+use super::checkpoint::Stored;
 use super::records::{Inbox, Member, Settings, State};
 use super::retention::Retention;
 use super::store::Table;
@@ -72,6 +73,12 @@ tagged! {
         Pass((Claim, WorkerId)) = 28,
         /// Release 0.2.0 has written to the pool. An engine applies this before all else when it finds that out.
         OldWrite(()) = 29,
+        /// A handler stores a checkpoint, unless that has its outcome.
+        Record(Record) = 30,
+        /// Gives a checkpoint its value from outside.
+        Signal(Signal) = 31,
+        /// A handler adds a child, whose outcome becomes a checkpoint.
+        Call(Call) = 32,
     }
 }
 
@@ -79,7 +86,14 @@ impl Command {
     /// Whether a server that is full refuses it. All else must go on, because tasks that end make room.
     #[must_use]
     pub const fn needs_room(&self) -> bool {
-        matches!(self, Self::Add(_) | Self::Post(Post { stop: false, .. }) | Self::Import(_))
+        matches!(
+            self,
+            Self::Add(_)
+                | Self::Call(_)
+                | Self::Signal(_)
+                | Self::Post(Post { stop: false, .. })
+                | Self::Import(_)
+        )
     }
 }
 
@@ -99,9 +113,13 @@ pub enum Ending {
     GiveUp,
     /// The task stays open until [`End::at`].
     Open,
+    /// The task is suspended until news or [`End::at`]. The value is what the run has [seen](super::checkpoint::Seen).
+    Wait,
+    /// The task starts afresh. The value is its new body.
+    Again,
 }
 
-codes!(Ending { Requeue, Unstarted, Done, Discard, GiveUp, Open });
+codes!(Ending { Requeue, Unstarted, Done, Discard, GiveUp, Open, Wait, Again });
 
 /// What becomes of a new task whose unique name is taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -248,7 +266,7 @@ structs! {
         pub more: bool,
         /// The tasks that it has to run.
         pub claimed: Vec<Claimed>,
-        /// Tasks of its own that were cancelled, or have messages.
+        /// Tasks of its own that were cancelled, or have messages or [news](super::task::news_of).
         pub signals: Vec<TaskId>,
         /// Open tasks that nobody has completed in time: it has to fail them.
         pub overdue: Vec<TaskId>,
@@ -284,6 +302,42 @@ structs! {
         pub id: TaskId,
         /// Its new body; empty to keep the old one.
         pub body: Bytes,
+        /// The names of the checkpoints to delete.
+        pub forget: Vec<SmolStr>,
+    }
+
+    /// See [`Command::Record`].
+    pub struct Record {
+        /// The run.
+        pub claim: Claim,
+        /// The name of the checkpoint.
+        pub name: SmolStr,
+        /// What to store. The machine sets its order and the time of its end.
+        pub new: Stored,
+        /// Whether it also replaces an outcome.
+        pub replaces: bool,
+        /// Whether the checkpoints stay when the task is done or cancelled.
+        pub keeps: bool,
+    }
+
+    /// See [`Command::Signal`].
+    pub struct Signal {
+        /// Recognises a repeat.
+        pub token: Bytes,
+        /// The task.
+        pub id: TaskId,
+        /// The name of the checkpoint.
+        pub name: SmolStr,
+        /// Its value.
+        pub value: Bytes,
+    }
+
+    /// See [`Command::Call`].
+    pub struct Call {
+        /// The pending checkpoint, with the id of the child.
+        pub record: Record,
+        /// The child.
+        pub add: Add,
     }
 
     /// See [`Command::Post`].
@@ -430,6 +484,10 @@ tagged! {
         Unreadable(u8) = 10,
         /// See [`Command::Sweep`].
         Swept(Swept) = 11,
+        /// The checkpoint as it is stored now, which may not be what the command has asked for.
+        Stored(Stored) = 12,
+        /// Refused: this needs format 4, and release 0.2.0 still writes to the pool.
+        OldRelease(()) = 13,
     }
 }
 

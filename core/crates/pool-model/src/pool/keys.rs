@@ -127,6 +127,21 @@ named! {
     shelved = b'F';
 }
 
+/// The prefix of the accounts that count suspended tasks, and of their entries.
+pub const SUSPENDED: &[u8] = b"v";
+
+/// The account that counts the suspended tasks of a task's kind, group and version.
+#[must_use]
+pub fn suspended(Task { head, spec, .. }: &Task) -> Key {
+    SUSPENDED.to_vec().name(&*spec.kind).name(&*head.group).then(spec.version.to_be_bytes())
+}
+
+/// The kind, the group and the version in such a key.
+#[must_use]
+pub fn split_suspended(key: &[u8]) -> Option<(SmolStr, (SmolStr, u32))> {
+    Wire::decode(Bytes::copy_from_slice(key.strip_prefix(SUSPENDED)?))
+}
+
 /// Separates two names. No text has this byte.
 pub const SEPARATOR: u8 = 0xff;
 
@@ -283,7 +298,13 @@ pub mod part {
     pub const PROGRESS: &[u8] = b"g";
     /// What the following ones begin with.
     pub const TRANSIENT: &[u8] = b"t";
-    /// With a name: the result of a finished step.
+    /// With a name: the order and the id of the child that this checkpoint has added, until that ends.
+    pub const CHILD: &[u8] = b"tp";
+    /// The [`Summary`](crate::pool::checkpoint::Summary) of the checkpoints. It sorts in front of the next two.
+    pub const SUMMARY: &[u8] = b"tq";
+    /// With a name: a [`Checkpoint`](crate::pool::checkpoint::Checkpoint).
+    pub const CHECKPOINT: &[u8] = b"tr";
+    /// With a name: the value of a checkpoint.
     pub const STEP: &[u8] = b"ts";
     /// With a position: the result of a predecessor.
     pub const INPUT: &[u8] = b"ti";
@@ -315,6 +336,8 @@ pub enum Timer {
     Limit = b'L',
     /// A unique name is free again.
     Name = b'N',
+    /// A child that its parent no longer waits for is cancelled.
+    Orphan = b'O',
     /// Keyed tasks follow new routes.
     Reroute = b'R',
     /// A schedule ticks.
@@ -323,7 +346,18 @@ pub enum Timer {
     Worker = b'W',
 }
 
-super::wire::codes!(Timer { Regroup, Deadline, Followers, Garbage, Limit, Name, Reroute, Schedule, Worker });
+super::wire::codes!(Timer {
+    Regroup,
+    Deadline,
+    Followers,
+    Garbage,
+    Limit,
+    Name,
+    Orphan,
+    Reroute,
+    Schedule,
+    Worker
+});
 
 /// The entry of a timer.
 #[must_use]
@@ -470,7 +504,7 @@ pub fn idle(group: &str) -> Key {
     key(b'i').name(group)
 }
 
-/// The prefix of the tasks that wait for a task. Those that end a batch are first.
+/// The prefix of the tasks that wait for a task. Parents, and those that end a batch, are first.
 #[must_use]
 pub fn followers(id: &str) -> Key {
     key(b'f').name(id)

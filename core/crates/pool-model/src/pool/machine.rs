@@ -8,6 +8,8 @@
 //! Each file here has a twin with its name in `lua/pool`. A test compares their replies and stored bytes.
 
 mod add;
+mod checkpoints;
+mod children;
 mod claim;
 mod ends;
 mod followers;
@@ -44,6 +46,9 @@ const PAGE: usize = 24;
 const EFFORT: i64 = 512;
 
 const DAY: u64 = 86_400_000;
+
+/// How long after a write of 0.2.0 a call may shut that release out, if it cannot work without format 4.
+pub const QUIET: u64 = 60_000;
 
 const DONE: Reply = Reply::Done(());
 const FENCED: Reply = Reply::Fenced(());
@@ -157,6 +162,9 @@ impl Machine<'_> {
             Command::Sweep(retention) => self.sweep(retention),
             Command::Pass((claim, worker)) => self.pass(claim, *worker),
             Command::OldWrite(()) => self.note_old_write(),
+            Command::Record(record) => self.record_checkpoint(record),
+            Command::Signal(signal) => self.send_signal(signal),
+            Command::Call(call) => self.call(call),
         }
     }
 

@@ -17,10 +17,12 @@ pub enum State {
     New = b'n',
     /// It waits for its predecessors.
     Blocked = b'b',
-    /// It waits for its time.
+    /// It waits for its time: it is new, or its handler has postponed it.
     Delayed = b'd',
     /// It was started before, and waits for its time.
     Retrying = b'y',
+    /// Its handler is suspended until a signal, a child or a time. It needs format 4.
+    Waiting = b'w',
     /// It waits for earlier tasks of its key.
     InLine = b'l',
     /// It waits for the limit of its key.
@@ -48,6 +50,7 @@ codes!(State {
     Blocked,
     Delayed,
     Retrying,
+    Waiting,
     InLine,
     Held,
     Open,
@@ -69,10 +72,16 @@ impl State {
         matches!(self, Self::Running | Self::Open)
     }
 
-    /// Whether limits count the task as waiting.
+    /// Whether limits count the task as waiting. They do not count one that is suspended.
     #[must_use]
     pub const fn waits(self) -> bool {
-        !self.has_ended() && !self.runs() && !matches!(self, Self::New)
+        !self.has_ended() && !self.runs() && !matches!(self, Self::New | Self::Waiting)
+    }
+
+    /// Whether the task is ready again at the time in [`Head::at`].
+    #[must_use]
+    pub const fn is_timed(self) -> bool {
+        matches!(self, Self::Delayed | Self::Retrying | Self::Waiting)
     }
 }
 
@@ -543,9 +552,14 @@ impl Member {
     /// Whether it is in a task's group, and has a handler for its kind and version.
     #[must_use]
     pub fn serves(&self, Task { head, spec, .. }: &Task) -> bool {
-        let serves =
-            |each: &Served| each.kind == spec.kind && (each.lowest..=each.highest).contains(&spec.version);
-        self.group == head.group && self.kinds.iter().any(serves)
+        self.runs(&head.group, &spec.kind, spec.version)
+    }
+
+    /// Whether it is in this group, and has a handler for this kind and version.
+    #[must_use]
+    pub fn runs(&self, group: &str, kind: &str, version: u32) -> bool {
+        let serves = |each: &Served| each.kind == kind && (each.lowest..=each.highest).contains(&version);
+        self.group == group && self.kinds.iter().any(serves)
     }
 }
 
@@ -592,12 +606,18 @@ impl Task {
         self.head.starts == 0 && self.head.state.waits()
     }
 
+    /// Whether it waits for a time after a run: that has failed, or its handler has postponed it.
+    #[must_use]
+    pub const fn is_between_runs(&self) -> bool {
+        matches!((self.head.state, self.head.starts), (State::Retrying, _) | (State::Delayed, 1..))
+    }
+
     /// For how long it has been due without a start; nothing if it is not due.
     #[must_use]
     pub const fn waited(&self, now: u64) -> Option<u64> {
         match self.head.state {
             State::Ready | State::InLine | State::Held => Some(now.saturating_sub(self.head.since)),
-            State::Delayed | State::Retrying => now.checked_sub(self.head.at),
+            state if state.is_timed() => now.checked_sub(self.head.at),
             _ => None,
         }
     }

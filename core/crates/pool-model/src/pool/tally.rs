@@ -39,10 +39,10 @@ structs! {
 }
 
 impl Tally {
-    /// The field that counts a state.
+    /// The field that counts a state. Suspended tasks have [accounts](super::keys::suspended) of their own.
     pub const fn of_state(&mut self, state: State) -> Option<&mut u64> {
         Some(match state {
-            State::New => return None,
+            State::New | State::Waiting => return None,
             State::Blocked | State::InLine | State::Held | State::Ready => &mut self.queued,
             State::Running | State::Open => &mut self.running,
             State::Delayed => &mut self.delayed,
@@ -56,13 +56,13 @@ impl Tally {
 
     /// Counts a change of a task's state.
     pub fn count(&mut self, from: State, to: State) {
-        match self.of_state(from) {
-            Some(count) => *count = count.saturating_sub(1),
-            None => self.enqueued_total += 1,
+        if let Some(count) = self.of_state(from) {
+            *count = count.saturating_sub(1);
         }
         if let Some(count) = self.of_state(to) {
             *count += 1;
         }
+        self.enqueued_total += u64::from(from == State::New);
         self.started_total += u64::from(to == State::Running);
         self.done_total += u64::from(to == State::Done);
         self.dead_total += u64::from(to == State::Dead);

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
 
+use super::checkpoint::Seen;
 use super::command::{Add, Claim, End, Ending, OnTaken};
 use super::pack::{Pack, fields, pack, sparse, unpack, variants};
 use super::records::{Hold, Spec, Task};
@@ -47,6 +48,15 @@ pub fn shadow(fence: u64) -> TaskId {
 pub fn is_shadow(id: &str) -> bool {
     id.starts_with('~')
 }
+
+/// What a worker is signalled when a checkpoint of its task has an outcome. The id alone says that the task is cancelled.
+#[must_use]
+pub fn news_of(id: &str) -> TaskId {
+    format_smolstr!("{NEWS}{id}")
+}
+
+/// What [`news_of`] begins with.
+pub const NEWS: char = '+';
 
 /// When a running resident may move to the worker that has its key now. A running task never moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -190,7 +200,9 @@ impl Options {
         }
     }
 
-    fn retry(&self) -> Retry {
+    /// How often, and after which pauses, it is retried.
+    #[must_use]
+    pub fn retry(&self) -> Retry {
         let usual = Retry::default();
         let (first, longest) = self.backoff.unwrap_or((usual.first, usual.longest));
         Retry { limit: self.retries.unwrap_or(usual.limit), first, longest, ..usual }
@@ -210,6 +222,10 @@ pub enum Outcome {
     Postponed(u64),
     /// Another program completes the task within this time.
     Open(u64),
+    /// The task is suspended until news, or until this time.
+    Wait(u64, Seen),
+    /// The task starts afresh, with this body.
+    Again(Bytes),
     /// The handler was never called.
     Unstarted,
 }
@@ -235,6 +251,8 @@ impl Task {
             Outcome::Postponed(0) => return end,
             Outcome::Postponed(pause) => return End { at: after(pause), ..end },
             Outcome::Open(time) => return End { ending: Ending::Open, at: after(time), ..end },
+            Outcome::Wait(at, seen) => return End { ending: Ending::Wait, at, value: seen.encode(), ..end },
+            Outcome::Again(value) => return End { ending: Ending::Again, failures: 0, value, ..end },
             Outcome::Unstarted => return End { ending: Ending::Unstarted, ..end },
             Outcome::Failed(error) => (error, false),
             Outcome::GiveUp(error) => (error, true),

@@ -1,5 +1,6 @@
 //! Random commands for tests of the machine and of its copies. Most of them fit the state of the pool, and some do not.
 
+mod durable;
 mod plain;
 
 use bytes::Bytes;
@@ -254,6 +255,9 @@ impl Traffic {
 
     fn end(&mut self, claim: Claim) -> End {
         use Ending::{Discard, Done, GiveUp, Open, Requeue, Unstarted};
+        if self.is_durable() && self.one_in(3) {
+            return self.durable_end(claim);
+        }
         let ending = self.pick(&[Done, Done, Done, Done, Discard, Requeue, Requeue, Unstarted, GiveUp, Open]);
         let at = if ending == Open { self.now + self.below(3_000) } else { self.time() };
         End {
@@ -484,6 +488,9 @@ impl Traffic {
     }
 
     fn command(&mut self) -> Command {
+        if self.is_durable() && self.one_in(3) {
+            return self.for_checkpoints();
+        }
         match self.below(118) {
             0..24 => Command::Add(self.add()),
             24..58 => Command::Sync(self.sync()),
@@ -493,7 +500,8 @@ impl Traffic {
             81..85 => self.limit(),
             85..89 => Command::Cancel(self.id_in(b"rudylkbapo")),
             89..92 => {
-                Command::Resume(Resume { token: self.token(), id: self.id_in(b"xxppyr"), body: self.value() })
+                let (token, id, body) = (self.token(), self.id_in(b"xxppydr"), self.value());
+                Command::Resume(Resume { token, id, body, forget: Vec::new() })
             }
             92..95 => {
                 let part = self.pick(&[part::PROGRESS, b"tsone", b"tstwo"]).into();

@@ -1,8 +1,11 @@
 //! Why a task waits. The rules follow those of a claim, in the order in which an operator has to remove the causes.
 
+use smol_str::SmolStr;
+
+use super::checkpoint::{Checkpoint, CheckpointKind};
 use super::limit::Limit;
 use super::records::{Account, Bounds, Member, Routing, State, Task};
-use super::{WorkerId, keys};
+use super::{NEVER, WorkerId, keys};
 use crate::error::quoted;
 use crate::map::value::Deadline;
 use crate::why::{WaitCause, Why, rounded};
@@ -48,8 +51,10 @@ pub struct Facts {
     pub workers: Vec<WorkerFacts>,
     /// How many tasks are ahead of it in its queue or line.
     pub ahead: usize,
-    /// The predecessor that it waits for or the holder of its key, and why that has not ended.
+    /// The predecessor or the child that it waits for, or the holder of its key, and why that has not ended.
     pub blocker: Option<(Task, Why)>,
+    /// The checkpoints that it waits for, if it is suspended.
+    pub pending: Vec<(SmolStr, Checkpoint)>,
     /// How it has failed, in one line.
     pub failure: String,
 }
@@ -75,6 +80,13 @@ pub fn why(task: &Task, facts: &Facts) -> Why {
             let remedy = format!("complete the task {id} with its token, or cancel it");
             Why::new(WaitCause::Completion, reason, remedy).ending(until)
         }
+        State::Delayed if head.at > facts.now && head.starts > 0 => Why::new(
+            WaitCause::Delay,
+            format!("its handler has postponed it, and it runs again in {left}"),
+            run_now,
+        )
+        .ending(until),
+        State::Waiting if head.at > facts.now => suspended(task, facts),
         State::Delayed if head.at > facts.now => {
             Why::new(WaitCause::Delay, format!("its delay ends in {left}"), run_now).ending(until)
         }
@@ -90,8 +102,42 @@ pub fn why(task: &Task, facts: &Facts) -> Why {
             // Its predecessors have ended, and the next sync of a worker notices that.
             None => due(task, facts),
         },
-        State::Delayed | State::Retrying | State::Held | State::Ready => due(task, facts),
+        State::Delayed | State::Retrying | State::Waiting | State::Held | State::Ready => due(task, facts),
     }
+}
+
+/// Of several checkpoints it names the one that an operator can do most about.
+fn suspended(task: &Task, facts: &Facts) -> Why {
+    use CheckpointKind::{Call, First, Once, Signal, Sleep};
+    let cancel = format!("wait, or cancel the task {}", quoted(&task.id));
+    let rank = |kind| [Signal, First, Call, Once, Sleep].iter().position(|each| *each == kind);
+    let chosen = facts.pending.iter().min_by_key(|(_, pending)| (rank(pending.kind), pending.due));
+    let Some((name, pending)) = chosen else { return due(task, facts) };
+    let (shown, left) = (quoted(name), rounded(pending.due.saturating_sub(facts.now)));
+    let limit = if pending.due < NEVER { format!(", for {left} more") } else { String::new() };
+    let why = match (pending.kind, &facts.blocker) {
+        (Call, Some(child)) => return behind(WaitCause::Child, "it waits for", child, facts.pending.len()),
+        (Call, None) => {
+            Why::new(WaitCause::Child, format!("it waits for the task {}", quoted(&pending.child)), cancel)
+        }
+        (Signal, _) => {
+            let remedy = format!("send the signal {shown} to the task {}, or cancel it", quoted(&task.id));
+            Why::new(WaitCause::Signal, format!("it waits for the signal {shown}{limit}"), remedy)
+        }
+        (First, _) => {
+            let names: Vec<_> = pending.candidates().iter().take(8).map(|name| quoted(name)).collect();
+            let reason = format!("it waits for the first of {}{limit}", names.join(", "));
+            Why::new(WaitCause::Signal, reason, format!("send one of these signals, or {cancel}"))
+        }
+        (Once, _) => {
+            let error = crate::error::excerpt(&String::from_utf8_lossy(&pending.error));
+            let reason = format!("{shown} is tried again in {left}; its last failure was: {error}");
+            Why::new(WaitCause::Backoff, reason, cancel)
+        }
+        (Sleep, _) => Why::new(WaitCause::Sleep, format!("it sleeps at {shown}{limit}"), cancel),
+    };
+    let until = Deadline::new(pending.due).filter(|_| pending.due < NEVER);
+    why.about(name.to_string()).counting(Some(facts.pending.len()), None).ending(until)
 }
 
 fn behind(cause: WaitCause, relation: &str, (other, why): &(Task, Why), count: usize) -> Why {
@@ -236,7 +282,7 @@ impl WorkerFacts {
 
 impl LimitFacts {
     /// What it limits and the name of that; nothing for the pool.
-    fn parts(&self) -> Option<(&'static str, smol_str::SmolStr)> {
+    fn parts(&self) -> Option<(&'static str, SmolStr)> {
         let (letter, name) = keys::split_tenant(&self.name).0.split_first()?;
         let nouns = [(b't', "tenant"), (b'k', "kind"), (b'y', "key")];
         nouns.iter().find(|(known, _)| known == letter).map(|(_, noun)| (*noun, keys::text(name)))

@@ -52,6 +52,9 @@ impl BatchKind for Commands {
             Command::Sync(sync) => sync.ends.iter().map(|end| end.value.len()).sum(),
             Command::End(end) | Command::Complete(end) => end.value.len(),
             Command::Write(write) => write.value.len(),
+            Command::Record(record) => record.new.value.len(),
+            Command::Signal(signal) => signal.value.len(),
+            Command::Call(call) => call.add.tasks.iter().map(|(_, body)| body.len()).sum(),
             Command::Resume(resume) => resume.body.len(),
             Command::Post(post) => post.message.len(),
             Command::Accept(accept) => accept.kept.iter().map(bytes::Bytes::len).sum(),
@@ -71,7 +74,8 @@ impl BatchKind for Commands {
             | Command::Assign(_) => 200,
             Command::Tick(tick) => 4 + 3 * tick.adds.len(),
             Command::Accept(accept) => 4 + accept.messages as usize,
-            Command::Cancel(_) | Command::Resume(_) | Command::Promote(_) | Command::Delete(_) => 12,
+            Command::Resume(resume) => 12 + 4 * resume.forget.len(),
+            Command::Cancel(_) | Command::Promote(_) | Command::Delete(_) | Command::Call(_) => 12,
             _ => 4,
         }
     }

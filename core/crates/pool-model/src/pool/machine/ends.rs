@@ -1,5 +1,6 @@
 //! Completion, cancellation and resumption of tasks.
 
+use super::super::WorkerId;
 use super::super::attempts::{self, Failure};
 use super::super::command::{End, Ending, Resume, Write};
 use super::super::keys::{self, Fields, part};
@@ -26,10 +27,14 @@ impl Machine<'_> {
             self.succeed(task, &end.value);
             return DONE;
         }
-        if !end.value.is_empty() {
+        let has_failed = !end.value.is_empty() && !matches!(end.ending, Ending::Wait | Ending::Again);
+        if has_failed {
             self.record_failure(&mut task, Some(&end.value));
         }
         match end.ending {
+            Ending::Wait if !task.head.cancelled => self.suspend_run(task, end),
+            Ending::Again if !task.head.cancelled => self.begin_again(task, &end.value),
+            Ending::Requeue if !has_failed => self.requeue_in(task, end.at, State::Delayed),
             Ending::GiveUp if !task.head.cancelled => self.give_up(task, Cause::Failed),
             Ending::Open if !task.head.cancelled => self.set_state(&mut task, State::Open, end.at, 0),
             ending => {
@@ -69,7 +74,11 @@ impl Machine<'_> {
     }
 
     /// Takes a task from its worker. It runs again from `due` on, unless nobody wants that.
-    pub(super) fn requeue(&mut self, mut task: Task, due: u64) {
+    pub(super) fn requeue(&mut self, task: Task, due: u64) {
+        self.requeue_in(task, due, State::Retrying);
+    }
+
+    fn requeue_in(&mut self, mut task: Task, due: u64, waiting: State) {
         if is_shadow(&task.id) {
             self.set_state(&mut task, State::New, 0, 0);
             self.release_key(&mut task);
@@ -80,7 +89,7 @@ impl Machine<'_> {
         } else if task.head.crashes > task.spec.crashes {
             self.give_up(task, Cause::Crashed);
         } else {
-            self.activate(task, due, State::Retrying);
+            self.activate(task, due, waiting);
         }
     }
 
@@ -128,9 +137,13 @@ impl Machine<'_> {
 
     /// Has the worker of a running task look at it.
     pub(super) fn signal(&mut self, task: &Task) {
+        self.signal_worker(task.head.worker, &task.id);
+    }
+
+    pub(super) fn signal_worker(&mut self, worker: WorkerId, subject: &str) {
         self.header.woken = self.stamp();
-        self.store.insert(keys::signals(task.head.worker).number(self.header.woken).then(&*task.id));
-        self.notify(Notice::Wake(task.head.worker));
+        self.store.insert(keys::signals(worker).number(self.header.woken).then(subject));
+        self.notify(Notice::Wake(worker));
     }
 
     pub(super) fn resume(&mut self, resume: &Resume) -> Reply {
@@ -139,7 +152,9 @@ impl Machine<'_> {
         }
         let Some(mut task) = self.task(&*resume.id) else { return NOT_FOUND };
         match task.head.state {
-            State::Parked | State::Retrying => {}
+            State::Parked => {}
+            _ if task.is_between_runs() => {}
+            State::Waiting if !resume.forget.is_empty() || !resume.body.is_empty() => {}
             State::Dead if self.name_holder(&task).is_some_and(|holder| holder != task.id) => {
                 return CONFLICT;
             }
@@ -152,6 +167,7 @@ impl Machine<'_> {
         if task.head.state == State::Dead {
             self.rejoin_batch(&mut task);
         }
+        resume.forget.iter().for_each(|name| self.forget(&mut task, name.as_bytes()));
         if !resume.body.is_empty() {
             self.put_body(&mut task, &resume.body);
         }

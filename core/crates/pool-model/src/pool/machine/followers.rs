@@ -1,11 +1,10 @@
 //! Tasks that wait for others, and the results that they get from them.
 
-use bytes::Bytes;
-
 use super::super::TaskId;
-use super::super::keys::{self, Fields, Key, part};
+use super::super::keys::{self, Fields, part};
 use super::super::records::{Cause, InBatch, State, Task};
 use super::super::wire::Wire;
+use super::children::PARENT;
 use super::{DAY, Machine, PAGE};
 
 /// From this size on, followers share one copy of a result.
@@ -78,13 +77,8 @@ impl Machine<'_> {
         self.put_part(task, part::SHARED_INPUT.to_vec().number(position), shared.into());
     }
 
-    /// To be called before a part is deleted. The last one that refers to a shared result takes that with it.
-    pub(super) fn release_result(&mut self, key: &Key) {
-        let mut name = Bytes::copy_from_slice(key);
-        let is_part = <(u8, (u64, TaskId))>::read(&mut name).is_some_and(|(letter, _)| letter == b'q');
-        if !is_part || !name.starts_with(part::SHARED_INPUT) {
-            return;
-        }
+    /// To be called before a part that refers to a shared result is deleted. The last one takes the result with it.
+    pub(super) fn release_result(&mut self, key: &[u8]) {
         let Some(shared) = self.get(key) else { return };
         let count = shared.to_vec().then([0]);
         match self.record::<u64>(&count) {
@@ -104,6 +98,10 @@ impl Machine<'_> {
             self.store.remove(entry);
             let (position, rest) = keys::split(&all.clone().then([0]), entry);
             let (order, id) = keys::split(b"", rest);
+            if position == PARENT {
+                self.tell_parent(before, order, id);
+                continue;
+            }
             let task =
                 self.task(id).filter(|task| (task.head.state, task.head.order) == (State::Blocked, order));
             let Some(mut task) = task else { continue };

@@ -10,16 +10,13 @@ use super::super::records::{Account, Bounds, Queue, State, Task};
 use super::super::tally::Tally;
 use super::super::task::is_shadow;
 use super::super::wire::Wire;
-use super::{CONFLICT, DONE, Machine, Reply, Table, include};
+use super::{CONFLICT, DONE, Machine, QUIET, Reply, Table, include};
 
 /// How long a limit is reserved for a worker that was woken.
 const RESERVATION: u64 = 25;
 
 /// How many queues, classes or tasks a limit releases at once.
 const RELEASED: usize = 16;
-
-/// How long after a write of 0.2.0 the key of one tenant can be limited. That release would not count for such a limit.
-const QUIET: u64 = 60_000;
 
 /// The limits that count a task.
 pub(super) fn names(task: &Task) -> Vec<Key> {
@@ -64,6 +61,9 @@ impl Machine<'_> {
         if !is_shadow(&task.id) {
             self.tally(task, |tally| tally.count(from, to));
         }
+        if from == State::Waiting || to == State::Waiting {
+            self.count_suspended(task, i64::from(to == State::Waiting) - i64::from(from == State::Waiting));
+        }
         let waiting = i64::from(to.waits()) - i64::from(from.waits());
         let running = i64::from(to.runs()) - i64::from(from.runs());
         if waiting == 0 && running == 0 {
@@ -83,6 +83,14 @@ impl Machine<'_> {
             account.running = account.running.saturating_add_signed(running);
             self.save_account(&name, &account);
         }
+    }
+
+    fn count_suspended(&mut self, task: &Task, change: i64) {
+        let name = keys::suspended(task);
+        let mut account = self.account(&name);
+        account.waiting = account.waiting.saturating_add_signed(change);
+        self.save_account(&name, &account);
+        self.store.insert(name);
     }
 
     /// Until when a limit blocks starts, if it does. [`NEVER`] means until a task ends, or the limit changes.

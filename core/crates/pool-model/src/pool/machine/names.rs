@@ -68,7 +68,7 @@ impl Machine<'_> {
     pub(super) fn supersede(&mut self, task: &Task) {
         let holder = task.spec.bound_name().and_then(|_| self.record::<Holder>(&keys::unique(&task.spec)));
         let Some(earlier) = holder.and_then(|holder| self.task(&*holder.id)) else { return };
-        if earlier.head.state == State::Retrying && !earlier.head.has_followers {
+        if earlier.is_between_runs() && !earlier.head.has_followers {
             self.end(earlier, State::Cancelled, Cause::Failed);
         }
     }
@@ -81,6 +81,8 @@ impl Machine<'_> {
             && keys::key_limit_of(&task).or_else(|| keys::key_limit_of(template)).is_some();
         if template.spec.kind != task.spec.kind
             || changes_limit
+            // Its signals would be dropped with its parts.
+            || (task.head.has_parts && self.summary(&task).count > 0)
             || self.may_wait_for_itself(&task, &add.after)
         {
             return CONFLICT;

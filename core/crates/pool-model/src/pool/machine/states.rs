@@ -1,10 +1,12 @@
 //! State changes of a task, with its entry, its accounts, its ready queue and the line of its key.
 
+use bytes::Bytes;
+
 use super::super::keys::{self, Class, Fields, Timer, part};
 use super::super::records::{Cause, Line, Queue, Routing, State, Task};
 use super::super::task::is_shadow;
 use super::super::wire::Wire;
-use super::super::{WorkerId, routes};
+use super::super::{TaskId, WorkerId, routes};
 use super::{Machine, Notice, PAGE, include};
 
 /// How much waiting one level of priority is worth, in microseconds. So a low priority does not starve.
@@ -48,7 +50,7 @@ impl Machine<'_> {
             }
             State::Done | State::Cancelled => self.header.done += 1,
             State::Dead => self.header.dead += 1,
-            State::Delayed | State::Retrying | State::Open => self.header.due = self.header.due.min(at),
+            _ if state.is_timed() || state == State::Open => self.header.due = self.header.due.min(at),
             _ => {}
         }
         self.store.insert(keys::entry(task));
@@ -104,15 +106,16 @@ impl Machine<'_> {
 
     /// Lets a task wait for `due` in the state `waiting`, or enters it if that time has come.
     pub(super) fn activate(&mut self, mut task: Task, due: u64, waiting: State) {
+        let is_new = waiting == State::Delayed && task.head.starts == 0;
         // A retry after the deadline will not happen, so it does not keep its caller and its key waiting.
-        let start = if waiting == State::Retrying { due.max(self.now) } else { self.now };
+        let start = if is_new { self.now } else { due.max(self.now) };
         if (1..=start).contains(&task.head.deadline) {
             self.end(task, State::Dead, Cause::Expired);
         } else if due <= self.now {
             self.enter(task);
         } else {
             self.set_state(&mut task, waiting, due, 0);
-            if waiting == State::Delayed || task.spec.at_once > 1 {
+            if is_new || task.spec.at_once > 1 {
                 self.release_key(&mut task);
             }
         }
@@ -124,7 +127,7 @@ impl Machine<'_> {
         let kept = (task.head.state == State::Running).then(|| rank(&task));
         task.head.since = match task.head.state {
             State::New => task.head.order / 1_000,
-            State::Delayed | State::Retrying => task.head.at.min(self.now),
+            state if state.is_timed() => task.head.at.min(self.now),
             _ => self.now,
         };
         let rank = kept.unwrap_or_else(|| rank(&task));
@@ -209,7 +212,8 @@ impl Machine<'_> {
         if state == State::Dead {
             self.synced.given_up.push(task.id.clone());
         } else if task.head.has_parts {
-            self.collect(&keys::parts(&task).then(part::TRANSIENT));
+            let needless = if self.summary(&task).keeps { part::CHILD } else { part::TRANSIENT };
+            self.collect(&keys::parts(&task).then(needless));
         }
         if task.head.has_followers {
             self.set_timer(self.now, Timer::Followers, &*task.id);
@@ -231,13 +235,25 @@ impl Machine<'_> {
         self.synced.given_up.push(task.id);
     }
 
+    /// Deletes a part, and lets go of the shared result or the child that it refers to.
+    pub(super) fn delete_part(&mut self, key: &[u8]) {
+        let mut name = Bytes::copy_from_slice(key);
+        let is_part = <(u8, (u64, TaskId))>::read(&mut name).is_some_and(|(letter, _)| letter == b'q');
+        if is_part && name.starts_with(part::SHARED_INPUT) {
+            self.release_result(key);
+        } else if is_part
+            && name.starts_with(part::CHILD)
+            && let Some(child) = self.get(key)
+        {
+            self.set_timer(self.now, Timer::Orphan, child);
+        }
+        self.delete_listed(key);
+    }
+
     /// Deletes the parts with a prefix.
     pub(super) fn collect(&mut self, prefix: &[u8]) {
         let parts = self.page(prefix, PAGE);
-        for part in &parts {
-            self.release_result(part);
-            self.delete_listed(part);
-        }
+        parts.iter().for_each(|part| self.delete_part(part));
         if parts.len() == PAGE {
             self.set_timer(self.now, Timer::Garbage, prefix);
         }

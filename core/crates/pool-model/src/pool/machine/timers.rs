@@ -12,7 +12,7 @@ use super::{Machine, PAGE, include};
 pub(super) const CHORE: u64 = 1_000;
 
 /// The states in which a task waits for a time.
-const TIMED: [State; 3] = [State::Delayed, State::Retrying, State::Open];
+const TIMED: [State; 4] = [State::Delayed, State::Retrying, State::Open, State::Waiting];
 
 impl Machine<'_> {
     pub(super) fn run_timers(&mut self) {
@@ -53,7 +53,10 @@ impl Machine<'_> {
         match timer {
             Timer::Deadline => {
                 let is_late = |task: &Task| (1..=now).contains(&task.head.deadline);
-                let waits = |task: &Task| task.head.state.waits() && task.head.state != State::Parked;
+                let waits = |task: &Task| match task.head.state {
+                    State::Parked => false,
+                    state => state.waits() || state == State::Waiting,
+                };
                 if let Some(task) = self.task(subject).filter(is_late).filter(waits) {
                     self.end(task, State::Dead, Cause::Expired);
                 }
@@ -71,6 +74,7 @@ impl Machine<'_> {
                     self.delete(subject);
                 }
             }
+            Timer::Orphan => self.cancel_orphan(subject),
             Timer::Schedule => self.remind(subject),
             Timer::Garbage => self.collect(subject),
             Timer::Regroup => self.regroup(subject),

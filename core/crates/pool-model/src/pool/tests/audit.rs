@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::super::keys::{self, Class, Fields, Key, RESIDENT};
+use super::super::checkpoint::Checkpoint;
+use super::super::keys::{self, Class, Fields, Key, RESIDENT, part};
 use super::super::records::{Account, Bounds, Header, Line, Queue, Session, State, Task};
 use super::super::store::{Store, Table};
 use super::super::tally::Tally;
@@ -37,7 +38,7 @@ fn check_tallies(pool: &Traffic, tasks: &[Task]) {
         (key.clone(), pool.store.get(Table::Accounts, &key).and_then(Tally::decode).expect("a tally"))
     };
     let mut tallies: BTreeMap<Key, Tally> = pool.entries(&keys::tally("")).into_iter().map(stored).collect();
-    for task in tasks.iter().filter(|task| !is_shadow(&task.id)) {
+    for task in tasks.iter().filter(|task| !is_shadow(&task.id) && task.head.state != State::Waiting) {
         let tally = tallies.get_mut(&keys::tally(&*task.spec.kind));
         let count = tally.and_then(|tally| tally.of_state(task.head.state)).expect("its kind is listed");
         *count = count.checked_sub(1).expect("it is counted");
@@ -49,14 +50,35 @@ fn check_tallies(pool: &Traffic, tasks: &[Task]) {
     }
 }
 
+/// Each child that a task still waits for exists, and will tell it of its end.
+fn check_children(pool: &Traffic, parent: &Task) {
+    if matches!(parent.head.state, State::Done | State::Cancelled) {
+        return;
+    }
+    let prefix = keys::parts(parent).then(part::CHECKPOINT);
+    for key in pool.entries(&prefix) {
+        let checkpoint: Checkpoint = pool.record(&key).expect("a checkpoint");
+        if !checkpoint.is_pending() || checkpoint.child.is_empty() {
+            continue;
+        }
+        let child = pool.task(checkpoint.child).expect("its child exists");
+        let link = Key::new().number(parent.head.order).name(&*parent.id).then(&key[prefix.len()..]);
+        assert!(pool.entries(&keys::followers(&child.id)).iter().any(|entry| entry.ends_with(&link)));
+        let tells = |timer: &Key| keys::split(keys::TIMERS, timer).1 == [b"F", child.id.as_bytes()].concat();
+        assert!(child.head.has_followers, "{child:?}");
+        assert!(!child.head.state.has_ended() || pool.entries(keys::TIMERS).iter().any(tells), "{child:?}");
+    }
+}
+
 /// Checks that the index, the accounts, the queues and the lines agree with the tasks.
 pub(super) fn check(pool: &Traffic) {
     let (tasks, header) = (tasks(pool), pool.record::<Header>(keys::HEADER).unwrap_or_default());
     check_tallies(pool, &tasks);
+    tasks.iter().for_each(|task| check_children(pool, task));
     let mut entries: Vec<Key> = tasks.iter().map(keys::entry).collect();
     entries.sort();
     assert!(
-        entries.iter().eq(pool.store.index.iter().filter(|entry| b"bdylkruapocx".contains(&entry[0]))),
+        entries.iter().eq(pool.store.index.iter().filter(|entry| b"bdywlkruapocx".contains(&entry[0]))),
         "one entry each"
     );
     let count =
@@ -70,13 +92,16 @@ pub(super) fn check(pool: &Traffic) {
             let (waiting, running) = accounts.entry(name).or_default();
             (*waiting, *running) = (*waiting + u64::from(state.waits()), *running + u64::from(state.runs()));
         }
+        if state == State::Waiting {
+            accounts.entry(keys::suspended(task)).or_default().0 += 1;
+        }
         if state == State::Ready {
             *queues.entry(keys::queue(&Class::key_of(task), &task.spec.tenant)).or_default() += 1;
         }
         if task.head.holds_key {
             *lines.entry(keys::line(&task.spec)).or_default() += 1;
         }
-        if matches!(state, State::Delayed | State::Retrying | State::Open) {
+        if state.is_timed() || state == State::Open {
             assert!(header.due <= task.head.at, "no timer is forgotten: {task:?}");
         }
     }
@@ -85,6 +110,7 @@ pub(super) fn check(pool: &Traffic) {
         .filter(|name| name[0] != b'T')
         .map(|name| (name.clone(), limit(pool, name).1));
     let stored = stored.map(|(name, account)| (name, (account.waiting, account.running)));
+    accounts.retain(|_, counts| *counts != (0, 0));
     assert_eq!(stored.filter(|(_, counts)| *counts != (0, 0)).collect::<BTreeMap<_, _>>(), accounts);
     let records =
         |letter| pool.store.tables[Table::Records as usize].iter().filter(move |(key, _)| key[0] == letter);

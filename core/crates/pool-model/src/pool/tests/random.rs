@@ -145,7 +145,9 @@ impl Watched {
             self.pool.now += 61_000;
             self.apply(&[Command::Sweep(Retention::default())]);
             let tasks = audit::tasks(&self.pool);
-            let stuck = tasks.iter().filter(|task| matches!(task.head.state, State::Parked | State::Open));
+            let stuck = tasks
+                .iter()
+                .filter(|task| matches!(task.head.state, State::Parked | State::Open | State::Waiting));
             self.apply(&stuck.map(|task| Command::Cancel(task.id.clone())).collect::<Vec<_>>());
             for worker in [10, 11] {
                 let own = tasks
@@ -189,7 +191,7 @@ fn run(seed: u64) -> BTreeSet<u8> {
     let records = watched.pool.store.tables[Table::Records as usize]
         .keys()
         .filter(|key| !b"HXCgFGaKMw".contains(&key[0]));
-    let entries = watched.pool.store.index.iter().filter(|entry| !b"MiT".contains(&entry[0]));
+    let entries = watched.pool.store.index.iter().filter(|entry| !b"MiTv".contains(&entry[0]));
     let accounts = watched.pool.store.tables[Table::Accounts as usize].keys().filter(|key| key[0] != b'T');
     let left: Vec<_> =
         records.chain(entries).chain(accounts).map(|key| key.escape_ascii().to_string()).collect();
@@ -207,7 +209,7 @@ fn random_commands_keep_the_store_consistent_and_all_tasks_end_without_a_trace()
         );
     }
     assert!(
-        b"bdylruapocxhfsRSemN".iter().all(|letter| seen.contains(letter)),
+        b"bdywlruapocxhfsRSemN".iter().all(|letter| seen.contains(letter)),
         "the commands reach every state"
     );
 }

@@ -2,7 +2,8 @@
 
 use bytes::Bytes;
 
-use super::super::command::{Add, Claim, Command, End, Ending, Leave, Notice, Open, Reply, Sync};
+use super::super::checkpoint::Seen;
+use super::super::command::{Add, Claim, Command, End, Ending, Leave, Notice, Open, Reply, Signal, Sync};
 use super::super::keys;
 use super::super::limit::{Limit, Rate};
 use super::super::machine::{Applied, apply};
@@ -209,4 +210,29 @@ fn fences_rise_also_after_the_engine_has_lost_writes() {
     pool.claim(1, 1);
     assert!(pool.end("a").claim.fence > lost.claim.fence);
     assert_eq!(pool.apply(Command::End(lost)).replies, [Reply::Fenced(())]);
+}
+
+#[test]
+fn a_task_waits_only_if_its_run_has_seen_all_news_and_the_engine_has_all_its_checkpoints() {
+    let seen = |count, news| Seen { count, news };
+    let cases = [(seen(1, 1), State::Waiting), (seen(1, 0), State::Ready), (seen(2, 1), State::Ready)];
+    for (seen, state) in cases {
+        let mut pool = Pool::new(1);
+        pool.add(&spec(), "a");
+        pool.claim(1, 1);
+        let signal = |name: &str| {
+            Command::Signal(Signal {
+                token: name.to_owned().into(),
+                id: "a".into(),
+                name: name.into(),
+                ..Signal::default()
+            })
+        };
+        pool.apply(signal("while it runs"));
+        let end = End { ending: Ending::Wait, at: NEVER, value: seen.encode(), ..pool.end("a") };
+        pool.sync(1, 0, vec![end]);
+        assert_eq!(pool.state("a"), state);
+        pool.apply(signal("while it waits"));
+        assert_eq!(pool.claim(1, 1), "a");
+    }
 }

@@ -51,12 +51,20 @@ machine.tally = tally
 local IN_STATE = { [RUNNING] = 2, [OPEN] = 2, [DONE] = 3, [DELAYED] = 7, [RETRYING] = 8, [PARKED] = 9, [DEAD] = 10, [CANCELLED] = 11 }
 local INTO_STATE, ENQUEUED = { [RUNNING] = 5, [DONE] = 6, [DEAD] = 14 }, 4
 
+local function count_state(task, state, change)
+  local spec = task.spec
+  if state ~= WAITING then return tally(spec.kind, IN_STATE[state] or 1, change) end
+  local each = account('v' .. name(spec.kind) .. name(task.group) .. pack('>I4', spec.version))
+  each.waiting = each.waiting + change
+  insert(each.name)
+end
+
 function machine.count(task, from, to)
   if from == READY and to == READY then return end
   if not is_shadow(task) then
     local kind = task.spec.kind
-    if from == NEW then tally(kind, ENQUEUED, 1) else tally(kind, IN_STATE[from] or 1, -1) end
-    if to ~= NEW then tally(kind, IN_STATE[to] or 1, 1) end
+    if from == NEW then tally(kind, ENQUEUED, 1) else count_state(task, from, -1) end
+    if to ~= NEW then count_state(task, to, 1) end
     if INTO_STATE[to] then tally(kind, INTO_STATE[to], 1) end
   end
   local waiting, running = (WAITS[to] or 0) - (WAITS[from] or 0), (RUNS[to] or 0) - (RUNS[from] or 0)

@@ -5,7 +5,7 @@ function machine.succeed(task, result)
   finish(task, DONE, FAILED)
 end
 
-function machine.requeue(task, due)
+function machine.requeue(task, due, waiting)
   if is_shadow(task) then
     set_state(task, NEW, 0)
     release_key(task)
@@ -16,7 +16,7 @@ function machine.requeue(task, due)
   elseif task.crashes > task.spec.crashes then
     give_up(task, CRASHED)
   else
-    activate(task, due, RETRYING)
+    activate(task, due, waiting or RETRYING)
   end
 end
 
@@ -42,7 +42,7 @@ function machine.cast_shadow(task)
 end
 
 function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
-  local UNSTARTED, SUCCEEDED, DISCARD, GIVE_UP, LEFT_OPEN = 1, 2, 3, 4, 5
+  local REQUEUE, UNSTARTED, SUCCEEDED, DISCARD, GIVE_UP, LEFT_OPEN, WAIT, AGAIN = 0, 1, 2, 3, 4, 5, 6, 7
   local task = claimed(id, fence, state)
   if not task then return FENCED end
   if is_shadow(task) then return machine.requeue(task, 0) or OK end
@@ -53,8 +53,15 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
     machine.succeed(task, value)
     return OK
   end
-  if #value > 0 then machine.record_failure(task, value) end
-  if ending == GIVE_UP and task.cancelled == 0 then
+  local has_failed = #value > 0 and ending ~= WAIT and ending ~= AGAIN
+  if has_failed then machine.record_failure(task, value) end
+  if ending == WAIT and task.cancelled == 0 then
+    machine.suspend_run(task, at, value)
+  elseif ending == AGAIN and task.cancelled == 0 then
+    machine.begin_again(task, value)
+  elseif ending == REQUEUE and not has_failed then
+    machine.requeue(task, at, DELAYED)
+  elseif ending == GIVE_UP and task.cancelled == 0 then
     give_up(task, FAILED)
   elseif ending == LEFT_OPEN and task.cancelled == 0 then
     set_state(task, OPEN, at)
@@ -65,9 +72,9 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
   return OK
 end
 
-function machine.signal(task)
+function machine.signal(task, mark)
   header.woken = stamp()
-  insert('s' .. task.worker .. number(header.woken) .. task.id)
+  insert('s' .. task.worker .. number(header.woken) .. (mark or '') .. task.id)
   include(notices, '\1' .. task.worker)
 end
 
@@ -106,18 +113,23 @@ commands[6] = function(command)
 end
 
 commands[8] = function(command)
-  local token, id, body = read('<Resume>', command, 2)
+  local token, id, body, names, at = read('<Resume>', command, 2)
   local reply, task = repeated(token), task_by(id)
   if reply or not task then return reply or NOT_FOUND end
   if task.state == DEAD then
     local holder = machine.name_holder(task.spec)
     if (holder and holder ~= id) or machine.is_outdated(task) then return CONFLICT end
     if task.spec.hold ~= FOR_TIME then machine.take_names(task, 0) end
-  elseif task.state ~= PARKED and task.state ~= RETRYING then
+  elseif task.state ~= PARKED and not is_between_runs(task) and not (task.state == WAITING and #body + names > 0) then
     return CONFLICT
   end
   reply = note(token, task)
   if task.state == DEAD then machine.rejoin_batch(task) end
+  for _ = 1, names do
+    local title, behind = read('>I2c0', command, at)
+    machine.forget(task, title)
+    at = behind
+  end
   if #body > 0 then put_body(task, body) end
   if task.deadline <= now then task.deadline = 0 end
   task.failures, task.crashes, task.cause = 0, 0, FAILED

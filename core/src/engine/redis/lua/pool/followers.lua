@@ -47,8 +47,10 @@ function machine.settle(before, is_dropped)
   for _, entry in ipairs(entries) do
     remove(entry)
     local position, order, rest = read('>I8I8', entry, #all + 2)
-    local task = task_by(sub(entry, rest))
-    if task and task.state == BLOCKED and task.order == order then
+    local task = position ~= NEVER and task_by(sub(entry, rest))
+    if position == NEVER then
+      machine.tell_parent(before, order, sub(entry, rest))
+    elseif task and task.state == BLOCKED and task.order == order then
       if state == DONE or task.spec.batch == ENDS_BATCH then
         if state == DONE then copy_result(before, task, position) else task.failed = task.failed + 1 end
         task.pending = max(0, task.pending - 1)
@@ -76,8 +78,7 @@ function machine.rejoin_batch(member)
 end
 
 function machine.release_result(key)
-  local letter, _, _, behind = record('>c1I8I2c0', key)
-  local shared = letter == 'q' and sub(key, behind, behind + 1) == 'tj' and get(key)
+  local shared = get(key)
   if not shared then return end
   local holders = record('>I8', get(shared .. '\0')) or 0
   put(shared .. '\0', holders > 1 and number(holders - 1))

@@ -66,7 +66,7 @@ commands[16] = function(command)
   local limit, bounds = read('>I4c0I4c0', command, 2)
   local each = account(limit)
   if (each.limit or false) == (#bounds > 0 and bounds) then return OK end
-  if string.find(limit, '\255', 1, true) and not upgrade(60000) then return CONFLICT end
+  if string.find(limit, '\255', 1, true) and not upgrade(<QUIET>) then return CONFLICT end
   if #bounds > 0 then call('HSET', LIMITS, limit, bounds) else call('HDEL', LIMITS, limit) end
   machine.set_bounds(each, #bounds > 0 and bounds)
   local rate = each.bounds

@@ -1,15 +1,17 @@
 -- The twin of `apply` in model/pool/machine.rs. The other files of this folder are in front of it, in one script.
 
 -- A command or a function that is missing is in one of the files that have not run yet. `EXPORTS` says which, by a letter from A on.
-local lazy = {
-  __index = function(functions, key)
-    local _, before = string.find(EXPORTS, ' ' .. key .. '=', 1, true)
-    files[byte(EXPORTS, before + 1) - 64](files.shared)
-    return rawget(functions, key)
-  end,
-}
-setmetatable(machine, lazy)
-setmetatable(commands, lazy)
+do
+  local lazy = {
+    __index = function(functions, key)
+      local _, before = string.find(EXPORTS, ' ' .. key .. '=', 1, true)
+      files[byte(EXPORTS, before + 1) - 64](files.shared)
+      return rawget(functions, key)
+    end,
+  }
+  setmetatable(machine, lazy)
+  setmetatable(commands, lazy)
+end
 
 local function load_header(stored)
   local format, migrating, has_aliases, last, due, members, routed, woken, done, dead, timekeeper, passes, cursor =
@@ -70,8 +72,10 @@ local function is_readable() return header.format == BASE_FORMAT or header.forma
 prefetch({ 'H', 'X', '#', '=' })
 local stored, replies = get('H'), {}
 load_header(stored)
-local old_write, epoch, merged = record('<Extension>', get('X'))
-extension.old_write, extension.epoch, extension.merged = old_write or 0, epoch or 0, merged or 0
+do
+  local old_write, epoch, merged = record('<Extension>', get('X'))
+  extension.old_write, extension.epoch, extension.merged = old_write or 0, epoch or 0, merged or 0
+end
 local function encode_extension() return pack('<Extension>', extension.old_write, extension.epoch, extension.merged) end
 local extension_before = encode_extension()
 -- To open a pool is no write.

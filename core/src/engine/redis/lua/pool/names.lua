@@ -46,7 +46,7 @@ end
 function machine.supersede(spec)
   local _, id = record('<Holder>', bound_name(spec) and get(unique_of(spec)))
   local earlier = id and task_by(id)
-  if earlier and earlier.state == RETRYING and earlier.has_followers == 0 then finish(earlier, CANCELLED, FAILED) end
+  if earlier and is_between_runs(earlier) and earlier.has_followers == 0 then finish(earlier, CANCELLED, FAILED) end
 end
 
 function machine.is_outdated(task)
@@ -82,7 +82,8 @@ function machine.replace(add, template, holder)
   local task, spec = task_by(holder), template.spec
   if not task or not is_fresh(task) or add.on_taken == REFUSE or not add.bodies[1] then return CONFLICT end
   local changes_limit = spec.key ~= task.spec.key and task.for_key + template.for_key > 0
-  if spec.kind ~= task.spec.kind or changes_limit then return CONFLICT end
+  local has_signals = task.has_parts == 1 and machine.summary(task).count > 0
+  if spec.kind ~= task.spec.kind or changes_limit or has_signals then return CONFLICT end
   for _, id in ipairs(add.after) do
     if id == holder or (task.has_followers == 1 and task_by(id).state == BLOCKED) then return CONFLICT end
   end

@@ -3,8 +3,9 @@
 
 local NEVER, PAGE, DAY = 2 ^ 51, 24, 86400000
 local NEW, BLOCKED, DELAYED, RETRYING, IN_LINE, HELD = byte('nbdylk', 1, -1)
-local OPEN, PARKED, CANCELLED, DEAD = byte('apcx', 1, -1)
+local OPEN, PARKED, CANCELLED, DEAD, WAITING = byte('apcxw', 1, -1)
 local WAITS = { [BLOCKED] = 1, [DELAYED] = 1, [RETRYING] = 1, [IN_LINE] = 1, [HELD] = 1, [READY] = 1, [PARKED] = 1 }
+local TIMED = { [DELAYED] = true, [RETRYING] = true, [WAITING] = true }
 local RUNS, ENDED = { [RUNNING] = 1, [OPEN] = 1 }, { [DONE] = true, [CANCELLED] = true, [DEAD] = true }
 local FAILED, CRASHED, EXPIRED, PREDECESSOR = 0, 1, 2, 3
 local SHARED, ORDERED, KEYED, RESIDENT = 0, 1, 2, 3
@@ -138,7 +139,8 @@ local tasks, saved = {}, {}
 
 local function decode_task(id, is_read, state, at, order, since, fence, worker, deadline, size, starts, failures, crashes,
                            pending, failed, cause, cancelled, holds_key, has_parts, has_followers, discards, for_key, for_pool, group, spec)
-  spec = is_read and (WAITS[state] or RUNS[state] or ENDED[state]) and cause <= PREDECESSOR and for_key <= 2 and spec_of(spec)
+  local is_known = is_read and (WAITS[state] or RUNS[state] or ENDED[state] or state == WAITING)
+  spec = is_known and cause <= PREDECESSOR and for_key <= 2 and spec_of(spec)
   return spec and {
     id = id, state = state, at = at, order = order, since = since, fence = fence, worker = worker, deadline = deadline, size = size,
     starts = starts, failures = failures, crashes = crashes, pending = pending, failed = failed, cause = cause,
@@ -222,6 +224,7 @@ end
 
 local function is_shadow(task) return byte(task.id) == 126 end
 local function is_fresh(task) return task.starts == 0 and WAITS[task.state] end
+local function is_between_runs(task) return task.state == RETRYING or (task.state == DELAYED and task.starts > 0) end
 
 local function flush()
   for id, task in pairs(saved) do put('j' .. id, encode_task(task)) end

@@ -55,7 +55,7 @@ local function set_state(task, state, at, worker)
     header.dead = header.dead + 1
   elseif ENDED[state] then
     header.done = header.done + 1
-  elseif (state == DELAYED or state == RETRYING or state == OPEN) and at < header.due then
+  elseif (TIMED[state] or state == OPEN) and at < header.due then
     header.due = at
   end
   insert(entry_of(task, ready))
@@ -123,7 +123,7 @@ end
 local function enter(task)
   local state = task.state
   local kept = state == RUNNING and rank_of(task)
-  task.since = state == NEW and floor(task.order / 1000) or (state == DELAYED or state == RETRYING) and min(task.at, now) or now
+  task.since = state == NEW and floor(task.order / 1000) or TIMED[state] and min(task.at, now) or now
   if not has_line(task) then return make_ready(task, kept or rank_of(task)) end
   local key = line_of(task.spec)
   local holders = record('<Line>', get(key)) or 0
@@ -137,12 +137,20 @@ local function enter(task)
   end
 end
 
+local function delete_part(key)
+  local letter, _, _, behind = record('>c1I8I2c0', header.format == FORMAT and key)
+  local part = letter == 'q' and sub(key, behind, behind + 1)
+  if part == 'tj' then
+    machine.release_result(key)
+  elseif part == 'tp' and get(key) then
+    set_timer(now, 'O' .. get(key))
+  end
+  delete_listed(key)
+end
+
 local function collect(prefix)
   local parts = range(prefix, PAGE)
-  for _, part in ipairs(parts) do
-    if header.format == FORMAT then machine.release_result(part) end
-    delete_listed(part)
-  end
+  for _, part in ipairs(parts) do delete_part(part) end
   if #parts == PAGE then set_timer(now, 'G' .. prefix) end
 end
 
@@ -156,20 +164,22 @@ local function finish(task, state, cause)
   if state == DEAD then
     report(synced.given_up, name(task.id))
   elseif task.has_parts == 1 then
-    collect(parts_of(task) .. 't')
+    local _, _, _, keeps = record('<Summary>', get(parts_of(task) .. 'tq'))
+    collect(parts_of(task) .. (keeps == 1 and 'tp' or 't'))
   end
   if task.has_followers == 1 then set_timer(now, 'F' .. task.id) end
   changes[#changes + 1] = pack('>BI2c0', 5, #task.id, task.id)
 end
 
 local function activate(task, due, waiting)
-  if task.deadline > 0 and task.deadline <= (waiting == RETRYING and max(due, now) or now) then
+  local is_new = waiting == DELAYED and task.starts == 0
+  if task.deadline > 0 and task.deadline <= (is_new and now or max(due, now)) then
     finish(task, DEAD, EXPIRED)
   elseif due <= now then
     enter(task)
   else
     set_state(task, waiting, due)
-    if waiting == DELAYED or task.spec.at_once > 1 then release_key(task) end
+    if is_new or task.spec.at_once > 1 then release_key(task) end
   end
 end
 

@@ -16,7 +16,8 @@ end
 local function fire(timer, subject)
   if timer == 'E' then
     local task = task_by(subject)
-    if task and task.deadline > 0 and task.deadline <= now and WAITS[task.state] and task.state ~= PARKED then
+    local waits = task and (WAITS[task.state] or task.state == WAITING) and task.state ~= PARKED
+    if waits and task.deadline > 0 and task.deadline <= now then
       finish(task, DEAD, EXPIRED)
     end
   elseif timer == 'F' then
@@ -27,6 +28,8 @@ local function fire(timer, subject)
   elseif timer == 'N' then
     local held = record('<Holder>', get(subject))
     if held and held > 0 and held <= now then put(subject, false) end
+  elseif timer == 'O' then
+    machine.cancel_orphan(subject)
   elseif timer == 'S' then
     machine.remind(subject)
   elseif timer == 'G' then
@@ -49,7 +52,8 @@ function machine.run_timers()
     remove(entry, 'z')
     left = left - fire(sub(rest, 1, 1), sub(rest, 2))
   end
-  for _, prefix in ipairs({ 'd', 'y', 'a' }) do
+  local states = { 'd', 'y', 'a', header.format == FORMAT and 'w' or nil }
+  for _, prefix in ipairs(states) do
     for _ = 1, PAGE do
       local at, id, entry = first(prefix)
       if not at or at > now then break end
@@ -62,5 +66,6 @@ function machine.run_timers()
       end
     end
   end
-  header.due = min(first('d') or NEVER, first('y') or NEVER, first('a') or NEVER, first('z') or NEVER, NEVER)
+  header.due = min(first('z') or NEVER, NEVER)
+  for _, prefix in ipairs(states) do header.due = min(header.due, first(prefix) or NEVER) end
 end

@@ -1,0 +1,179 @@
+//! The stored checkpoints of a task. Each has a name, and an outcome that is written once.
+//!
+//! A checkpoint is two parts of its task: its [`Checkpoint`], and its value once it is done. Release 0.2.0 has stored only values.
+
+use bytes::Bytes;
+use smol_str::SmolStr;
+
+use super::TaskId;
+use super::records::Cause;
+use super::wire::{Wire, codes, structs};
+
+/// How many checkpoints a task may have.
+pub const MAX_CHECKPOINTS: usize = 10_000;
+
+/// How many bytes their values may have together.
+pub const MAX_BYTES: usize = 16 << 20;
+
+/// What makes the value of a checkpoint.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub enum CheckpointKind {
+    /// A function of the handler, or a step on maps and streams.
+    #[default]
+    Once,
+    /// The end of a sleep.
+    Sleep,
+    /// A signal.
+    Signal,
+    /// A child task.
+    Call,
+    /// The first of several other checkpoints.
+    First,
+}
+
+codes!(CheckpointKind { Once, Sleep, Signal, Call, First });
+
+impl CheckpointKind {
+    /// Its name, the same in every language.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Once => "once",
+            Self::Sleep => "sleep",
+            Self::Signal => "signal",
+            Self::Call => "call",
+            Self::First => "first",
+        }
+    }
+}
+
+/// How far a checkpoint is. Only a pending one changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub enum CheckpointState {
+    /// It has no outcome yet.
+    #[default]
+    Pending,
+    /// It has a value, which may be empty.
+    Done,
+    /// Its function or its child task has failed for good.
+    Failed,
+    /// Its child task was cancelled.
+    Cancelled,
+    /// Its time was over first.
+    TimedOut,
+}
+
+codes!(CheckpointState { Pending, Done, Failed, Cancelled, TimedOut });
+
+impl CheckpointState {
+    /// Its name, the same in every language.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Pending => "pending",
+            Self::Done => "done",
+            Self::Failed => "failed",
+            Self::Cancelled => "cancelled",
+            Self::TimedOut => "timed_out",
+        }
+    }
+}
+
+structs! {
+    /// All of a checkpoint but its value.
+    pub struct Checkpoint {
+        /// What makes its value.
+        pub kind: CheckpointKind,
+        /// How far it is. A sleep stays pending: its time says whether it is over.
+        pub state: CheckpointState,
+        /// The stamp at which it was first stored; 0 for a value of release 0.2.0.
+        pub order: u64,
+        /// When it began.
+        pub began: u64,
+        /// When it got its outcome.
+        pub ended: u64,
+        /// The end of its sleep, its time-out, or its next try; or [`NEVER`](super::NEVER). It is 0 if it was never pending.
+        pub due: u64,
+        /// How often its function or its child has failed.
+        pub failures: u32,
+        /// Why its child has ended without a result.
+        pub cause: Cause,
+        /// Its child; empty if it has none.
+        pub child: TaskId,
+        /// The error of its last failure.
+        pub error: Bytes,
+        /// Of a `first`: the encoded names of the checkpoints that it waits for.
+        pub among: Bytes,
+    }
+
+    /// A checkpoint with its value.
+    pub struct Stored {
+        /// The checkpoint.
+        pub checkpoint: Checkpoint,
+        /// Empty unless it is done.
+        pub value: Bytes,
+    }
+
+    /// The numbers of all checkpoints of a task.
+    pub struct Summary {
+        /// How many there are, without the values of release 0.2.0.
+        pub count: u32,
+        /// The size of their values.
+        pub bytes: u64,
+        /// How many outcomes have come from outside of its handler: signals, and ends of children.
+        pub news: u64,
+        /// Whether they stay when the task is done or cancelled.
+        pub keeps: bool,
+    }
+
+    /// What a run knew of the [`Summary`] when it was suspended.
+    pub struct Seen {
+        /// See [`Summary::count`]. If the engine has fewer, it has lost writes.
+        pub count: u32,
+        /// See [`Summary::news`].
+        pub news: u64,
+    }
+}
+
+impl Checkpoint {
+    /// Whether it has no outcome yet.
+    #[must_use]
+    pub fn is_pending(&self) -> bool {
+        self.state == CheckpointState::Pending
+    }
+
+    /// Whether a run may store `next` in its place: an outcome, or one more failure.
+    #[must_use]
+    pub fn may_become(&self, next: &Self) -> bool {
+        self.kind == next.kind && self.is_pending() && (!next.is_pending() || next.failures > self.failures)
+    }
+
+    /// The names that a `first` waits for.
+    #[must_use]
+    pub fn candidates(&self) -> Vec<SmolStr> {
+        Wire::decode(self.among.clone()).unwrap_or_default()
+    }
+
+    /// When it got its outcome, if it has one at this time.
+    #[must_use]
+    pub fn ended_by(&self, now: u64) -> Option<u64> {
+        match self.kind {
+            _ if !self.is_pending() => Some(self.ended),
+            CheckpointKind::Sleep => (self.due <= now).then_some(self.due),
+            _ => None,
+        }
+    }
+}
+
+impl Stored {
+    /// A checkpoint from its two parts.
+    #[must_use]
+    pub fn of_parts(checkpoint: Option<Checkpoint>, value: Option<Bytes>) -> Option<Self> {
+        let released = || Checkpoint { state: CheckpointState::Done, ..Checkpoint::default() };
+        let checkpoint = checkpoint.or_else(|| value.is_some().then(released))?;
+        let value = value.filter(|_| checkpoint.state == CheckpointState::Done).unwrap_or_default();
+        Some(Self { checkpoint, value })
+    }
+}

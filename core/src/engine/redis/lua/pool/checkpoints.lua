@@ -1,0 +1,138 @@
+-- The twin of model/pool/machine/checkpoints.rs. A checkpoint is a table that also has its value.
+
+local ONCE, SIGNAL, PENDING, SUCCEEDED = 0, 2, 0, 1
+local OLD_RELEASE = '\13'
+
+local function new_checkpoint(kind, state, order, began, ended, due, failures, cause, child, error, among, value)
+  return kind and {
+    kind = kind, state = state, order = order, began = began, ended = ended, due = due, failures = failures, cause = cause,
+    child = child, error = error, among = among, value = value,
+  }
+end
+
+local function encode(each)
+  return pack('<Checkpoint>', each.kind, each.state, each.order, each.began, each.ended, each.due, each.failures, each.cause,
+    #each.child, each.child, #each.error, each.error, #each.among, each.among)
+end
+
+function machine.stored_reply(each) return '\12' .. encode(each) .. blob(each.value) end
+
+function machine.checkpoint(task, title)
+  if task.has_parts == 0 then return end
+  local parts = parts_of(task)
+  prefetch({ parts .. 'tr' .. title, parts .. 'ts' .. title, parts .. 'tq' })
+  local found, value = new_checkpoint(record('<Checkpoint>', get(parts .. 'tr' .. title))), get(parts .. 'ts' .. title)
+  found = found or value and new_checkpoint(ONCE, SUCCEEDED, 0, 0, 0, 0, 0, FAILED, '', '', '')
+  if found then found.value = found.state == SUCCEEDED and value or '' end
+  return found
+end
+
+function machine.summary(task)
+  local count, bytes, news, keeps = record('<Summary>', task.has_parts == 1 and get(parts_of(task) .. 'tq'))
+  return { count = count or 0, bytes = bytes or 0, news = news or 0, keeps = keeps or 0 }
+end
+
+local function put_summary(task, summary)
+  put_part(task, 'tq', pack('<Summary>', summary.count, summary.bytes, summary.news, summary.keeps))
+end
+
+function machine.put_checkpoint(task, title, new)
+  local before, summary = machine.checkpoint(task, title), machine.summary(task)
+  if before and before.order > 0 then
+    new.order, new.began = before.order, before.began
+    summary.bytes = max(0, summary.bytes - #before.value)
+  else
+    new.order = stamp()
+    summary.count = summary.count + 1
+  end
+  new.ended = new.state == PENDING and 0 or now
+  summary.bytes = summary.bytes + #new.value
+  summary.keeps = new.keeps or summary.keeps
+  put_summary(task, summary)
+  put_part(task, 'tr' .. title, encode(new))
+  if new.state == SUCCEEDED then put_part(task, 'ts' .. title, new.value) end
+end
+
+function machine.put_recorded(task, title, new)
+  if new.replaces == 0 and new.state ~= PENDING then task.crashes = 0 end
+  machine.put_checkpoint(task, title, new)
+  save(task)
+end
+
+-- The running task, the name and the checkpoint of a `Record`, and the position behind it.
+function machine.read_record(command)
+  local parts = { read('<Record>', command, 2) }
+  local new = new_checkpoint(unpack(parts, 4, 15))
+  new.replaces, new.keeps = parts[16], parts[17]
+  return claimed(parts[1], parts[2], RUNNING), parts[3], new, parts[18]
+end
+
+local function may_become(old, new)
+  return old.kind == new.kind and old.state == PENDING and (new.state ~= PENDING or new.failures > old.failures)
+end
+
+commands[30] = function(command)
+  local task, title, new = machine.read_record(command)
+  if not task then return FENCED end
+  local old = machine.checkpoint(task, title)
+  if old and not (may_become(old, new) or (new.replaces == 1 and old.kind == new.kind)) then return machine.stored_reply(old) end
+  if new.state == PENDING and not upgrade(<QUIET>) then return OLD_RELEASE end
+  machine.put_recorded(task, title, new)
+  return OK
+end
+
+function machine.announce(task)
+  local summary = machine.summary(task)
+  summary.news = summary.news + 1
+  put_summary(task, summary)
+  save(task)
+  if task.state == WAITING then
+    enter(task)
+  elseif task.state == RUNNING then
+    machine.signal(task, '+')
+  end
+end
+
+commands[31] = function(command)
+  local token, id, title, value = read('<Signal>', command, 2)
+  local reply, task = repeated(token), task_by(id)
+  if reply or not task then return reply or NOT_FOUND end
+  if ENDED[task.state] or task.spec.routing == RESIDENT then return CONFLICT end
+  local old, summary = machine.checkpoint(task, title), machine.summary(task)
+  local new = new_checkpoint(SIGNAL, SUCCEEDED, 0, now, 0, old and old.due or 0, 0, FAILED, '', '', '', value)
+  if old and (not may_become(old, new) or old.due <= now) then return machine.stored_reply(old) end
+  if summary.count + (old and 0 or 1) > <MAX_CHECKPOINTS> or summary.bytes + #value > <MAX_BYTES> then return '\8' .. blob('') end
+  if not upgrade(<QUIET>) then return OLD_RELEASE end
+  reply = note(token, task)
+  machine.put_checkpoint(task, title, new)
+  machine.announce(task)
+  return reply
+end
+
+function machine.suspend_run(task, at, seen)
+  local summary, count, news = machine.summary(task), record('<Seen>', seen)
+  local has_seen_all = news == summary.news and count <= summary.count
+  local is_due = at <= now or (task.deadline > 0 and task.deadline <= now)
+  task.crashes = 0
+  if not has_seen_all or is_due or header.format ~= FORMAT then return machine.requeue(task, 0) end
+  set_state(task, WAITING, min(at, NEVER))
+  if task.spec.at_once > 1 then release_key(task) end
+end
+
+function machine.begin_again(task, body)
+  collect(parts_of(task))
+  task.order, task.has_parts, task.crashes = stamp(), 0, 0
+  put_body(task, body)
+  machine.requeue(task, 0)
+end
+
+function machine.forget(task, title)
+  local old = machine.checkpoint(task, title)
+  if not old then return end
+  for _, part in ipairs({ 'tp', 'tr', 'ts' }) do delete_part(parts_of(task) .. part .. title) end
+  if old.order > 0 then
+    local summary = machine.summary(task)
+    summary.count, summary.bytes = max(0, summary.count - 1), max(0, summary.bytes - #old.value)
+    put_summary(task, summary)
+  end
+end

@@ -1,0 +1,239 @@
+//! Checkpoints whose value a function of the handler makes.
+
+use std::fmt::Display;
+
+use bytes::Bytes;
+use ponos_macros::boxed;
+
+use super::job::Job;
+use super::records::{Work, shortened};
+use crate::error::{Error, ErrorKind, Result};
+use crate::handler::first_line;
+use crate::model::hash;
+use crate::model::pool::NEVER;
+use crate::model::pool::checkpoint::{Checkpoint, CheckpointKind, CheckpointState};
+use crate::model::pool::command::{Command, Record};
+use crate::model::pool::journal::Wait;
+use crate::model::pool::keys::{Fields, Key};
+use crate::pool::options::check_name;
+use crate::step::StepBuilder;
+use crate::time;
+
+const ONCE: CheckpointKind = CheckpointKind::Once;
+
+/// A function of `once` that has begun. If it is dropped before its end is stored, its name is free again.
+struct Function<'a> {
+    job: &'a Job,
+    name: &'a str,
+}
+
+impl Function<'_> {
+    /// The call that stores its end also ends its work.
+    const fn has_returned(self) {
+        std::mem::forget(self);
+    }
+}
+
+impl Drop for Function<'_> {
+    fn drop(&mut self) {
+        self.job.abandon(self.name);
+    }
+}
+
+impl Job {
+    /// Runs `step` and stores its result as a checkpoint. Each later run of the task gets the stored result, and does not run it.
+    ///
+    /// *Errors*: those of `step`, which runs again in the next attempt; `Invalid` if the result is too large: then it does not;
+    /// `Suspended` and `Fenced` if this run is over. *Consistency*: if the worker dies after `step` and before its result is stored,
+    /// it runs again: see [`Job::token_of`]. A name that is used twice gives the first result, and a warning. *Cost*: one round trip,
+    /// shared with others; none if it is stored.
+    pub async fn once<E: From<Error>>(
+        &self,
+        name: &str,
+        step: impl Future<Output = Result<Bytes, E>>,
+    ) -> Result<Bytes, E> {
+        if self.begin(name).await? {
+            let function = Function { job: self, name };
+            let result = step.await?;
+            function.has_returned();
+            self.finish(name, result).await?;
+        }
+        Ok(self.recall(name).unwrap_or_default())
+    }
+
+    /// As [`Job::once`], but after an error only this function is retried, up to `retries` times, with the pauses of the task.
+    /// Then the last error is stored. Each run gets it, so the handler can undo earlier steps.
+    ///
+    /// *Errors*: `Conflict` with the stored error; otherwise as [`Job::once`].
+    pub async fn once_retried<E: Display, F: Future<Output = Result<Bytes, E>>>(
+        &self,
+        name: &str,
+        retries: u32,
+        mut step: impl FnMut() -> F,
+    ) -> Result<Bytes> {
+        while self.begin(name).await? {
+            let function = Function { job: self, name };
+            let result = step().await.map_err(|error| error.to_string());
+            function.has_returned();
+            match result {
+                Ok(result) => return self.finish(name, result).await,
+                Err(error) => self.fail(name, &error, retries).await?,
+            }
+        }
+        Ok(self.recall(name).unwrap_or_default())
+    }
+
+    /// Does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it counts exactly once, however
+    /// often the task runs. The pool and all maps and streams of the step have to be in one [scope](crate::Ponos::scope).
+    ///
+    /// *Errors*: `Conflict` if a condition of the step does not hold: each later run gets that too; `Invalid` for a name that is used
+    /// twice; `Suspended` and `Fenced` if this run is over; those of [`StepBuilder::commit`]. *Cost*: one round trip; none if it is stored.
+    pub async fn once_with(&self, name: &str, step: impl Into<StepBuilder>) -> Result<()> {
+        self.commit_once(name, step.into()).await.map_err(|error| error.at("job.once_with", self.kind()))
+    }
+
+    #[boxed]
+    async fn commit_once(&self, name: &str, step: StepBuilder) -> Result<()> {
+        if let Some(stored) = self.reach(name, ONCE)?.filter(|stored| !stored.checkpoint.is_pending()) {
+            return self.value_of(name, stored).map(drop);
+        }
+        let work = self.work(name)?;
+        self.run.journal.lock().go_on();
+        let done = self.done();
+        let record = self.record_of(name, done.clone(), Bytes::new());
+        match self.store(record.clone(), Command::Record(record), Some(step)).await {
+            Err(error) if error.kind() == ErrorKind::Conflict => {
+                self.record_failure(name, Checkpoint { failures: 1, ..done }, error.message()).await?;
+            }
+            Err(error) => {
+                self.run.journal.lock().free(name);
+                return Err(error);
+            }
+            Ok(stored) => drop(self.value_of(name, stored)?),
+        }
+        drop(work);
+        self.replay()
+    }
+
+    /// A text that is the same for this name in all runs of this task, and for no other. Give it to another system as the idempotency
+    /// key of a request inside [`Job::once`]. It has up to 32 ASCII characters.
+    #[must_use]
+    pub fn token_of(&self, name: &str) -> String {
+        let (pool, task) = (&self.runner.pool.shared.id, &self.run.task);
+        let place = Key::new().name(&pool.scope).name(&pool.name).name(&*task.id).then(name);
+        format!("{:x}-{:016x}", task.head.order, hash::stable(&place))
+    }
+
+    /// The value of a checkpoint that this run or an earlier one has stored.
+    #[must_use]
+    pub fn recall(&self, name: &str) -> Option<Bytes> {
+        let now = self.now();
+        let journal = self.run.journal.lock();
+        let stored = journal.get(name)?;
+        let has_slept = stored.checkpoint.is_pending() && stored.checkpoint.ended_by(now).is_some();
+        (stored.checkpoint.state == CheckpointState::Done || has_slept).then(|| stored.value.clone())
+    }
+
+    /// Stores a value under a name until the task is done, in the place of what was there: see [`Job::once`].
+    ///
+    /// *Errors*: `Fenced` if another worker owns the task now; `Invalid` above `max_value`. *Cost*: one round
+    /// trip, shared with others.
+    pub async fn remember(&self, name: &str, result: impl Into<Bytes>) -> Result<()> {
+        self.replace(name, result.into()).await.map_err(|error| error.at("job.remember", self.kind()))
+    }
+
+    #[boxed]
+    async fn replace(&self, name: &str, result: Bytes) -> Result<()> {
+        check_name("the name", name)?;
+        self.runner.pool.shared.check_size("the result", &result)?;
+        self.check_room(name, result.len())?;
+        let record = Record { replaces: true, ..self.record_of(name, self.done(), result) };
+        self.store(record.clone(), Command::Record(record), None).await.map(drop)
+    }
+
+    fn done(&self) -> Checkpoint {
+        Checkpoint { state: CheckpointState::Done, ..self.new_checkpoint(ONCE, 0) }
+    }
+
+    /// Returns whether the function of a `once` has to run. If so, one of the next four calls has to follow.
+    #[doc(hidden)]
+    #[boxed]
+    pub async fn begin(&self, name: &str) -> Result<bool> {
+        let begun = async {
+            check_name("the name", name)?;
+            self.check_awake()?;
+            if !self.run.journal.lock().reach(name) {
+                tracing::warn!(
+                    id = ?self.id(), kind = ?self.kind(), ?name,
+                    "once is used twice with one name, and returns the first result: give each call a name of its own"
+                );
+            }
+            match self.known(name, ONCE)? {
+                Some(stored) if !stored.checkpoint.is_pending() => {
+                    return self.value_of(name, stored).map(|_| false);
+                }
+                Some(stored) => self.until(&Wait { names: Vec::new(), due: stored.checkpoint.due }).await?,
+                None => self.check_room(name, 0)?,
+            }
+            self.check_run()?;
+            self.run.journal.lock().go_on();
+            self.count_work(name).map(|()| true)
+        };
+        begun.await.map_err(|error| error.at("job.once", self.kind()))
+    }
+
+    /// The function has failed or was cancelled, and nothing is stored.
+    #[doc(hidden)]
+    pub fn abandon(&self, name: &str) {
+        self.run.journal.lock().free(name);
+        drop(Work::begun(self, name));
+    }
+
+    /// Stores the result of the function, and returns what is stored.
+    #[doc(hidden)]
+    #[boxed]
+    pub async fn finish(&self, name: &str, result: Bytes) -> Result<Bytes> {
+        let work = Work::begun(self, name);
+        let finished = async {
+            let too_large = self.runner.pool.shared.check_size("the result", &result).err();
+            let refusal = too_large.map(|error| error.message().to_owned());
+            if let Some(reason) = refusal.or_else(|| self.excess(name, result.len())) {
+                return self.record_failure(name, self.done(), &reason).await;
+            }
+            let stored = self.record(name, self.done(), result).await?;
+            drop(work);
+            self.replay()?;
+            self.value_of(name, stored)
+        };
+        finished.await.map_err(|error| error.at("job.once", self.kind()))
+    }
+
+    /// The function has succeeded, but its result cannot be encoded. Returns the error that each run gets.
+    #[doc(hidden)]
+    #[boxed]
+    pub async fn reject(&self, name: &str, reason: &str) -> Result<()> {
+        let _work = Work::begun(self, name);
+        let rejected = self.record_failure(name, self.done(), reason).await;
+        rejected.map(drop).map_err(|error| error.at("job.once", self.kind()))
+    }
+
+    /// Stores a failure of a function that has `retries`. The next [`Job::begin`] waits for its retry, or returns the error.
+    #[doc(hidden)]
+    #[boxed]
+    pub async fn fail(&self, name: &str, error: &str, retries: u32) -> Result<()> {
+        let _function = Function { job: self, name };
+        let failed = async {
+            // A function that was stopped has not failed.
+            self.check_wanted()?;
+            let failures = self.known(name, ONCE)?.map_or(0, |stored| stored.checkpoint.failures) + 1;
+            tracing::warn!(id = ?self.id(), kind = ?self.kind(), ?name, failures, error = ?first_line(error), "a function of once failed");
+            let pause = self.run.options.retry().pause(failures, time::random_u64());
+            let due = self.now().saturating_add(pause).min(NEVER);
+            let state = if failures > retries { CheckpointState::Failed } else { CheckpointState::Pending };
+            let failed =
+                Checkpoint { state, failures, error: shortened(error), ..self.new_checkpoint(ONCE, due) };
+            self.record(name, failed, Bytes::new()).await.map(drop)
+        };
+        failed.await.map_err(|error| error.at("job.once", self.kind()))
+    }
+}
