@@ -1,6 +1,7 @@
 //! Tests in simulated time. `tools/sim.sh test` builds them so that a seed repeats its run.
 
 mod day;
+mod durable;
 mod failover;
 mod handlers;
 mod idle;

@@ -9,6 +9,7 @@ from contextlib import ExitStack
 import fixture
 import ponos
 import ponos.sync
+import pytest
 from side_by_side import V0_2_0, python_of
 
 
@@ -87,3 +88,45 @@ def test_0_2_0_gets_an_error_from_a_pool_of_format_4():
         )
         assert "the pool has format 4" in old.stderr
         assert pool.counts() == []
+
+
+OLD_WORKER = """
+import sys, ponos, ponos.sync
+def order(job):
+    job.once("charge", lambda: "by 0.2.0")
+    job.give_up("its code ends here")
+with ponos.sync.open(sys.argv[1]) as client, client.pool("p", codec=ponos.json).work({"order": order}):
+    print("ready", flush=True)
+    sys.stdin.read()
+"""
+
+
+def test_a_task_waits_once_0_2_0_has_left_and_keeps_the_checkpoints_of_that_release():
+    def order(job):
+        receipt = job.once("charge", lambda: "by this release")
+        return [receipt, job.wait("approval")]
+
+    def until(task, state):
+        deadline = time.monotonic() + 120
+        while task.info().state != state:
+            assert time.monotonic() < deadline, task.why()
+            time.sleep(0.05)
+
+    with fixture.running() as server, ponos.sync.open(server.url) as client:
+        pool = client.pool("p", codec=ponos.json)
+        command = [python_of(V0_2_0), "-c", OLD_WORKER, server.url]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as old:
+            assert old.stdout.readline() == b"ready\n"
+            begun = pool.enqueue("order", None)
+            until(begun, "dead")
+            pool.work({"early": order})
+            early = pool.enqueue("early", None, retries=0)
+            until(early, "delayed")
+            with pytest.raises(ponos.ConflictError, match=r"release 0\.2\.0"):
+                early.signal("approval", "too early")
+        until(early, "waiting")
+        pool.work({"order": order})
+        begun.resume()
+        for task, receipt in [(early, "by this release"), (begun, "by 0.2.0")]:
+            task.signal("approval", "yes")
+            assert task.result(timeout=60) == [receipt, "yes"]

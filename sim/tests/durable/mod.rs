@@ -1,0 +1,10 @@
+//! Durable functions.
+#![allow(
+    clippy::disallowed_methods,
+    clippy::unwrap_used,
+    reason = "the clock is simulated, and tests may panic"
+)]
+
+mod faults;
+mod program;
+mod scale;
