@@ -128,3 +128,31 @@ test("the overview follows the engine, and says when it has lost it", async (t) 
   await client.close();
   await sees(page.getByRole("alert"), "The numbers are from");
 });
+
+test("a waiting task shows its checkpoints, goes back to one, and gets its signal", async (t) => {
+  const { client, pool } = await mails(t);
+  let drafts = 0;
+  await pool.work({
+    async send(job) {
+      const draft = await job.once("draft", () => `<b>draft ${++drafts}</b>`);
+      await job.call("check", "check", "spelling", { taskId: "check" });
+      return `${draft} ${await job.wait("approval")}`;
+    },
+    check: () => "fine",
+  });
+  const task = await pool.enqueue("send", "ann", { taskId: "a" });
+  const page = await visit(t, client);
+  await open(page, "pool/task", { id: "t.a" });
+  await sees(section(page, "Why"), /waits for the signal "approval"/);
+  const timeline = section(page, "Checkpoints");
+  await sees(timeline, "<b>draft 1</b>");
+  await timeline.getByRole("link", { name: "t.check" }).waitFor();
+  await timeline.getByRole("button", { name: "Retry from here" }).first().click();
+  await press(page, "Retry");
+  await sees(timeline, "<b>draft 2</b>");
+  await sees(timeline, "approval");
+  await press(page, "Send a signal");
+  await page.getByLabel("Value", { exact: true }).fill("approved");
+  await press(page, "Send");
+  assert.equal(await task.result({ timeoutMs: 60_000 }), "<b>draft 2</b> approved");
+});

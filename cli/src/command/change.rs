@@ -1,6 +1,7 @@
 //! `ponos retry`, `run`, `cancel` and `delete`.
 
 use ponos::Pool;
+use ponos::pool::{ResumeOptions, TaskState};
 use ponos_macros::boxed;
 use serde_json::json;
 
@@ -38,6 +39,15 @@ pub(crate) struct Retry {
     /// Replace the payload of the one task; "-" reads it from standard input
     #[arg(long, value_name = "PAYLOAD")]
     with_payload: Option<String>,
+    /// Let the one task forget this checkpoint, so that its call is made again; can be repeated
+    #[arg(long, value_name = "CHECKPOINT")]
+    forget: Vec<String>,
+    /// Let the one task forget this checkpoint and all later ones
+    #[arg(long, value_name = "CHECKPOINT")]
+    from: Option<String>,
+    /// Let the one task forget all its checkpoints
+    #[arg(long)]
+    forget_all: bool,
     #[command(flatten)]
     change: Change,
 }
@@ -51,17 +61,30 @@ struct Tally {
 impl Retry {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
-        let Self { with_payload, change } = self;
-        let Some(typed) = with_payload else { return change.run(context, Action::Retry).await };
+        let Self { with_payload, forget, from, forget_all, change } = self;
+        let mut options = ResumeOptions::default();
+        options.forget = forget;
+        options.forget_from = from;
+        options.keep = forget_all.then(Vec::new);
+        let forgets = options != ResumeOptions::default();
+        if with_payload.is_none() && !forgets {
+            return change.run(context, Action::Retry).await;
+        }
         let [id] = &change.ids[..] else {
-            return Err(Failure::usage("--with-payload needs the id of one task"));
+            let flag = if forgets { "to forget checkpoints" } else { "--with-payload" };
+            return Err(Failure::usage(format!("{flag} needs the id of one task")));
         };
         let pool = context.pool(&change.pool).await?;
-        let payload = payload::checked(&pool.info().await?.codec, terminal::input(&typed)?)?;
+        let payload = match with_payload {
+            Some(typed) => Some(payload::checked(&pool.info().await?.codec, terminal::input(&typed)?)?),
+            None => None,
+        };
         let (task, is_real) = (lookup::task(&pool, id).await?, !change.confirm.dry_run);
-        Action::Retry.check(&task).await?;
+        if task.info().await?.state != TaskState::Waiting {
+            Action::Retry.check(&task).await?;
+        }
         if is_real {
-            task.resume(Some(payload)).await?;
+            task.resume_with(payload, options).await?;
         }
         change.report(context, Action::Retry, &Tally { matched: 1, changed: is_real.into() })
     }

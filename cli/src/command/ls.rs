@@ -40,7 +40,7 @@ impl Ls {
 }
 
 fn contents(summary: &Value) -> String {
-    let states = ["queued", "delayed", "running", "retrying", "parked", "dead"].map(|state| {
+    let states = ["queued", "delayed", "running", "waiting", "retrying", "parked", "dead"].map(|state| {
         summary[state].as_u64().filter(|tasks| *tasks > 0).map(|tasks| format!("{tasks} {state}"))
     });
     let things =

@@ -14,6 +14,7 @@ mod pause;
 mod ring;
 mod schedules;
 mod serve;
+mod signal;
 mod stream;
 mod subject;
 mod task;
@@ -37,7 +38,7 @@ pub(crate) enum Command {
     Dashboard(dashboard::Dashboard),
     /// Find tasks, or follow them as they end
     Tasks(tasks::Tasks),
-    /// Show a task with its payload and each attempt
+    /// Show a task with its payload, its checkpoints and each attempt
     Task(task::Task),
     /// Say why a task, key, group or event waits, and what would end the wait
     Why(why::Why),
@@ -51,6 +52,8 @@ pub(crate) enum Command {
     Delete(change::Change),
     /// Add a task
     Enqueue(enqueue::Enqueue),
+    /// Send a signal to a task that waits for it, now or later
+    Signal(signal::Signal),
     /// Start no more tasks of a pool, kind or tenant; its limits stay
     Pause(pause::Pause),
     /// End a pause
@@ -112,6 +115,7 @@ impl Command {
             Self::Cancel(command) => command.run(context, Action::Cancel).await,
             Self::Delete(command) => command.run(context, Action::Delete).await,
             Self::Enqueue(command) => command.run(context).await,
+            Self::Signal(command) => command.run(context).await,
             Self::Pause(command) => command.run(context, true).await,
             Self::Resume(command) => command.run(context, false).await,
             Self::Limits(command) => command.run(context).await,

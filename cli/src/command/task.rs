@@ -25,6 +25,8 @@ const FIELDS: &[&str] = &[
     "payload",
     "result",
 ];
+const CHECKPOINT: &[&str] =
+    &["name", "kind", "state", "began_at", "took_ms", "due_at", "child", "value", "error"];
 const ATTEMPT: &[&str] = &["attempt", "outcome", "worker", "started_at", "took_ms", "error"];
 
 #[derive(clap::Args)]
@@ -39,7 +41,7 @@ impl Task {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let pool = context.pool(&self.pool).await?;
-        let task = view::task::details(&lookup::task(&pool, &self.id).await?).await?;
+        let task = view::task::details(&lookup::task(&pool, &self.id).await?, usize::MAX).await?;
         context.record(&task, FIELDS)?;
         if context.json {
             return Ok(());
@@ -47,6 +49,10 @@ impl Task {
         let section = |view: &Value, fields| terminal::print("").and_then(|()| context.record(view, fields));
         if task["why"]["cause"] != "nothing" {
             section(&task["why"], view::why::FIELDS)?;
+        }
+        if let Some(checkpoints) = task["checkpoints"].as_array().filter(|all| !all.is_empty()) {
+            terminal::print("")?;
+            context.table(checkpoints, CHECKPOINT, "")?;
         }
         task["attempts"].as_array().into_iter().flatten().try_for_each(|attempt| section(attempt, ATTEMPT))
     }

@@ -21,6 +21,7 @@ const KINDS: &[&str] = &[
     "queued",
     "delayed",
     "running",
+    "waiting",
     "retrying",
     "parked",
     "dead",

@@ -1,6 +1,6 @@
 //! The dashboard's write endpoints.
 
-use ponos::pool::TaskOptions;
+use ponos::pool::{ResumeOptions, TaskOptions};
 use ponos::stream::RedriveOptions;
 use ponos::{Bytes, Error, Pool, Result, Stream};
 use ponos_macros::boxed;
@@ -37,7 +37,19 @@ async fn pool(pool: &Pool, verb: &str, given: &Parameters) -> Result<Value> {
         "bulk" => return bulk(pool, action()?, given).await,
         "enqueue" => return enqueue(pool, given).await,
         "task" => action()?.on_task(&task()?).await?,
-        "retry-with" => task()?.resume(Some(new_payload(pool, given).await?)).await?,
+        "retry-with" => {
+            let mut options = ResumeOptions::default();
+            options.keep = given.flag("forget_all").then(Vec::new);
+            task()?.resume_with(Some(new_payload(pool, given).await?), options).await?;
+        }
+        "retry-from" => {
+            task()?.resume_with(None, ResumeOptions::default().forget_from(given.text("checkpoint"))).await?
+        }
+        "signal" => {
+            task()?
+                .signal(&given.required("signal", str::parse::<String>)?, new_payload(pool, given).await?)
+                .await?
+        }
         "pause" => pool.pause(&given.whose()?).await?,
         "resume" => pool.resume(&given.whose()?).await?,
         "limit" => limit_change(given)?.apply(pool, &given.whose()?).await?,

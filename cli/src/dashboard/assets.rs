@@ -22,6 +22,7 @@ const FILES: &[(&str, &str)] = embedded![
     "main.js",
     "page.js",
     "pages/bulk.js",
+    "pages/checkpoints.js",
     "pages/group.js",
     "pages/kinds.js",
     "pages/limits.js",

@@ -16,6 +16,9 @@ use crate::{times, view};
 /// The most rows of an answer, and the most objects of each type in the overview.
 const PAGE: usize = 50;
 
+/// How many of its newest checkpoints the page of a task shows.
+const TIMELINE: usize = 200;
+
 #[boxed]
 pub(super) async fn read(source: &Source, name: &str, given: &Parameters) -> Result<Value> {
     match name.split_once('/').unwrap_or((name, "")) {
@@ -58,7 +61,7 @@ async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
     Ok(match part {
         "kinds" => view::pool::kinds(pool).await?.into(),
         "tasks" => view::task::page(&pool.find(&given.filter()?, PAGE).await?),
-        "task" => view::task::details(&pool.task(given.text("id"))?).await?,
+        "task" => view::task::details(&pool.task(given.text("id"))?, TIMELINE).await?,
         "workers" => pool.workers().await?.iter().map(view::pool::worker).collect(),
         "limits" => pool.limits().await?.iter().map(view::pool::limit).collect(),
         "schedules" => pool.schedules().await?.iter().map(view::pool::schedule).collect(),

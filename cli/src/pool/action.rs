@@ -1,6 +1,6 @@
 //! Actions on one task, or on all tasks that a filter finds.
 
-use ponos::pool::{BulkResult, Task, TaskFilter, TaskState};
+use ponos::pool::{BulkResult, Task, TaskFilter, TaskInfo, TaskState};
 use ponos::{Error, Pool, Result};
 use ponos_macros::boxed;
 
@@ -40,10 +40,11 @@ impl Action {
     #[boxed]
     pub(crate) async fn check(self, task: &Task) -> Result<()> {
         use TaskState::{Cancelled, Dead, Delayed, Done, Parked, Retrying, Running};
-        let state = task.info().await?.state;
+        let TaskInfo { state, starts, .. } = task.info().await?;
+        let is_postponed = state == Delayed && starts > 0;
         let (applies, rule) = match self {
             Self::Retry => (
-                matches!(state, Dead | Parked | Retrying),
+                matches!(state, Dead | Parked | Retrying) || is_postponed,
                 "only a dead, parked or retrying one can be retried",
             ),
             Self::Run => {

@@ -8,10 +8,11 @@ use crate::times;
 /// How many tasks one step of a search looks at. Between steps it shows progress, and can be stopped.
 const STEP: usize = 2_000;
 
-const STATES: [TaskState; 8] = [
+const STATES: [TaskState; 9] = [
     TaskState::Queued,
     TaskState::Delayed,
     TaskState::Running,
+    TaskState::Waiting,
     TaskState::Retrying,
     TaskState::Parked,
     TaskState::Done,

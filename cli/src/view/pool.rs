@@ -1,7 +1,7 @@
 //! Views of pools: their kinds, limits, schedules and workers.
 
 use futures_util::future::join_all;
-use ponos::pool::{KindInfo, LimitInfo, PoolInfo, Rate, ScheduleInfo, Whose, WorkerInfo};
+use ponos::pool::{KindInfo, LimitInfo, PoolInfo, Rate, ScheduleInfo, WaitingTasks, Whose, WorkerInfo};
 use ponos::{Pool, Result};
 use serde_json::{Value, json};
 
@@ -22,7 +22,7 @@ fn counts(kinds: &[KindInfo]) -> Value {
         "queued": sum(|kind| kind.queued), "delayed": sum(|kind| kind.delayed),
         "running": sum(|kind| kind.running), "retrying": sum(|kind| kind.retrying),
         "parked": sum(|kind| kind.parked), "done": sum(|kind| kind.done), "dead": sum(|kind| kind.dead),
-        "cancelled": sum(|kind| kind.cancelled), "oldest_ms": waits.max(),
+        "cancelled": sum(|kind| kind.cancelled), "waiting": sum(|kind| kind.waiting), "oldest_ms": waits.max(),
         "enqueued_total": sum(|kind| kind.enqueued_total), "done_total": sum(|kind| kind.done_total),
         "failed_total": sum(|kind| kind.failed_total + kind.crashed_total),
     })
@@ -30,17 +30,20 @@ fn counts(kinds: &[KindInfo]) -> Value {
 
 /// Each kind with its counts, and why its oldest task waits.
 pub(crate) async fn kinds(pool: &Pool) -> Result<Vec<Value>> {
-    let (info, limits) = tokio::try_join!(pool.info(), pool.limits())?;
-    Ok(join_all(info.kinds.iter().map(|info| kind(pool, info, &limits))).await)
+    let (PoolInfo { kinds, waiting, .. }, limits) = tokio::try_join!(pool.info(), pool.limits())?;
+    Ok(join_all(kinds.iter().map(|info| kind(pool, info, &limits, &waiting))).await)
 }
 
-async fn kind(pool: &Pool, info: &KindInfo, limits: &[LimitInfo]) -> Value {
+async fn kind(pool: &Pool, info: &KindInfo, limits: &[LimitInfo], waiting: &[WaitingTasks]) -> Value {
+    let unserved = waiting.iter().filter(|tasks| tasks.unserved && tasks.kind == info.kind);
+    let unserved: u64 = unserved.map(|tasks| tasks.tasks).sum();
     let whose = Whose::Kind(info.kind.clone());
     let paused = limits.iter().any(|limit| limit.paused && limit.whose == whose);
     // The task may be gone by now, and the counts are of use without a cause.
     let why = async { pool.task(info.oldest_task.as_ref()?).ok()?.why().await.ok() }.await;
     let own = json!({
         "kind": info.kind, "paused": paused, "oldest_task": info.oldest_task, "why": why.as_ref().map(why::show),
+        "waiting_unserved": unserved,
     });
     merged(counts(std::slice::from_ref(info)), own)
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ponos::pool::{Attempt, BulkResult, Task, TaskInfo, TaskPage, TaskState};
+use ponos::pool::{Attempt, BulkResult, CheckpointInfo, Task, TaskInfo, TaskPage, TaskState};
 use ponos::{Bytes, ErrorKind, Result};
 use ponos_macros::boxed;
 use serde_json::{Value, json};
@@ -36,10 +36,12 @@ pub(crate) fn bulk(result: &BulkResult) -> Value {
     })
 }
 
-/// All that is known of a task.
+/// All that is known of a task, with up to `most` of its newest checkpoints.
 #[boxed]
-pub(crate) async fn details(task: &Task) -> Result<Value> {
-    let (info, attempts, why) = tokio::try_join!(task.info(), task.attempts(), task.why())?;
+pub(crate) async fn details(task: &Task, most: usize) -> Result<Value> {
+    let (info, attempts, why, checkpoints) =
+        tokio::try_join!(task.info(), task.attempts(), task.why(), task.checkpoints())?;
+    let left_out = checkpoints.len().saturating_sub(most);
     let (payload, result) = match info.state {
         TaskState::Done => (Value::Null, if_kept(task.result_within(RESULT_TIMEOUT).await)?),
         _ => (if_kept(task.payload().await)?, Value::Null),
@@ -54,6 +56,8 @@ pub(crate) async fn details(task: &Task) -> Result<Value> {
         "payload": payload, "result": result,
         "progress": (!info.progress.is_empty()).then(|| payload::show(&info.progress)),
         "attempts": attempts.iter().map(attempt).collect::<Value>(), "why": why::show(&why),
+        "checkpoints": checkpoints[left_out..].iter().map(checkpoint).collect::<Value>(),
+        "checkpoints_left_out": left_out,
     });
     Ok(merged(row(task, &info), more))
 }
@@ -70,5 +74,15 @@ fn attempt(attempt: &Attempt) -> Value {
     json!({
         "attempt": attempt.number, "outcome": attempt.outcome.as_str(), "worker": attempt.worker,
         "started_at": attempt.started, "took_ms": took, "error": attempt.error,
+    })
+}
+
+fn checkpoint(info: &CheckpointInfo) -> Value {
+    let took = info.began.zip(info.ended).map(|(start, end)| end.get().saturating_sub(start.get()));
+    json!({
+        "name": info.name, "kind": info.kind.as_str(), "state": info.state.as_str(),
+        "began_at": info.began, "took_ms": took, "due_at": info.due, "failures": info.failures,
+        "child": info.child, "error": info.error,
+        "value": (!info.value.is_empty()).then(|| payload::show(&info.value)),
     })
 }

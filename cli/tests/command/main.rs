@@ -5,6 +5,7 @@ mod changes;
 mod controls;
 mod dashboard;
 mod data;
+mod durable;
 mod frame;
 mod groups;
 mod mails;

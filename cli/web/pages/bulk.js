@@ -12,7 +12,7 @@ import { button, facts, fullName } from "../widgets.js";
 
 /** @typedef {{ verb: string, past: string, states: string[], tone?: string, effect: string }} Change */
 
-const WAITING = ["queued", "delayed", "retrying", "parked"];
+const WAITING = ["queued", "delayed", "waiting", "retrying", "parked"];
 
 /** @type {Change[]} */
 export const CHANGES = [

@@ -4,8 +4,8 @@
 /** @import { Page } from "../page.js" */
 /** @import { Column } from "../widgets.js" */
 import { poolCharts } from "../charts.js";
-import { html } from "../dom.js";
-import { duration } from "../format.js";
+import { html, span } from "../dom.js";
+import { count, duration } from "../format.js";
 import { badge, card, counts, link, table } from "../widgets.js";
 import { pauseButton, poolHeading, stateTiles } from "./pool.js";
 
@@ -17,13 +17,14 @@ export function kindsPage(page) {
   const columns = [
     [
       "Kind",
-      ({ kind, paused }) => [
+      ({ kind, paused, waiting_unserved }) => [
         link(page.address("pool/tasks", { kind }), kind),
         paused && [" ", badge("paused")],
+        waiting_unserved > 0 && [" ", span("badge red", `no worker for ${count(waiting_unserved)} waiting`)],
       ],
       "name",
     ],
-    ...["queued", "running", "delayed", "retrying", "parked", "dead", "done"].map((state) =>
+    ...["queued", "running", "waiting", "delayed", "retrying", "parked", "dead", "done"].map((state) =>
       counts(state, ({ kind }) => page.address("pool/tasks", { kind, state })),
     ),
     ["Longest wait", (kind) => duration(kind.oldest_ms) || "–", "number"],

@@ -10,7 +10,7 @@ import { address } from "../page.js";
 import { latest, ofType, rates, sum } from "../readings.js";
 import { badge, card, counts, fullName, heading, link, table, tile } from "../widgets.js";
 
-const STATES = ["queued", "running", "delayed", "retrying", "parked", "dead"];
+const STATES = ["queued", "running", "waiting", "delayed", "retrying", "parked", "dead"];
 
 /** The causes for which a group may need its operator. */
 const TROUBLES = ["paused", "no_worker", "backoff"];

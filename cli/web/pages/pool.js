@@ -10,7 +10,7 @@ import { go } from "../page.js";
 import { summary } from "../readings.js";
 import { badge, fullName, heading, tile } from "../widgets.js";
 
-const STATES = ["queued", "running", "delayed", "retrying", "parked", "dead", "done", "cancelled"];
+const STATES = ["queued", "running", "waiting", "delayed", "retrying", "parked", "dead", "done", "cancelled"];
 const TABS = {
   pool: "Kinds",
   "pool/tasks": "Tasks",

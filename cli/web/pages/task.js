@@ -1,4 +1,4 @@
-// One task: why it waits, its data, and each attempt.
+// One task: why it waits, its data, its checkpoints and each attempt.
 
 /** @import { View } from "../api.js" */
 /** @import { Content } from "../dom.js" */
@@ -6,13 +6,14 @@
 import { act } from "../api.js";
 import { div, html, span } from "../dom.js";
 import { capital, duration, relative } from "../format.js";
-import { action, ask, payloadField, submit } from "../forms.js";
+import { action, ask, field, payloadField, submit } from "../forms.js";
 import { go } from "../page.js";
 import { badge, card, code, dataBlock, facts, fullName, heading, link, time, whyNotice } from "../widgets.js";
 import { CHANGES, confirmChange } from "./bulk.js";
+import { timeline } from "./checkpoints.js";
 
 /** @type {(page: Page, task: View) => Content} */
-function buttons(page, { id, state, payload }) {
+function buttons(page, { id, state, payload, checkpoints }) {
   const possible = CHANGES.filter(({ states }) => states.includes(state));
   const changes = possible.map((change) => {
     const run = async () => {
@@ -23,8 +24,16 @@ function buttons(page, { id, state, payload }) {
     };
     return action(change.verb === "run" ? "Run now" : capital(change.verb), run, change.tone ?? "primary");
   });
+  const fields = () => [
+    payloadField("Payload", payload),
+    checkpoints.length > 0 &&
+      field("Forget its checkpoints, which were made with the old payload", "forget_all", {
+        type: "checkbox",
+        value: "true",
+      }),
+  ];
   const edit = () =>
-    ask("Retry with another payload", payloadField("Payload", payload), submit("Retry"), (values) =>
+    ask("Retry with another payload", fields(), submit("Retry"), (values) =>
       act("pool/retry-with", { ...page.object, id, ...values }),
     );
   const isEditable = typeof payload === "string" && possible.some(({ verb }) => verb === "retry");
@@ -33,7 +42,7 @@ function buttons(page, { id, state, payload }) {
 
 /** A link to where the cause can be removed. @type {(page: Page, why: View) => Content} */
 function nextStep(page, { cause, subject }) {
-  if (["key", "predecessor"].includes(cause))
+  if (["key", "predecessor", "child"].includes(cause))
     return subject && link(page.address("pool/task", { id: subject }), "Open the task that it waits for");
   if (["paused", "running_limit", "rate_limit"].includes(cause))
     return link(page.address("pool/limits"), "Open the limits");
@@ -96,6 +105,7 @@ export function taskPage(page) {
       heading(above, task.id, badge(task.state), buttons(page, task)),
       div("region", task.why.cause !== "nothing" && whyNotice(task.why, nextStep(page, task.why))),
       div("columns", card("Details", details(page, task)), data),
+      div("region", timeline(page, task)),
       card(
         "Attempts",
         attempts.length > 0 ? div("padded stack", attempts) : div("empty", "It has not started."),
