@@ -626,7 +626,7 @@ class PoolInfo(Data):
     """Whether the whole pool is paused."""
     kinds: list[KindInfo]
     """Each kind that has ever had a task, sorted by name."""
-    waiting: list[WaitingTasks] = None
+    waiting: list[WaitingTasks] = field(default_factory=list)
     """The tasks that are suspended, by kind, group and version."""
 
     @classmethod

@@ -104,7 +104,7 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
             _ if !last && !is_new => "",
             "String" => " = \"\"",
             "bool" => " = False",
-            "Vec<String>" => " = field(default_factory=list)",
+            list if list.starts_with("Vec<") => " = field(default_factory=list)",
             "u8" | "u64" | "usize" => " = 0",
             _ => " = None",
         };
