@@ -105,5 +105,6 @@ __all__ += ["Attempt", "BulkResult", "KindInfo", "LimitInfo", "Listing", "PoolIn
 __all__ += ["Finding", "GroupDetails", "Job", "MapEntry", "MapInfo", "MapPage", "ObjectInfo", "PendingEvent"]
 __all__ += ["Announcement", "Channel", "ChannelAnnounced", "ChannelDown", "ChannelEvent", "ChannelGap"]
 __all__ += ["ChannelLeft", "ChannelMessage", "ChannelPeer", "ChannelReset", "ChannelUp", "ChannelWithdrawn"]
-__all__ += ["Command", "Decision", "Invocation", "Limiter"]
+__all__ += ["CheckpointInfo", "Command", "Decision", "Invocation", "Limiter", "SuspendedError"]
+__all__ += ["WaitingTasks"]
 __all__ += ["PubSub", "Sent", "Subscription", "TopicEvent", "TopicGap", "TopicMessage"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from asyncio import CancelledError
 from typing import Any, ClassVar
 
 
@@ -31,8 +32,19 @@ class PonosError(Exception):
         return make, (self.kind, self.message, self.operation, self.object, self.maybe_applied)
 
 
-def make(kind: str, message: str, operation: str, object: str, maybe_applied: bool, *more: Any) -> Exception:
+class Interruption(CancelledError):
+    """What ends a handler that has not failed. It is no `Exception`, so code that undoes failed work does not catch it."""
+
+    kind: ClassVar[str]
+
+
+def make(
+    kind: str, message: str, operation: str, object: str, maybe_applied: bool, *more: Any
+) -> BaseException:
     """The exception for an error of the core; one of Python's own for an argument that has the wrong type or size."""
+    for interruption in Interruption.__subclasses__():
+        if interruption.kind == kind:
+            return interruption(message)
     of_kind = next((known for known in PonosError.__subclasses__() if known.kind == kind), PonosError)
     error = of_kind(message, operation=operation, object=object, maybe_applied=maybe_applied)
     wrong = {"type": TypeError, "range": OverflowError}.get(more[-1]) if more else None

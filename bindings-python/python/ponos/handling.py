@@ -20,6 +20,7 @@ from .failure import decline_if_unreadable, described, is_from_signal
 
 V = TypeVar("V")
 Handler: TypeAlias = Callable[[Any], Any]
+Level: TypeAlias = Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None
 
 #: How many calls begin at once at most, before the event loop has its turn.
 BATCH = 64
@@ -43,11 +44,20 @@ class _Call:
     #: What is cancelled to end it; nothing while a thread works on it, because nobody can interrupt that.
     task: asyncio.Task[None] | None = None
     #: Why it is to end.
-    level: Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None = None
+    level: Level = None
     #: Whether its handler is a `def` function.
     in_thread: bool = False
     #: Its job or event. After a pause of the process, that knows of a loss before `level` does.
     given: Any = None
+
+    def tell(self, level: Level) -> None:
+        """Each level cancels it only once: a second time would interrupt its `finally` blocks."""
+        if level == "draining":
+            self.level = self.level or level
+        elif level != self.level:
+            self.level = level
+            if self.task is not None:
+                self.task.cancel()
 
 
 _current = ContextVar("ponos_call", default=_Call())  # noqa: B039 (nobody changes this one)
@@ -62,6 +72,17 @@ def cancellation() -> Literal["draining", "cancelled", "deadline", "fenced", "cl
     """
     call = _current.get()
     return getattr(call.given, "stop_reason", None) or call.level
+
+
+async def unwind() -> None:
+    """Cancels the handler of a call that has found its task suspended.
+
+    The worker would do so a moment later. By then `gather` or a task group may have taken the error for an outcome, and gone on.
+    """
+    call = _current.get()
+    if call.task is not None and call.task.get_loop() is asyncio.get_running_loop() and call.level in GO_ON:
+        call.tell("fenced")
+        await asyncio.sleep(0)  # where the cancellation arrives, if the handler awaits this call
 
 
 def cannot_await() -> bool:
@@ -120,9 +141,7 @@ class Handlers(Generic[V]):
                 self._running.update((number, _Call(given=given)) for number, given in calls)
                 for number, level, _ in ends:
                     if call := self._running.get(number):
-                        call.level = level
-                        if level != "draining" and call.task is not None:
-                            call.task.cancel()
+                        call.tell(level)
                 while calls:
                     # Handlers that need not wait share a task, which costs more than most of them.
                     for _ in range(min(1 + 2 * (len(self._running) - len(calls)), len(calls))):
@@ -228,6 +247,7 @@ class Handlers(Generic[V]):
 
     def _end(self, number: int, end: Any) -> None:
         call = self._running.pop(number)
+        call.task = None  # which may go on with another handler
         if self._job is None:
             call.given = None  # an event that is done counts as lost, but its handler was not stopped
         self._ended.append(end)

@@ -10,12 +10,12 @@ from collections.abc import AsyncIterable, AsyncIterator, Callable, Coroutine, G
 from typing import Any, TypeVar
 from weakref import WeakKeyDictionary
 
-from ._generated.errors import ClosedError, InvalidError
+from ._generated.errors import ClosedError, InvalidError, SuspendedError
 from ._generated.records import SCHEMA
 from ._ponos import Handle, Pending, Queue, is_due, shutdown
 from .adding import watch_exit
 from .deprecated import awaitable
-from .handling import Handlers, cannot_await
+from .handling import Handlers, cannot_await, unwind
 
 __all__ = ["Handled", "Opening", "answer", "do", "is_due", "queue_of"]
 
@@ -48,13 +48,15 @@ async def do(ask: Callable[..., Any], *args: object) -> Any:
     """Asks the core, and waits for the answer; to be cancelled here cancels the call."""
     if not _forked:  # a fork leaves no event loop running, and the core has the better error for that
         asyncio.get_running_loop()  # without one, the call would block its thread
-    answer = ask(*args)
-    if not isinstance(answer, Pending):
-        return answer
+    answer = None
     try:
-        return await answer.future
-    except BaseException:
-        answer.cancel()
+        answer = ask(*args)
+        return await answer.future if isinstance(answer, Pending) else answer
+    except BaseException as error:
+        if isinstance(answer, Pending):
+            answer.cancel()
+        if isinstance(error, SuspendedError):
+            await unwind()
         raise
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import builtins
 
-from ..error import PonosError
+from ..error import Interruption, PonosError
 
 
 class InvalidError(PonosError, ValueError):
@@ -71,7 +71,7 @@ class InternalError(PonosError):
     kind = "internal"
 
 
-class SuspendedError(PonosError):
+class SuspendedError(Interruption):
     """The task waits without a worker, and its handler is called again when the wait is over. Pass this error on,
     and undo nothing.
     """
