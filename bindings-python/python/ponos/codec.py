@@ -43,8 +43,13 @@ class Codec(Protocol[V]):
 class Checked(Generic[V]):
     """A codec with the checks around it: a value of another type is a `TypeError`, and what goes wrong `InvalidError`."""
 
+    #: Whether it is `ponos.json`, with or without a type. A codec of the program may have that name too.
+    is_json = False
+
     def __init__(self, name: str, write: Callable[[V], bytes], read: Callable[[bytes], V], *of: type) -> None:
         self.name, self._write, self._read, self._kinds = name, write, read, of
+        #: The type of its values, if it is `ponos.json` with one.
+        self.declared: Declared | None = None
 
     def encode(self, value: V, /) -> bytes:
         if not isinstance(value, self._kinds):
@@ -96,6 +101,8 @@ class _Json(Checked[Any]):
     keep their order.
     """
 
+    is_json = True
+
     def __call__(self, kind: type[V]) -> Codec[V]:
         """JSON for the values of a class: a dataclass, a pydantic model or a msgspec struct; also `list[Order]` and the like.
 
@@ -129,12 +136,15 @@ def _writes_itself(kind: object) -> bool:
 class _Typed(Checked[Any]):
     """JSON for the values of a declared type."""
 
+    is_json = True
+    declared: Declared
+
     def __init__(self, kind: Any, rules: type[Declared]) -> None:
         self._kind = kind
-        self._declared = rules(kind, f"a value of json({getattr(kind, '__name__', kind)})")
         super().__init__(
             "json", self._write_checked, self._read_checked, object if get_origin(kind) else kind
         )
+        self.declared = rules(kind, f"a value of json({getattr(kind, '__name__', kind)})")
         # Maps and streams leave these to their libraries, which is several times as fast as reading each value back.
         if rules is Stored and hasattr(kind, "model_validate_json"):
             self._write = _write_model
@@ -144,10 +154,10 @@ class _Typed(Checked[Any]):
             self._read = msgspec.json.Decoder(kind).decode
 
     def _write_checked(self, value: Any) -> bytes:
-        return _write(self._declared.write(value))
+        return _write(self.declared.write(value))
 
     def _read_checked(self, data: bytes) -> Any:
-        value = self._declared.read(_read(data))
+        value = self.declared.read(_read(data))
         if not isinstance(value, self._kinds):
             raise TypeError(f"expected {self._kind.__name__}, got {type(value).__name__}")
         return value
@@ -163,7 +173,7 @@ class _TypedTasks(_Typed):
         return self
 
     def encode_result(self, value: Any, /) -> bytes:
-        declared = self._declared if isinstance(value, self._kinds) else _ANY_RESULT
+        declared = self.declared if isinstance(value, self._kinds) else _ANY_RESULT
         return _write(declared.write_result(value))
 
     def decode_result(self, data: bytes, /) -> Any:
@@ -218,6 +228,7 @@ raw: Codec[bytes] = _Raw("bytes", bytes, bytes, bytes)
 text: Codec[str] = Checked("text", str.encode, bytes.decode, str)
 json = _Json("json", _write, _read, object)
 _task_json = Checked("json", _write_for_task, _read, object)
+_task_json.is_json = True
 
 
 def known(codec: Any) -> Any:

@@ -127,28 +127,45 @@ def awaitable(answer: Any) -> Any:
     return _answered(answer) if answer is None or type(answer) in (str, bool) else answer
 
 
-def _once(job: Any, name: str, run: Callable[[], Any]) -> Any:
+class _Unfinished(BaseException):
+    """The function of a `once` in a `def` handler has left its work to an awaitable."""
+
+
+def _once(
+    waits: Callable[..., Any],
+    awaited: Callable[..., Any],
+    job: Any,
+    name: str,
+    run: Callable[[], Any],
+    **options: Any,
+) -> Any:
     """`job.once` in a `def` handler: its result can be awaited if that of `run` can.
 
     A retry does not call `run`, so this fact is stored with the task, before the result.
     """
     marker = f"ponos-awaited-{crc32(name.encode()):08x}"  # of one length, since names have a limit
-    if job.remembers(name):
-        return _answered(job.recall(name)) if job.remembers(marker) else job.recall(name)
-    result = run()
-    if not isawaitable(result):
-        job.remember(name, result)
-        return job.recall(name)
-    job._ask("job.remember", marker, b"")
-    if isinstance(result, _Answered):
-        job.remember(name, result._answer)
-        return _answered(job.recall(name))
+    unfinished: list[Any] = []
 
-    async def finish() -> Any:
-        await job.remember(name, await result)
-        return job.recall(name)
+    @wraps(run)
+    def begin() -> Any:
+        result = run()
+        if not isawaitable(result):
+            return result
+        job._ask("job.remember", marker, b"")
+        if isinstance(result, _Answered):
+            return result._answer
+        unfinished.append(result)
+        raise _Unfinished
 
-    return finish()
+    @wraps(run)
+    def finish() -> Any:
+        return unfinished.pop() if unfinished else run()
+
+    try:
+        result = waits(job, name, begin, **options)
+    except _Unfinished:
+        return awaited(job, name, finish, **options)
+    return _answered(result) if job.remembers(marker) else result
 
 
 def still_awaited(waits: Callable[..., Any], awaited: Callable[..., Any]) -> Callable[..., Any]:
@@ -162,7 +179,7 @@ def still_awaited(waits: Callable[..., Any], awaited: Callable[..., Any]) -> Cal
         if asyncio._get_running_loop() or any(map(iscoroutinefunction, [*args, *named.values()])):
             return awaited(*args, **named)
         if waits.__name__ == "once":
-            return _once(*args, **named)
+            return _once(waits, awaited, *args, **named)
         answer = waits(*args, **named)
         if isinstance(answer, bool) and not may_await(sys._getframe(1)):
             return answer

@@ -9,7 +9,7 @@ from threading import current_thread, main_thread
 from traceback import StackSummary, walk_tb
 from typing import Any
 
-from ._generated.errors import InvalidError
+from ._generated.errors import FencedError, InvalidError
 from .error import PonosError
 
 #: How many characters of a message are kept, how many of the innermost frames, and the packages whose frames are not.
@@ -30,6 +30,11 @@ def _said(error: BaseException) -> str:
         return f"{type(error).__name__}: {str(error)[:MESSAGE]}\n"
     except BaseException:  # noqa: BLE001 (its `__str__` may raise anything)
         return f"{type(error).__name__}: <str() failed>\n"
+
+
+def is_failure(error: BaseException) -> bool:
+    """Whether work has failed with it, and was not just stopped."""
+    return isinstance(error, Exception) and not isinstance(error, FencedError)
 
 
 def decline_if_unreadable(job: Any, error: BaseException) -> None:

@@ -20,15 +20,20 @@ from collections.abc import (
     ValuesView,
 )
 from datetime import datetime, timedelta
+from inspect import isawaitable
 from os import PathLike, fspath
 from types import EllipsisType as NotGiven
+from types import UnionType
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar, overload
 
 from .._ponos import Delivery, Event, Handle, Merged, StreamEvent
+from ..checkpoint import encode_any, form_of
 from ..codec import Codec, Held, known, raw
 from ..deprecated import deprecated, renamed
 from ..encode import Headers, Topics, encode_all, given, packed, with_handles
+from ..failure import described, is_failure
 from ..handling import taking
+from ..lending import lending
 from ..record import adopt
 from ..runtime import Handled, Opening, answer, do
 from ..snapshot import Reads, Snapshot
@@ -2640,7 +2645,8 @@ class Task(Held[V]):
         Cost: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in
         the first hour.
         """
-        found = await do(self._ask, "task.result", [timeout])
+        with lending(self):
+            found = await do(self._ask, "task.result", [timeout])
         return None if found is None else self._codec.decode_result(found.encoded())
 
     async def cancel(self) -> None:
@@ -2733,7 +2739,7 @@ class Task(Held[V]):
         """
         await do(self._ask, "task.delete")
 
-    async def signal(self, name: str, value: V) -> None:
+    async def signal(self, name: str, value: object) -> None:
         """Sends the signal that its handler gets from `wait`, now or later. A name takes one signal.
 
         Errors: `ConflictError` if the task has ended, has this signal already, or has stopped waiting for it;
@@ -2742,7 +2748,7 @@ class Task(Held[V]):
         Consistency: when this returns, the signal is stored with the task.
         Cost: one round trip.
         """
-        await do(self._ask, "task.signal", name, self._encode(value))
+        await do(self._ask, "task.signal", name, encode_any(self._codec, value))
 
     async def checkpoints(self) -> list[CheckpointInfo]:
         """Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
@@ -4621,12 +4627,25 @@ class Job(Held[V]):
         """Returns whether this run or an earlier one has a checkpoint of this name that is done."""
         return self._ask("job.remembers", name)
 
-    def recall(self, name: str) -> V:
+    @overload
+    def recall(self, name: str, *, type: type[T]) -> T: ...
+
+    @overload
+    def recall(self, name: str, *, type: None = None) -> V: ...
+
+    @overload
+    def recall(self, name: str, *, type: UnionType) -> Any: ...
+
+    def recall(self, name: str, *, type: object = None) -> Any:
         """Returns the value that `remember` or `once` has stored under this name.
+
+        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
+        codec of the pool reads the value.
 
         Errors: `NotFoundError` if there is none.
         """
-        return (self._ask("job.recall", name)).decoded()
+        found = self._ask("job.recall", name)
+        return form_of(self._codec, name, type).result(found)
 
     @property
     def key(self) -> str:
@@ -4937,9 +4956,22 @@ class Job(Held[V]):
         """
         await do(self._ask, "job.sleep", name, time)
 
-    async def wait(self, name: str, *, timeout: float | timedelta | None = None) -> V | None:
+    @overload
+    async def wait(
+        self, name: str, *, timeout: float | timedelta | None = None, type: type[T]
+    ) -> T | None: ...
+
+    @overload
+    async def wait(
+        self, name: str, *, timeout: float | timedelta | None = None, type: UnionType | None = None
+    ) -> Any: ...
+
+    async def wait(self, name: str, *, timeout: float | timedelta | None = None, type: object = None) -> Any:
         """Waits for the `signal` of this name and returns its value; nothing if the `timeout` is over first. The signal
         may have come earlier. Meanwhile the task is suspended, as in `sleep`.
+
+        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
+        codec of the pool reads the value.
 
         - `timeout`, in seconds: How long it waits at most, counted from the first run that gets here. Default: no
           limit.
@@ -4948,7 +4980,7 @@ class Job(Held[V]):
         Cost: one round trip, and one more for a time-out.
         """
         found = await do(self._ask, "job.wait", name, [timeout])
-        return None if found is None else self._codec.decode_result(found.encoded())
+        return None if found is None else form_of(self._codec, name, type).result(found)
 
     async def first(self, name: str, among: Topics, *, timeout: float | timedelta | None = None) -> str:
         """Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the
@@ -4963,11 +4995,12 @@ class Job(Held[V]):
         """
         return await do(self._ask, "job.first", name, among, [timeout])
 
+    @overload
     async def call(
         self,
         name: str,
         kind: str,
-        payload: V,
+        payload: object,
         *,
         task_id: str | None = None,
         key: str | None = None,
@@ -4993,8 +5026,79 @@ class Job(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
-    ) -> V | None:
+        type: type[T],
+    ) -> T: ...
+
+    @overload
+    async def call(
+        self,
+        name: str,
+        kind: str,
+        payload: object,
+        *,
+        task_id: str | None = None,
+        key: str | None = None,
+        at_once: int | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
+        expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
+        retries: int | None = None,
+        retry_after: float | timedelta | None = None,
+        unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        after: Topics = (),
+        moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
+        type: UnionType | None = None,
+    ) -> Any: ...
+
+    async def call(
+        self,
+        name: str,
+        kind: str,
+        payload: object,
+        *,
+        task_id: str | None = None,
+        key: str | None = None,
+        at_once: int | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
+        expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
+        retries: int | None = None,
+        retry_after: float | timedelta | None = None,
+        unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        after: Topics = (),
+        moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
+        type: object = None,
+    ) -> Any:
         """Adds a child task, once for all runs, and returns its result: `start`, and then `join`.
+
+        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
+        codec of the pool reads the value.
 
         - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
           empty one: a random id.
@@ -5045,7 +5149,7 @@ class Job(Held[V]):
             "job.call",
             name,
             kind,
-            self._encode(payload),
+            encode_any(self._codec, payload),
             [
                 task_id,
                 key,
@@ -5073,13 +5177,13 @@ class Job(Held[V]):
                 keep_result,
             ],
         )
-        return None if found is None else self._codec.decode_result(found.encoded())
+        return form_of(self._codec, name, type).result(found)
 
     async def start(
         self,
         name: str,
         kind: str,
-        payload: V,
+        payload: object,
         *,
         task_id: str | None = None,
         key: str | None = None,
@@ -5159,7 +5263,7 @@ class Job(Held[V]):
             "job.start",
             name,
             kind,
-            self._encode(payload),
+            encode_any(self._codec, payload),
             [
                 task_id,
                 key,
@@ -5188,15 +5292,24 @@ class Job(Held[V]):
             ],
         )
 
-    async def join(self, name: str) -> V | None:
+    @overload
+    async def join(self, name: str, *, type: type[T]) -> T: ...
+
+    @overload
+    async def join(self, name: str, *, type: UnionType | None = None) -> Any: ...
+
+    async def join(self, name: str, *, type: object = None) -> Any:
         """Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile the
         task is suspended, as in `sleep`.
+
+        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
+        codec of the pool reads the value.
 
         Errors: `ConflictError` if the child was given up, cancelled or deleted: each run gets that.
         Cost: one round trip; none if it is stored.
         """
         found = await do(self._ask, "job.join", name)
-        return None if found is None else self._codec.decode_result(found.encoded())
+        return form_of(self._codec, name, type).result(found)
 
     async def once_with(self, name: str, step: Step) -> None:
         """Does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it counts exactly
@@ -5224,9 +5337,25 @@ class Job(Held[V]):
         while await self.receive():
             yield self.message
 
-    async def once(self, name: str, run: Callable[[], Awaitable[V]]) -> V:
+    @overload
+    async def once(
+        self, name: str, run: Callable[[], Awaitable[object]], *, type: type[T], retries: int | None = None
+    ) -> T: ...
+
+    @overload
+    async def once(
+        self, name: str, run: Callable[[], Awaitable[T]], *, type: object = None, retries: int | None = None
+    ) -> T: ...
+
+    async def once(
+        self, name: str, run: Callable[[], Awaitable[Any]], *, type: object = None, retries: int | None = None
+    ) -> Any:
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
         does not call it. The result has a type of its own, and may be empty.
+
+        - `type`: The type that the result is restored as. Default: the function's return annotation.
+        - `retries`: After an error only the function is retried, so many times, with the pauses of the task. Then each run
+          gets the last error as a `ConflictError`. Default: the error passes.
 
         Errors: those of the function, which is called again in the next attempt; `InvalidError` if its result cannot
         be stored: then it is not; `Suspended` and `FencedError` if this run is over: pass these on.
@@ -5234,9 +5363,32 @@ class Job(Held[V]):
         name that is used twice gives the first result, and a warning.
         Cost: one round trip, which concurrent calls share; none if it is stored.
         """
-        if not self.remembers(name):
-            await self.remember(name, await run())
-        return self.recall(name)
+        form = form_of(self._codec, name, type, run)
+        while await self._checkpoint("job.begin", name):
+            try:
+                result = run()
+                # A plain function has done its work by now, and must not fail for that.
+                if isawaitable(result):
+                    result = await result
+            except BaseException as error:
+                if retries is None or not is_failure(error):
+                    self._abandon(name)
+                    raise
+                await self._checkpoint("job.fail", name, described(error), retries)
+            else:
+                await self._checkpoint(*form.ending(result))
+                break
+        return form.decode(self._stored(name))
+
+    # The job of a child process passes these three on to its worker.
+    async def _checkpoint(self, operation: str, *args: object) -> Any:
+        return await do(self._ask, operation, *args)
+
+    def _abandon(self, name: str) -> None:
+        self._ask("job.abandon", name)
+
+    def _stored(self, name: str) -> bytes:
+        return self._ask("job.recall", name).encoded()
 
     def __repr__(self) -> str:
         return f"<ponos.Job {self.kind!r} {self.id}>"

@@ -41,6 +41,10 @@ class Declared:
         others = classes_within(self._hint) - SCALARS - {list, dict, bytes, object, Any, UnionType}
         return any(not is_typed_dict(kind) and kind.__module__ != "collections.abc" for kind in others)
 
+    def is_narrower_than(self, hint: Any) -> bool:
+        """Whether the hint is a base class of this type, or a protocol."""
+        return hint in getattr(self._hint, "__mro__", ())[1:] or getattr(hint, "_is_protocol", False)
+
     def write(self, value: Any) -> Any:
         """A value as plain JSON. Raises `TypeError` if it would arrive changed, and `InvalidError` for NaN and the like."""
         try:

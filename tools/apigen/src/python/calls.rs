@@ -14,6 +14,17 @@ use crate::types::Type;
 const CODEC: &str =
     "\n\n`codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.";
 
+/// The operations that return the value of a checkpoint, which has a type of its own, and what their docs say of that.
+const READ_CHECKPOINT: [&str; 4] = ["job.recall", "job.wait", "job.call", "job.join"];
+const TYPE: &str = "\n\n`type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the \
+codec of the pool reads the value.";
+
+/// The operations that take a value whose type the receiver declares.
+const TAKE_ANY_VALUE: [&str; 3] = ["job.call", "job.start", "task.signal"];
+
+/// The operation during which a handler lends its room.
+const LENDS: &str = "task.result";
+
 /// Writes the methods of a class.
 pub(super) fn calls(out: &mut String, io: Form<'_>, class: &Class<'_>) -> Result<(), String> {
     let object = class.object;
@@ -78,6 +89,11 @@ fn passes(io: Form<'_>, operation: &Operation) -> (Vec<String>, Vec<String>) {
         return (vec![takes], vec!["list(handlers)".to_owned()]);
     }
     for (name, kind) in operation.arguments.iter().filter(|(_, kind)| !is_ticket(kind)) {
+        if kind.is_value() && TAKE_ANY_VALUE.contains(&operation.id.as_str()) {
+            takes.push(format!("{name}: object"));
+            sends.push(format!("encode_any(self._codec, {name})"));
+            continue;
+        }
         // A read that never waits is asked in passing: what may be left out, may be.
         let in_passing = operation.on_object && !operation.waits;
         let alone = if kind.is_one("Sum") || in_passing { default(kind) } else { "" };
@@ -124,6 +140,11 @@ fn method(out: &mut String, io: Form<'_>, operation: &Operation, object: &Object
         *out += &render!("python/calls.py#stays_open", io, function, result, takes, sends, docs, given);
         return Ok(());
     }
+    if READ_CHECKPOINT.contains(&id.as_str()) {
+        let takes = if options.is_empty() { takes + ", *" } else { takes };
+        checkpoint(out, io, operation, &takes, &sends, &docs(TYPE));
+        return Ok(());
+    }
     let (kind, read) = body(io, operation, object, &sends)?;
     let docs = docs(unit(result));
     if operation.marks.has("reports_closed") {
@@ -156,6 +177,14 @@ fn method(out: &mut String, io: Form<'_>, operation: &Operation, object: &Object
         deprecated
     );
     Ok(())
+}
+
+/// A method that returns the value of a checkpoint. It takes `type` after its other options.
+fn checkpoint(out: &mut String, io: Form<'_>, operation: &Operation, takes: &str, sends: &str, docs: &str) {
+    let Operation { function, waits, .. } = operation;
+    let call =
+        if *waits { format!("{}do(self._ask, {sends})", io.awaits()) } else { format!("self._ask({sends})") };
+    *out += &render!("python/calls.py#checkpoint", io, function, takes, docs, call, waits);
 }
 
 /// The sentence that names the unit of a result.
@@ -192,6 +221,9 @@ fn body(
             .replace("each.decoded()", "self._codec.decode_result(each.encoded())"),
         false => read,
     };
+    if operation.id == LENDS {
+        return Ok((returned, format!("with lending(self):\n    {read}")));
+    }
     Ok((returned, before + &read))
 }
 

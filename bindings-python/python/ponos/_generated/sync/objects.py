@@ -20,14 +20,18 @@ from collections.abc import (
 from datetime import datetime, timedelta
 from os import PathLike, fspath
 from types import EllipsisType as NotGiven
+from types import UnionType
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar, final, overload
 
 from ..._ponos import Event, Handle, Merged, StreamEvent
 from ...blocking import Handled, answer, do
+from ...checkpoint import encode_any, form_of
 from ...codec import Codec, Held, known, raw
 from ...deprecated import deprecated, renamed
 from ...encode import Headers, Topics, encode_all, given, packed, with_handles
+from ...failure import described, is_failure
 from ...handling import taking
+from ...lending import lending
 from ...snapshot import Reads, Snapshot
 from ..errors import ClosedError, InvalidError
 from ..local import Command
@@ -2617,7 +2621,8 @@ class Task(Held[V]):
         Cost: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in
         the first hour.
         """
-        found = do(self._ask, "task.result", [timeout])
+        with lending(self):
+            found = do(self._ask, "task.result", [timeout])
         return None if found is None else self._codec.decode_result(found.encoded())
 
     def cancel(self) -> None:
@@ -2710,7 +2715,7 @@ class Task(Held[V]):
         """
         do(self._ask, "task.delete")
 
-    def signal(self, name: str, value: V) -> None:
+    def signal(self, name: str, value: object) -> None:
         """Sends the signal that its handler gets from `wait`, now or later. A name takes one signal.
 
         Errors: `ConflictError` if the task has ended, has this signal already, or has stopped waiting for it;
@@ -2719,7 +2724,7 @@ class Task(Held[V]):
         Consistency: when this returns, the signal is stored with the task.
         Cost: one round trip.
         """
-        do(self._ask, "task.signal", name, self._encode(value))
+        do(self._ask, "task.signal", name, encode_any(self._codec, value))
 
     def checkpoints(self) -> list[CheckpointInfo]:
         """Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
@@ -4582,12 +4587,25 @@ class Job(Held[V]):
         """Returns whether this run or an earlier one has a checkpoint of this name that is done."""
         return self._ask("job.remembers", name)
 
-    def recall(self, name: str) -> V:
+    @overload
+    def recall(self, name: str, *, type: type[T]) -> T: ...
+
+    @overload
+    def recall(self, name: str, *, type: None = None) -> V: ...
+
+    @overload
+    def recall(self, name: str, *, type: UnionType) -> Any: ...
+
+    def recall(self, name: str, *, type: object = None) -> Any:
         """Returns the value that `remember` or `once` has stored under this name.
+
+        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
+        codec of the pool reads the value.
 
         Errors: `NotFoundError` if there is none.
         """
-        return (self._ask("job.recall", name)).decoded()
+        found = self._ask("job.recall", name)
+        return form_of(self._codec, name, type).result(found)
 
     @property
     def key(self) -> str:
@@ -4898,9 +4916,20 @@ class Job(Held[V]):
         """
         do(self._ask, "job.sleep", name, time)
 
-    def wait(self, name: str, *, timeout: float | timedelta | None = None) -> V | None:
+    @overload
+    def wait(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None: ...
+
+    @overload
+    def wait(
+        self, name: str, *, timeout: float | timedelta | None = None, type: UnionType | None = None
+    ) -> Any: ...
+
+    def wait(self, name: str, *, timeout: float | timedelta | None = None, type: object = None) -> Any:
         """Waits for the `signal` of this name and returns its value; nothing if the `timeout` is over first. The signal
         may have come earlier. Meanwhile the task is suspended, as in `sleep`.
+
+        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
+        codec of the pool reads the value.
 
         - `timeout`, in seconds: How long it waits at most, counted from the first run that gets here. Default: no
           limit.
@@ -4909,7 +4938,7 @@ class Job(Held[V]):
         Cost: one round trip, and one more for a time-out.
         """
         found = do(self._ask, "job.wait", name, [timeout])
-        return None if found is None else self._codec.decode_result(found.encoded())
+        return None if found is None else form_of(self._codec, name, type).result(found)
 
     def first(self, name: str, among: Topics, *, timeout: float | timedelta | None = None) -> str:
         """Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the
@@ -4924,11 +4953,12 @@ class Job(Held[V]):
         """
         return do(self._ask, "job.first", name, among, [timeout])
 
+    @overload
     def call(
         self,
         name: str,
         kind: str,
-        payload: V,
+        payload: object,
         *,
         task_id: str | None = None,
         key: str | None = None,
@@ -4954,8 +4984,79 @@ class Job(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
-    ) -> V | None:
+        type: type[T],
+    ) -> T: ...
+
+    @overload
+    def call(
+        self,
+        name: str,
+        kind: str,
+        payload: object,
+        *,
+        task_id: str | None = None,
+        key: str | None = None,
+        at_once: int | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
+        expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
+        retries: int | None = None,
+        retry_after: float | timedelta | None = None,
+        unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        after: Topics = (),
+        moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
+        type: UnionType | None = None,
+    ) -> Any: ...
+
+    def call(
+        self,
+        name: str,
+        kind: str,
+        payload: object,
+        *,
+        task_id: str | None = None,
+        key: str | None = None,
+        at_once: int | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
+        expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
+        retries: int | None = None,
+        retry_after: float | timedelta | None = None,
+        unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        after: Topics = (),
+        moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
+        type: object = None,
+    ) -> Any:
         """Adds a child task, once for all runs, and returns its result: `start`, and then `join`.
+
+        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
+        codec of the pool reads the value.
 
         - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
           empty one: a random id.
@@ -5006,7 +5107,7 @@ class Job(Held[V]):
             "job.call",
             name,
             kind,
-            self._encode(payload),
+            encode_any(self._codec, payload),
             [
                 task_id,
                 key,
@@ -5034,13 +5135,13 @@ class Job(Held[V]):
                 keep_result,
             ],
         )
-        return None if found is None else self._codec.decode_result(found.encoded())
+        return form_of(self._codec, name, type).result(found)
 
     def start(
         self,
         name: str,
         kind: str,
-        payload: V,
+        payload: object,
         *,
         task_id: str | None = None,
         key: str | None = None,
@@ -5120,7 +5221,7 @@ class Job(Held[V]):
             "job.start",
             name,
             kind,
-            self._encode(payload),
+            encode_any(self._codec, payload),
             [
                 task_id,
                 key,
@@ -5149,15 +5250,24 @@ class Job(Held[V]):
             ],
         )
 
-    def join(self, name: str) -> V | None:
+    @overload
+    def join(self, name: str, *, type: type[T]) -> T: ...
+
+    @overload
+    def join(self, name: str, *, type: UnionType | None = None) -> Any: ...
+
+    def join(self, name: str, *, type: object = None) -> Any:
         """Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile the
         task is suspended, as in `sleep`.
+
+        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
+        codec of the pool reads the value.
 
         Errors: `ConflictError` if the child was given up, cancelled or deleted: each run gets that.
         Cost: one round trip; none if it is stored.
         """
         found = do(self._ask, "job.join", name)
-        return None if found is None else self._codec.decode_result(found.encoded())
+        return form_of(self._codec, name, type).result(found)
 
     def once_with(self, name: str, step: Step) -> None:
         """Does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it counts exactly
@@ -5185,9 +5295,25 @@ class Job(Held[V]):
         while self.receive():
             yield self.message
 
-    def once(self, name: str, run: Callable[[], V]) -> V:
+    @overload
+    def once(
+        self, name: str, run: Callable[[], object], *, type: type[T], retries: int | None = None
+    ) -> T: ...
+
+    @overload
+    def once(
+        self, name: str, run: Callable[[], T], *, type: object = None, retries: int | None = None
+    ) -> T: ...
+
+    def once(
+        self, name: str, run: Callable[[], Any], *, type: object = None, retries: int | None = None
+    ) -> Any:
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
         does not call it. The result has a type of its own, and may be empty.
+
+        - `type`: The type that the result is restored as. Default: the function's return annotation.
+        - `retries`: After an error only the function is retried, so many times, with the pauses of the task. Then each run
+          gets the last error as a `ConflictError`. Default: the error passes.
 
         Errors: those of the function, which is called again in the next attempt; `InvalidError` if its result cannot
         be stored: then it is not; `Suspended` and `FencedError` if this run is over: pass these on.
@@ -5195,9 +5321,29 @@ class Job(Held[V]):
         name that is used twice gives the first result, and a warning.
         Cost: one round trip, which concurrent calls share; none if it is stored.
         """
-        if not self.remembers(name):
-            self.remember(name, run())
-        return self.recall(name)
+        form = form_of(self._codec, name, type, run)
+        while self._checkpoint("job.begin", name):
+            try:
+                result = run()
+            except BaseException as error:
+                if retries is None or not is_failure(error):
+                    self._abandon(name)
+                    raise
+                self._checkpoint("job.fail", name, described(error), retries)
+            else:
+                self._checkpoint(*form.ending(result))
+                break
+        return form.decode(self._stored(name))
+
+    # The job of a child process passes these three on to its worker.
+    def _checkpoint(self, operation: str, *args: object) -> Any:
+        return do(self._ask, operation, *args)
+
+    def _abandon(self, name: str) -> None:
+        self._ask("job.abandon", name)
+
+    def _stored(self, name: str) -> bytes:
+        return self._ask("job.recall", name).encoded()
 
     def __repr__(self) -> str:
         return f"<ponos.Job {self.kind!r} {self.id}>"
