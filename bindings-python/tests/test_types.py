@@ -223,8 +223,33 @@ async def rings(store: ponos.Store[int], blocking: ponos.sync.Store[int], news: 
 """
 
 
+DURABLE = """
+async def count() -> int: return 1
+
+async def order(job: ponos.Job[str], task: ponos.Task[str]) -> None:
+    a: int = await job.once("a", count, retries=2) + await job.call("b", "k", [1], type=int)
+    b: list[int] | None = await job.wait("c", type=list[int], timeout=1)
+    c: str = job.recall("a") + await add.start(job, "d", 1, 2)
+    d: bytes = await crop.call(job, "e", 1) + await crop.join(job, "e") + await job.join("f", type=bytes)
+    e: float = await resize.options(delay=1).call(job, "g", width=1) + await add.call(job, "h", 1, 2)
+    await task.signal("c", await job.join("f", type=int | None))
+    f: str = await job.once("a", count)  # wrong
+    g: int = await job.wait("c", type=int)  # wrong
+    h: str = await job.call("b", "k", 1, type=int)  # wrong
+    i: str = await send.call(job, "i", "ann")  # wrong
+    await add.call(job, "j", 1, "2")  # wrong
+    await crop.start(job, "k")  # wrong
+
+@app.task(keep_checkpoints=True)
+def blocking(job: ponos.sync.Job[str], n: int) -> None:
+    a: int = job.once("a", lambda: 1) + add.call(job, "b", 1, 2) + add.join(job, "b")
+    b: list[str] = send.call(job, "c", "ann")
+    c: str = crop.call(job, "d", 1)  # wrong
+"""
+
+
 def test_task_functions_and_commands_have_the_types_of_their_parameters_and_results(tmp_path):
-    program = TASKS + RINGS
+    program = TASKS + RINGS + DURABLE
     command = [sys.executable, "-m", "mypy", "--strict", "-c", program]
     said = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
     refused = {int(line.split(":")[1]) for line in said.splitlines() if ": error:" in line}

@@ -3,40 +3,58 @@ tasks in the background."""
 
 from __future__ import annotations
 
+import asyncio
 import copy
 import math
 import time
+from collections.abc import Awaitable
 from typing import Any
 
+from ._generated.errors import SuspendedError
 from ._generated.objects import Job
 from .adding import AddingTask, finish_enqueues, wait_for_enqueues
 from .codec import Codec, known
+from .error import PonosError
 from .failure import decline_if_unreadable
-from .handling import _Call, _current
+from .handling import _Call, _current, unwind
+from .lending import adopt, lender
+from .thread_job import adopter
 from .values.declared import Declared
 
 __all__ = [
     "AddingTask",
     "Declared",
+    "adopt",
+    "adopter",
+    "as_handler",
     "decline_if_unreadable",
     "encode_result",
     "enter",
     "finish_enqueues",
+    "is_suspended",
     "lease_end",
+    "lender",
     "passing_results",
     "set_timed",
+    "task_codec",
+    "unwind",
     "wait_for_enqueues",
 ]
 
 
+def task_codec(codec: Codec[Any] | None) -> Any:
+    """What the jobs of a pool with this codec use."""
+    return known(codec).for_tasks()
+
+
 def encode_result(codec: Codec[Any] | None, result: object) -> bytes:
     """What a handler has returned, as a worker of a pool with this codec stores it."""
-    return b"".join([known(codec).for_tasks().encode_result(result)])
+    return b"".join([task_codec(codec).encode_result(result)])
 
 
 def passing_results(codec: Codec[Any] | None) -> Any:
     """The same codec, for handlers whose results are encoded already."""
-    passing = copy.copy(known(codec).for_tasks())
+    passing = copy.copy(task_codec(codec))
     passing.encode_result = bytes
     return passing
 
@@ -53,6 +71,21 @@ def lease_end(job: Job[Any]) -> float:
     return math.inf if left is None else now + left / 1e6
 
 
+def is_suspended(job: Job[Any]) -> bool:
+    """Whether its task goes on in a later run, so that the end of its handler changes nothing."""
+    try:
+        job._ask("job.check")
+    except (SuspendedError, PonosError) as error:
+        return isinstance(error, SuspendedError)
+    return False
+
+
 def enter(job: Job[Any]) -> None:
     """Has `ponos.cancellation` ask this job, in the current context."""
     _current.set(_Call(given=job))
+
+
+async def as_handler(work: Awaitable[Any]) -> Any:
+    """Awaits the work of the job that was entered, in the task that a suspension cancels."""
+    _current.get().task = asyncio.current_task()
+    return await work

@@ -22,6 +22,7 @@ from .awaiting import is_async
 from .connection import Connection, Shared
 from .identity import Identity, calling_module
 from .middleware import Enqueue, Middleware
+from .relay import Relay
 from .task_function import TaskFunction, handler_of
 
 if TYPE_CHECKING:
@@ -40,6 +41,10 @@ H = TypeVar("H", bound="Callable[[Job[Any]], object] | Callable[[sync.Job[Any]],
 Hook = TypeVar("Hook", bound=Callable[[], object])
 
 _log = log_text.logger("ponos.worker")
+
+
+class TaskDefaults(TaskOptions, KindOptions, total=False):
+    """The options of `App.task`."""
 
 
 class Decorator(Protocol):
@@ -116,7 +121,7 @@ class App(Generic[V]):
         self.name = name
         self.strict = strict
         self._module = calling_module()
-        self._defaults: dict[str, TaskOptions] = {}
+        self._defaults: dict[str, TaskDefaults] = {}
         self._schedules: dict[tuple[str | None, str], tuple[str, V, ScheduleOptions]] = {}
         self._starts: list[Callable[[], object]] = []
         self._stops: list[Callable[[], object]] = []
@@ -124,7 +129,7 @@ class App(Generic[V]):
         self._sync = Shared(self._connect_sync)
 
     @overload
-    def task(self, kind: str | None = None, **defaults: Unpack[TaskOptions]) -> Decorator: ...
+    def task(self, kind: str | None = None, **defaults: Unpack[TaskDefaults]) -> Decorator: ...
     @overload
     def task(self, kind: H) -> H: ...
     @overload
@@ -133,7 +138,8 @@ class App(Generic[V]):
     def task(self, kind: Any = None, **defaults: Any) -> Any:
         """Makes a function the handler for tasks of a kind: `@app.task` for the kind with the name of the function, or
         `@app.task("mails.send")`. Options of `Pool.enqueue`, as in `@app.task(retries=3)`, are defaults for the tasks of
-        this kind that the app adds. Those of `KindOptions` also apply to tasks that other programs add.
+        this kind that the app adds. Those of `KindOptions`, such as `keep_checkpoints`, also apply to tasks that other
+        programs add.
 
         A function with parameters of its own becomes a `TaskFunction`; it gets the job too if its first parameter is a `Job`.
         A function that takes only a job, as the handlers of `Pool.work` do, stays as it is. A single parameter without an
@@ -141,7 +147,7 @@ class App(Generic[V]):
 
         Errors: `InvalidError` if the kind has a handler, or for a task function in an app whose codec is not JSON.
         """
-        _refuse_unknown(defaults, TaskOptions, "task")
+        _refuse_unknown(defaults, TaskDefaults, "task")
         if callable(kind):
             return self._register(None, defaults, kind)
         return partial(self._register, kind, defaults)
@@ -168,7 +174,11 @@ class App(Generic[V]):
         return function
 
     def _add_defaults(self, call: Enqueue) -> None:
-        call.options = self._defaults.get(call.kind, {}) | call.options
+        defaults = self._defaults.get(call.kind, {})
+        of_task: Any = {
+            name: value for name, value in defaults.items() if name in TaskOptions.__annotations__
+        }
+        call.options = of_task | call.options
 
     def on_start(self, hook: Hook) -> Hook:
         """Has a function called before the first task, in the worker and in each of its child processes. If it raises, the
@@ -244,6 +254,7 @@ class App(Generic[V]):
             raise InvalidError("max_tasks and max_memory replace child processes: give processes too")
         connection = await self.open()
         pool, handlers = connection.pool, self.handlers
+        relay = Relay(connection.client, pool)
         async with AsyncExitStack() as stack:
             for hook in self._starts:
                 await _call(hook)
@@ -254,14 +265,16 @@ class App(Generic[V]):
             if self.processes:
                 from .processes import Processes  # and with it `multiprocessing`
 
-                children = Processes(self, connection.client)
+                # The children run the middleware, and encode their results.
+                pool = await self._pool_of(connection.client, hosting.passing_results(self.codec))
+                children = Processes(self, connection.client, relay)
                 stack.push_async_callback(children.close)
                 await children.start()
-                # The children run the middleware, and encode their results.
-                pool = await self._pool_of(connection.client, children.codec)
                 handlers = dict.fromkeys(self.handlers, children.run)
                 options["concurrency"] = options.get("concurrency") or self.processes
-            yield await stack.enter_async_context(pool.work(handlers, **options))
+            with relay.for_threads():
+                worker = await stack.enter_async_context(pool.work(handlers, **options))
+            yield worker
 
     async def _declare_schedules(self, pool: Pool[V], identity: Identity) -> None:
         for (_, name), (kind, payload, given) in self._schedules.items():

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-from inspect import iscoroutinefunction
+from collections.abc import Callable
+from inspect import iscoroutine, iscoroutinefunction
+from typing import Any
 
 
 def is_async(function: object) -> bool:
@@ -18,3 +20,13 @@ def on_event_loop() -> bool:
     except RuntimeError:
         return False
     return True
+
+
+def then(answer: Any, step: Callable[[Any], Any]) -> Any:
+    """What a function makes of the answer to a call. It is awaited if the call is."""
+
+    async def awaited() -> Any:
+        made = step(await answer)
+        return await made if iscoroutine(made) else made
+
+    return awaited() if iscoroutine(answer) else step(answer)

@@ -31,7 +31,7 @@ from .._generated.errors import InvalidError
 from . import log_lines, reaper
 from .awaiting import is_async
 from .messages import framed, read
-from .remote_job import RemoteJob
+from .remote_job import RemoteJob, enter
 from .stop_notice import StopNotice
 
 if TYPE_CHECKING:
@@ -118,7 +118,7 @@ def main(connection: socket.socket, setup: Setup, notice: StopNotice) -> None:
     link.send("ready")
     while (order := link.orders.get())[0] == "task":
         _, run, kind, id = order
-        job = RemoteJob(partial(link.ask, run), kind, id, partial(notice.read, run))
+        job = RemoteJob(partial(link.ask, run), kind, id, partial(notice.read, run), app.codec)
         link.send("ended", *copy_context().run(_run, app, loop, job), _memory())
     for hook in reversed(app._stops):
         try:
@@ -165,18 +165,20 @@ def _load(setup: Setup) -> Application:
     return app
 
 
-def _call(loop: asyncio.AbstractEventLoop, function: Callable[..., Any], *args: object) -> Any:
+def _call(loop: asyncio.AbstractEventLoop, function: Callable[..., Any], *job: RemoteJob) -> Any:
     """Hooks and handlers share one event loop, which runs while one of them is awaited."""
-    out = function(*args)
+    out = function(*job)
     try:
-        return loop.run_until_complete(out) if is_async(function) or inspect.iscoroutine(out) else out
+        if not is_async(function) and not inspect.iscoroutine(out):
+            return out
+        return loop.run_until_complete(hosting.as_handler(out) if job else out)
     finally:
         hosting.finish_enqueues(loop)
 
 
 def _run(app: Application, loop: asyncio.AbstractEventLoop, job: RemoteJob) -> tuple[bytes | None, object]:
     """The encoded result of a task, and its failure."""
-    hosting.enter(job)
+    enter(job)
     try:
         out = _call(loop, app.middleware._wrap_handler(app.handlers[job.kind]), job)
     except BaseException as error:  # noqa: BLE001 (the worker reports it)

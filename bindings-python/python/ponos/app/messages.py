@@ -4,7 +4,7 @@
 |---|---|---|
 | child | `"ready"` | its start hooks have run |
 | worker | `"task", run, kind, id` | run this task; `run` counts the tasks of the child |
-| child | `"call", number, run, pickled` | read or call a member of the job |
+| child | `"call", number, run, pickled` | read or call a member of the job, or lend its room |
 | child | `"cancel", number` | nobody waits for that call any more |
 | worker | `"answer", number, pickled` | its value and its error |
 | child | `"ended", result, failure, memory` | the task has ended, or the child could not start |

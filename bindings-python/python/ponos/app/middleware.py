@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast
 
 from .._generated.objects import Job, Pool
 from .._generated.options import TaskOptions
-from .awaiting import is_async, on_event_loop
+from .awaiting import is_async, on_event_loop, then
 
 if TYPE_CHECKING:
     from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
@@ -26,6 +26,8 @@ ADDING = {
     "enqueue_many": ("kind", "payloads"),
     "enqueue_batch": ("kind", "payloads", "then", "then_payload"),
     "schedule": ("name", "kind", "payload"),
+    "call": ("name", "kind", "payload"),
+    "start": ("name", "kind", "payload"),
 }
 
 
@@ -33,7 +35,7 @@ ADDING = {
 class Enqueue:
     """A call that adds tasks, as middleware sees it. What is changed before the `yield` is what is sent."""
 
-    method: Literal["enqueue", "enqueue_many", "enqueue_batch", "schedule"]
+    method: Literal["enqueue", "enqueue_many", "enqueue_batch", "schedule", "call", "start"]
     """The method that was called."""
     kind: str
     """The kind of the tasks."""
@@ -67,7 +69,9 @@ class Middleware:
 
     def around_enqueue(self, function: F) -> F:
         """Adds a function that takes an `Enqueue`. It runs around `enqueue`, `enqueue_many`, `enqueue_batch` and `schedule` of a
-        pool, and around `job.enqueue`. If it raises before its `yield`, nothing is added."""
+        pool, and around `enqueue`, `call` and `start` of a job. If it raises before its `yield`, nothing is added.
+
+        It ends before `call` waits for the child. Each run of a task passes it again, though only the first adds the child."""
         self._enqueue.append(_as_context(function))
         return function
 
@@ -129,14 +133,19 @@ class _Wrapped:
                 *args, **dict(list(given.items())[len(args) :]), **options
             )  # it says why
         payloads = list(given["payloads"]) if "payloads" in given else [given["payload"]]
+        result_type = options.pop("type", None) if method == "call" else None
         call = Enqueue(method, given["kind"], payloads, cast(TaskOptions, options))
 
         def send() -> Any:
             changed = {"payloads": call.payloads} if "payloads" in given else {"payload": call.payloads[0]}
-            return getattr(inner, method)(**(given | changed | {"kind": call.kind}), **call.options)
+            add = inner.start if method == "call" else getattr(inner, method)
+            return add(**(given | changed | {"kind": call.kind}), **call.options)
 
         is_awaited = isinstance(inner, Pool) or (isinstance(inner, Job) and on_event_loop())
-        return (_awaited_within if is_awaited else _called_within)(self._middleware._enqueue, call, send)
+        added = (_awaited_within if is_awaited else _called_within)(self._middleware._enqueue, call, send)
+        if method == "call":
+            return then(added, lambda _: inner.join(given["name"], type=result_type))
+        return added
 
     def __repr__(self) -> str:
         return repr(self._inner)

@@ -9,20 +9,26 @@ import pickle
 import signal
 import socket
 import time
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
+from functools import partial
 from threading import Lock
 from typing import Any
 
 from .. import hosting, sync
-from .._generated.errors import ClosedError
+from .._generated.errors import ClosedError, SuspendedError
 from .._generated.objects import Client, Job, Step
 from . import child
 from .messages import framed, receive
 from .reaper import Reaper
+from .remote_job import LEND
 from .stop_notice import StopNotice
 
 #: How long a child has for its stop hooks and its exit, in seconds.
 STOP_TIME = 10.0
+
+#: How long the handler of a suspended task has for its `finally` blocks, in seconds.
+UNWIND_TIME = 10.0
 
 #: How often a child that is about to exit is looked at, in seconds.
 POLL = 0.005
@@ -35,8 +41,15 @@ class ProcessDied(Exception):
 class Process:
     """A child that runs one task at a time, and whose calls on the job are done here."""
 
-    def __init__(self, setup: child.Setup, client: Client, reaper: Reaper) -> None:
+    def __init__(
+        self,
+        setup: child.Setup,
+        client: Client,
+        reaper: Reaper,
+        lend: Callable[[Job[Any], str], Awaitable[None]],
+    ) -> None:
         self._client = client
+        self._lend = lend
         self._reaper = reaper
         # Not forked: the threads of the core and of the program would be missing there.
         context = multiprocessing.get_context("spawn")
@@ -80,7 +93,8 @@ class Process:
                 self._notice.write(self.tasks, job)
 
     async def run(self, job: Job[Any]) -> bytes | None:
-        """The encoded result of a task; raises what its handler raises. To be cancelled here kills the child."""
+        """The encoded result of a task; raises what its handler raises. To be cancelled here kills the child, unless the
+        task is suspended."""
         self.tasks += 1
         if self.tasks == 1:
             self.used_at = time.monotonic()
@@ -91,7 +105,7 @@ class Process:
         try:
             return await self._report()
         except asyncio.CancelledError:
-            await self.kill()
+            await self._end_handler(job)
             raise
         finally:
             with self._notifying:
@@ -101,11 +115,25 @@ class Process:
                 if call.cancel():
                     self._send("answer", number, pickle.dumps((None, ClosedError("the task has ended"))))
 
+    async def _end_handler(self, job: Job[Any]) -> None:
+        """A suspended handler ends by itself, because its waits have failed. So its process can take the next task."""
+        has_ended = False
+        try:
+            if self._group is not None and hosting.is_suspended(job):
+                with suppress(asyncio.TimeoutError, ProcessDied):
+                    await asyncio.wait_for(self._report(), UNWIND_TIME)
+                    has_ended = True
+        finally:
+            if not has_ended:
+                await self.kill()
+
     async def _report(self) -> bytes | None:
         match await self._reports.get():
             case "ended", result, failure, memory:
                 self.growth = memory - (self.memory or memory)
                 self.memory = memory
+                if self._job is not None and hosting.is_suspended(self._job):
+                    return None
                 if self._job is not None and self._notice.lost_run == self.tasks:
                     # The handler may have stopped halfway. So its end does not count, even if the lease was renewed after all.
                     self._job.postpone(0)
@@ -156,13 +184,13 @@ class Process:
             if job is None:
                 raise ClosedError("the task has ended")
             name, arguments = pickle.loads(call)
-            value = getattr(job, name)
+            value = partial(self._lend, job) if name == LEND else getattr(job, name)
             if arguments is not None:
                 args = [await self._own(each) for each in arguments[0]]
                 value = value(*args, **{key: await self._own(each) for key, each in arguments[1].items()})
                 value = await value if inspect.iscoroutine(value) else value
             answer = pickle.dumps((value, None))
-        except Exception as error:  # noqa: BLE001 (it is raised in the child)
+        except (Exception, SuspendedError) as error:  # noqa: BLE001 (it is raised in the child)
             try:
                 answer = pickle.dumps((None, error))
             except Exception:  # noqa: BLE001 (whatever pickling it raises)

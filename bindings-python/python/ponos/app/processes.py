@@ -8,6 +8,7 @@ import os
 import sys
 import threading
 import time
+from collections import Counter
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
@@ -18,6 +19,7 @@ from . import log_lines
 from .child import Setup
 from .process import Process
 from .reaper import Reaper
+from .relay import Relay
 
 if TYPE_CHECKING:
     from .interface import Application
@@ -28,19 +30,26 @@ RESTART_PAUSE = 1.0
 #: How often children learn of renewals of the lease and of draining, in seconds. The shortest lease is ten times as long.
 NOTICE_PAUSE = 0.1
 
+#: How many handlers at once may lend their room while they wait for a result. Each costs a further process.
+MAX_LENDERS = 16
+
 _log = log_text.logger("ponos.worker")
 
 
 class Processes:
     """Keeps as many children as the app says."""
 
-    def __init__(self, app: Application, client: Client) -> None:
+    def __init__(self, app: Application, client: Client, relay: Relay) -> None:
         for name in ("processes", "max_tasks", "max_memory"):
             if (number := getattr(app, name)) is not None and number < 1:
                 raise InvalidError(f"{name} has to be at least 1, not {number}")
         self._app, self._client, self._setup = app, client, _setup(app)
-        self.codec = hosting.passing_results(app.codec)
-        self._idle = asyncio.Queue[Process]()
+        self._relay = relay
+        #: `None` wakes a task that waits for a child, because a further one may start.
+        self._idle = asyncio.Queue[Process | None]()
+        #: The jobs that wait for results, each with the number of its waits, and how many children run in their place.
+        self._lenders = Counter[Job[Any]]()
+        self._stand_ins = 0
         self._keepers: list[asyncio.Task[None]] = []
         #: Each child, with the task that ends it when it is spent.
         self._children: dict[Process, asyncio.Task[None]] = {}
@@ -68,7 +77,7 @@ class Processes:
                 child.notify()
 
     async def _start_one(self) -> Process:
-        child = Process(self._setup, self._client, self._reaper)
+        child = Process(self._setup, self._client, self._reaper, self._lend)
         self._children[child] = asyncio.create_task(self._retire(child))
         try:
             await child.ready()
@@ -105,10 +114,38 @@ class Processes:
     async def run(self, job: Job[Any]) -> bytes | None:
         """The handler of every kind."""
         hosting.set_timed(job, False)  # until a child has it
-        return await (self._run_resident(job) if _is_resident(job) else self._run_task(job))
+        # The worker's concurrency does not count a resident, so tasks need all the usual children.
+        return await (self._run_in_further_child(job) if _is_resident(job) else self._run_task(job))
 
-    async def _run_resident(self, job: Job[Any]) -> bytes | None:
-        """A resident gets a further child: the worker's concurrency does not count it, so tasks need all the others."""
+    async def _lend(self, job: Job[Any], task_id: str) -> None:
+        """A handler that waits for a result keeps its child, so the task that takes its room needs another."""
+        if job not in self._lenders and len(self._lenders) >= MAX_LENDERS:
+            _log.warning(
+                "more than %d child processes wait for results of tasks, and the worker may stall: job.call waits without a process",
+                MAX_LENDERS,
+            )
+            return
+        self._lenders[job] += 1
+        self._offer_stand_in()
+        try:
+            await self._relay.lend(job, task_id)
+        finally:
+            self._lenders -= Counter([job])
+
+    def _offer_stand_in(self) -> None:
+        if self._stand_ins < len(self._lenders) and self._idle.empty():
+            self._idle.put_nowait(None)
+
+    async def _run_in_stand_in(self, job: Job[Any]) -> bytes | None:
+        self._stand_ins += 1
+        self._offer_stand_in()
+        try:
+            return await self._run_in_further_child(job)
+        finally:
+            self._stand_ins -= 1
+            self._offer_stand_in()
+
+    async def _run_in_further_child(self, job: Job[Any]) -> bytes | None:
         child = await self._start_one()
         retired = self._children[child]
         try:
@@ -118,9 +155,22 @@ class Processes:
             hosting.set_timed(job, False)
             await asyncio.shield(retired)
 
-    async def _run_task(self, job: Job[Any]) -> bytes | None:
-        while (child := await self._idle.get()).spent.is_set():
+    async def _idle_child(self) -> Process | None:
+        """Waits for one; `None` if there is none, and a further one may start."""
+        while not self._idle.empty() or self._stand_ins >= len(self._lenders):
+            child = await self._idle.get()
+            if child is None:
+                continue
+            if not child.spent.is_set():
+                self._offer_stand_in()
+                return child
             _log.warning("an idle child process has ended, and is replaced")
+        return None
+
+    async def _run_task(self, job: Job[Any]) -> bytes | None:
+        child = await self._idle_child()
+        if child is None:
+            return await self._run_in_stand_in(job)
         if self._is_nearly_used_up(child):
             child.ends_soon.set()
         try:

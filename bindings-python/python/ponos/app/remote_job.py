@@ -4,35 +4,85 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
-from functools import wraps
+from contextlib import AbstractContextManager
+from functools import partial, wraps
 from typing import Any
 
-from .. import sync
+from .. import hosting, sync
+from .._generated.errors import SuspendedError
 from .._generated.objects import Job
+from ..codec import Codec
 from .awaiting import on_event_loop
+from .relay import during
 from .stop_notice import Reason
 
 #: Has the worker read a member of the job (without arguments) or call it.
 Ask = Callable[[str, tuple[tuple[Any, ...], dict[str, Any]] | None], Future[Any]]
 
+#: What is asked in place of a member while the handler waits for the result of a task.
+LEND = "lend"
+
 
 class RemoteJob(sync.Job[Any], Job[Any]):  # type: ignore[misc]
     """Passes everything on to the worker. On an event loop it is a `ponos.Job`, elsewhere a `ponos.sync.Job`."""
 
-    def __init__(self, ask: Ask, kind: str, id: str, read_reason: Callable[[], Reason]) -> None:
+    def __init__(
+        self, ask: Ask, kind: str, id: str, read_reason: Callable[[], Reason], codec: Codec[Any] | None
+    ) -> None:
         self._ask_worker, self._known = ask, {"kind": kind, "id": id}
         self._read_reason = read_reason
+        self._codec = hosting.task_codec(codec)
 
     @property
     def stop_reason(self) -> Reason:
         # The worker may be frozen, so it is not asked.
         return self._read_reason()
 
-    def once(self, name: str, run: Callable[[], Any]) -> Any:
+    def once(self, name: str, run: Callable[[], Any], **options: Any) -> Any:
         # Its function has to run here.
-        return (Job if on_event_loop() else sync.Job).once(self, name, run)
+        return (Job if on_event_loop() else sync.Job).once(self, name, run, **options)
+
+    def _checkpoint(self, operation: str, *args: Any) -> Any:
+        answer = self._ask_worker("_checkpoint", ((operation, *args), {}))
+        return self._shielded(answer, operation, args[0]) if on_event_loop() else answer.result()
+
+    async def _shielded(self, answer: Future[Any], operation: str, name: str) -> Any:
+        """The worker has to learn the end of each function that it takes for running, also if the caller is cancelled."""
+        try:
+            return await _awaited(asyncio.shield(asyncio.wrap_future(answer)))
+        except asyncio.CancelledError:
+            if operation == "job.begin":
+                answer.add_done_callback(partial(self._abandon_if_begun, name))
+            raise
+
+    def _abandon_if_begun(self, name: str, begun: Future[Any]) -> None:
+        if begun.exception() is None and begun.result():
+            self._abandon(name)
+
+    def _abandon(self, name: str) -> None:
+        self._ask_worker("_abandon", ((name,), {}))
+
+    def _stored(self, name: str) -> Any:
+        return self._ask_worker("_stored", ((name,), {})).result()
+
+    def _lend(self, task: Any) -> AbstractContextManager[object]:
+        return during(self._ask_worker(LEND, ((task.id,), {})))
+
+
+def enter(job: RemoteJob) -> None:
+    """Makes it the job of the current context."""
+    hosting.enter(job)
+    hosting.lender.set(RemoteJob._lend)
+
+
+async def _awaited(answer: Awaitable[Any]) -> Any:
+    try:
+        return await answer
+    except SuspendedError:
+        await hosting.unwind()
+        raise
 
 
 def _property(name: str) -> property:
@@ -41,7 +91,7 @@ def _property(name: str) -> property:
 
 def _method(name: str, is_awaited: bool) -> Callable[..., Any]:
     async def awaited(job: RemoteJob, args: tuple[Any, ...], named: dict[str, Any]) -> Any:
-        return await asyncio.wrap_future(job._ask_worker(name, (args, named)))
+        return await _awaited(asyncio.wrap_future(job._ask_worker(name, (args, named))))
 
     @wraps(getattr(sync.Job, name))
     def method(job: RemoteJob, /, *args: Any, **named: Any) -> Any:

@@ -13,7 +13,7 @@ from .._generated.errors import InvalidError
 from .._generated.objects import Job
 from .._generated.options import TaskOptions
 from .arguments import Arguments
-from .awaiting import is_async, on_event_loop
+from .awaiting import is_async, on_event_loop, then
 from .enqueued import Enqueued
 from .typed_job import TypedJob
 
@@ -89,6 +89,138 @@ class TaskFunction(Generic[P, R]):
 
     def _add(self, payload: object, connection: Any) -> Any:
         return connection.pool.enqueue(self.kind, payload, **self._options)
+
+    @overload
+    def call(
+        self: TaskFunction[Concatenate[Job[Any], Q], Coroutine[Any, Any, T]],
+        job: Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> Coroutine[Any, Any, T]: ...
+    @overload
+    def call(
+        self: TaskFunction[Concatenate[sync.Job[Any], Q], T],
+        job: Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> Coroutine[Any, Any, T]: ...
+    @overload
+    def call(
+        self: TaskFunction[Q, Coroutine[Any, Any, T]],
+        job: Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> Coroutine[Any, Any, T]: ...
+    @overload
+    def call(
+        self, job: Job[Any], name: str, /, *args: P.args, **named: P.kwargs
+    ) -> Coroutine[Any, Any, R]: ...
+    @overload
+    def call(
+        self: TaskFunction[Concatenate[Job[Any], Q], Coroutine[Any, Any, T]],
+        job: sync.Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> T: ...
+    @overload
+    def call(
+        self: TaskFunction[Concatenate[sync.Job[Any], Q], T],
+        job: sync.Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> T: ...
+    @overload
+    def call(
+        self: TaskFunction[Q, Coroutine[Any, Any, T]],
+        job: sync.Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> T: ...
+    @overload
+    def call(self, job: sync.Job[Any], name: str, /, *args: P.args, **named: P.kwargs) -> R: ...
+
+    def call(self, job: Any, name: str, /, *args: Any, **named: Any) -> Any:
+        """Calls the function in a child task of this job, once for all runs, and returns its result: see `Job.call`. It is awaited
+        if the calls of the job are.
+
+        Errors: `TypeError` as in `enqueue`; those of `Job.call`.
+        """
+        result = job.call(name, self.kind, self.payload(*args, **named), **self._options)
+        return then(result, self._arguments.returned.read_result)
+
+    @overload
+    def start(
+        self: TaskFunction[Concatenate[Job[Any], Q], object],
+        job: Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> Coroutine[Any, Any, str]: ...
+    @overload
+    def start(
+        self: TaskFunction[Concatenate[sync.Job[Any], Q], object],
+        job: Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> Coroutine[Any, Any, str]: ...
+    @overload
+    def start(
+        self, job: Job[Any], name: str, /, *args: P.args, **named: P.kwargs
+    ) -> Coroutine[Any, Any, str]: ...
+    @overload
+    def start(
+        self: TaskFunction[Concatenate[Job[Any], Q], object],
+        job: sync.Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> str: ...
+    @overload
+    def start(
+        self: TaskFunction[Concatenate[sync.Job[Any], Q], object],
+        job: sync.Job[Any],
+        name: str,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> str: ...
+    @overload
+    def start(self, job: sync.Job[Any], name: str, /, *args: P.args, **named: P.kwargs) -> str: ...
+
+    def start(self, job: Any, name: str, /, *args: Any, **named: Any) -> Any:
+        """As `call`, but it returns the id of the child at once: see `Job.start`."""
+        return job.start(name, self.kind, self.payload(*args, **named), **self._options)
+
+    @overload
+    def join(
+        self: TaskFunction[Q, Coroutine[Any, Any, T]], job: Job[Any], name: str, /
+    ) -> Coroutine[Any, Any, T]: ...
+    @overload
+    def join(self, job: Job[Any], name: str, /) -> Coroutine[Any, Any, R]: ...
+    @overload
+    def join(self: TaskFunction[Q, Coroutine[Any, Any, T]], job: sync.Job[Any], name: str, /) -> T: ...
+    @overload
+    def join(self, job: sync.Job[Any], name: str, /) -> R: ...
+
+    def join(self, job: Any, name: str, /) -> Any:
+        """Waits for the child that `start` has added under this name, and returns its result: see `Job.join`."""
+        return then(job.join(name), self._arguments.returned.read_result)
 
     def options(self, **options: Unpack[TaskOptions]) -> Self:
         """The same function with these options of `Pool.enqueue`: `add.options(delay=60).enqueue(4, 4)`."""

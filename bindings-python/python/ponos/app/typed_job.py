@@ -6,7 +6,6 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from typing import Any
 
 from .. import hosting
-from .._generated.objects import Job
 from ..codec import json
 from .awaiting import on_event_loop
 
@@ -54,14 +53,22 @@ class TypedJob:
     def answer(self, payload: Any) -> None:
         self._job.answer(self._values.write_result(payload))
 
-    def enqueue(self, kind: str, payload: Any, **options: Any) -> Any:
+    def _written(self, payload: Any) -> Any:
         try:
             json.encode(payload)  # such as the payload of another task function
         except TypeError:
-            payload = self._values.write(payload)
-        return self._job.enqueue(kind, payload, **options)
+            return self._values.write(payload)
+        return payload
 
-    def recall(self, name: str) -> Any:
+    def enqueue(self, kind: str, payload: Any, **options: Any) -> Any:
+        return self._job.enqueue(kind, self._written(payload), **options)
+
+    def again(self, payload: Any) -> None:
+        self._job.again(self._written(payload))
+
+    def recall(self, name: str, *, type: object = None) -> Any:
+        if type is not None:
+            return self._job.recall(name, type=type)
         return self._values.read_result(self._job.recall(name))
 
     def remember(self, name: str, result: Any) -> Any:
@@ -70,10 +77,8 @@ class TypedJob:
     def done_with(self, result: Any, step: Any) -> Any:
         return self._job.done_with(self._values.write_result(result), step)
 
-    def once(self: Any, name: str, run: Callable[[], Any]) -> Any:
-        from .. import sync  # which most programs with an event loop never need
-
-        return (Job if on_event_loop() else sync.Job).once(self, name, run)
+    def once(self, name: str, run: Callable[[], Any], *, type: object = None, **options: Any) -> Any:
+        return self._job.once(name, run, type=self._values if type is None else type, **options)
 
     def results(self) -> Any:
         def restore(results: list[Any]) -> list[Any]:
