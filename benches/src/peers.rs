@@ -38,6 +38,7 @@ pub fn all(root: &Path, work: Work, plan: &Plan) -> Vec<Peer> {
             [pulse(&root, work), asynq(&root), bullmq(&root), arq(&root)].into_iter().chain(python).collect()
         }
         Work::Queues => ["ponos node", "bullmq", "ponos go", "asynq"].map(|name| queue(&root, name)).into(),
+        Work::Durable => durable(&root),
         Work::Apps if !plan.apps.is_empty() => return apps(&root, plan),
         Work::Apps => apps(&root, plan),
         Work::Rings => vec![raw_redis(&root, work), olric(&root)],
@@ -144,6 +145,28 @@ fn python_queue(root: &Path, name: &'static str) -> Peer {
     copy(&root.join("benches/peers/python_queues.py"), &folder.join("python_queues.py"));
     let peer = Peer::new(name, Path::new("python3"), &folder, &["python_queues.py", name, "{port}"]);
     Peer { needs: (folder.join(name), "tools/bench.sh"), ..peer }
+}
+
+/// Durable functions. Each program starts the server that it needs.
+fn durable(root: &Path) -> Vec<Peer> {
+    let folder = root.join("benches/durable");
+    let python = root.join("target/installed/python/bin/python");
+    let ours = |name, arguments: &[&str]| Peer {
+        needs: (python.clone(), "make package"),
+        ..Peer::new(name, &python, &folder, arguments)
+    };
+    let theirs = |name, program: &str| {
+        let packages = root.join("target/peers").join(name);
+        let environment = vec![("PYTHONPATH".to_owned(), packages.display().to_string())];
+        let peer = Peer::new(name, Path::new("python3"), &folder, &[program]);
+        Peer { needs: (packages, "tools/bench.sh"), environment, ..peer }
+    };
+    vec![
+        ours("ponos python", &["with_ponos.py"]),
+        ours("ponos python, fsync", &["with_ponos.py", "--fsync"]),
+        theirs("temporal", "with_temporal.py"),
+        theirs("dbos", "with_dbos.py"),
+    ]
 }
 
 /// The bindings that have a program for this work.

@@ -11,6 +11,8 @@ pub enum Work {
     Pools,
     /// Worker pools with tasks that take time, through Node and Go.
     Queues,
+    /// Durable functions, through Python.
+    Durable,
     /// Rings of peers.
     Rings,
     /// The limiter, pub/sub and the sidecar of a ring.
@@ -27,11 +29,12 @@ pub enum Work {
 
 impl Work {
     /// All of them, in their order.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Maps,
         Self::Streams,
         Self::Pools,
         Self::Queues,
+        Self::Durable,
         Self::Rings,
         Self::Apps,
         Self::Calls,
@@ -48,6 +51,7 @@ impl Work {
             Self::Streams => "stream",
             Self::Pools => "pool",
             Self::Queues => "queue",
+            Self::Durable => "durable",
             Self::Rings => "ring",
             Self::Apps => "apps",
             Self::Calls => "calls",
@@ -65,6 +69,7 @@ impl Work {
             Self::Streams => "streams",
             Self::Pools => "pools",
             Self::Queues => "queues",
+            Self::Durable => "durable",
             Self::Rings => "rings",
             Self::Apps => "apps",
             Self::Calls => "calls",
@@ -82,6 +87,7 @@ impl Work {
             Self::Streams => "bench streams",
             Self::Pools => "bench pools",
             Self::Queues => "bench queues",
+            Self::Durable => "bench durable",
             Self::Rings => "bench rings",
             Self::Apps => "bench apps",
             Self::Calls => "bench calls",
@@ -120,7 +126,7 @@ impl Plan {
         self.apps.is_empty() || self.apps.iter().any(|named| named == app)
     }
 
-    /// Reads `maps`, `streams`, `pools`, `queues`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
+    /// Reads `maps`, `streams`, `pools`, `queues`, `durable`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
     /// number of rounds (default 5), in any order.
     ///
     /// # Errors
@@ -137,7 +143,7 @@ impl Plan {
                 (None, Ok(rounds @ 1..)) => plan.rounds = rounds,
                 _ => {
                     return Err(format!(
-                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator`, `tables`, a language or a number of rounds"
+                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `durable`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator`, `tables`, a language or a number of rounds"
                     ));
                 }
             }

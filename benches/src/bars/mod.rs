@@ -2,6 +2,7 @@
 
 mod apps;
 mod calls;
+mod durable;
 mod jvm;
 mod map;
 mod operator;
@@ -42,6 +43,7 @@ pub(crate) fn of(work: Work) -> &'static [Bar] {
         Work::Streams => stream::BARS,
         Work::Pools => pool::BARS,
         Work::Queues => queue::BARS,
+        Work::Durable => durable::BARS,
         Work::Rings => ring::BARS,
         Work::Apps => apps::BARS,
         Work::Calls => calls::BARS,

@@ -1,0 +1,25 @@
+//! Benchmark goals for durable functions through Python, relative to Temporal and DBOS.
+
+use super::{Bar, RATE, at_most, bar};
+
+const PYTHON: &str = "ponos python";
+/// On a Redis that flushes each write, as the Postgres of DBOS does.
+const FLUSHED: &str = "ponos python, fsync";
+const MANY: &str = "functions at_once=64";
+const ALONE: &str = "functions at_once=1";
+
+/// Five times as many functions a second as a peer.
+const fn fivefold(what: &'static str, ours: &'static str, peer: &'static str, label: &'static str) -> Bar {
+    bar(what, (ours, label, RATE), (peer, label, RATE), 5.0, true).shown()
+}
+
+/// The rows of the table.
+pub(crate) const BARS: &[Bar] = &[
+    fivefold("Functions of ten steps, 64 at once", PYTHON, "temporal", MANY),
+    fivefold("Functions of ten steps, 64 at once", PYTHON, "dbos", MANY),
+    fivefold("The same, each write flushed", FLUSHED, "dbos", MANY),
+    fivefold("Functions of ten steps, one alone", PYTHON, "temporal", ALONE),
+    fivefold("Functions of ten steps, one alone", PYTHON, "dbos", ALONE),
+    at_most("Signal to a lingering handler, p50", (PYTHON, "signal_lingering", "p50_us"), 5_000.0).shown(),
+    at_most("Signal to a suspended task, p50", (PYTHON, "signal_suspended", "p50_us"), 5_000.0).shown(),
+];
