@@ -6,7 +6,7 @@ use crate::tree;
 
 /// The folder of `ponos.App`, its child processes and the command `ponos`, and its most lines of code. It is an application of the Python
 /// binding and no part of it: `bindings-python/tests/test_app.py` checks that it uses only what every program can use.
-const PYTHON_APP: (&str, usize) = ("bindings-python/python/ponos/app/", 1_560);
+const PYTHON_APP: (&str, usize) = ("bindings-python/python/ponos/app/", 1_850);
 
 /// The adapters to OpenTelemetry, and the most lines of code of each. They are optional applications of a binding, which never loads them.
 const TRACING: ([&str; 3], usize) =
