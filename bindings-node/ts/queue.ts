@@ -133,8 +133,10 @@ function callNow<A>(on: Target, op: string, args: unknown[], options?: CallOptio
   // A loop of calls with an aborted signal must not block the event loop.
   const begun = signal?.aborted ? begin(undefined, "pause", []) : begin(on, op, given);
   if (typeof begun === "number") return later(begun, signal, ADDING.has(op));
+  // This comes first: the signal of a handler asks the core, whose next answer overwrites this one.
+  const result = next(begun);
   if (signal?.aborted) throw signal.reason;
-  return unlessError(next(begun));
+  return unlessError(result);
 }
 
 /** Lets the event loop run if it was blocked for some time. */
