@@ -19,7 +19,7 @@ func isOfTask(operation string) bool {
 
 // isResult is whether an operation stores the result of work that is done. To refuse that would lose more.
 func isResult(operation string) bool {
-	return operation == "pool.work" || operation == "job.remember"
+	return operation == "pool.work" || operation == "job.remember" || operation == "job.once"
 }
 
 // changedTypes has the types that lose a part, nilTypes those that were written with a nil slice or map, and warnedLosses

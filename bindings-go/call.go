@@ -99,7 +99,7 @@ func do[T any](ctx context.Context, on *handle, op string, read func(*answer) T,
 		panic("ponos: nil Context")
 	}
 	if ctx.Err() != nil {
-		return result, contextError(ctx, op, on.named, false)
+		return result, interrupted(ctx, on, op, false)
 	}
 	c := takeCall()
 	defer c.put()
@@ -110,7 +110,7 @@ func do[T any](ctx context.Context, on *handle, op string, read func(*answer) T,
 	}
 	e := readError(&c.answer)
 	if ctx.Err() != nil && e.Kind == ErrClosed {
-		return result, contextError(ctx, op, on.named, e.MaybeApplied)
+		return result, interrupted(ctx, on, op, e.MaybeApplied)
 	}
 	return result, e
 }

@@ -1001,6 +1001,7 @@ func (t *Task[T]) Payload(ctx context.Context) (T, error) {
 // Cost: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in the
 // first hour.
 func (t *Task[T]) Result(ctx context.Context) (T, error) {
+	t.adopt(ctx)
 	reply, err := do(ctx, t.handle, "task.result", readReply)
 	if err != nil || reply == nil {
 		return *new(T), err
@@ -1011,24 +1012,6 @@ func (t *Task[T]) Result(ctx context.Context) (T, error) {
 // Cancel cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried.
 func (t *Task[T]) Cancel(ctx context.Context) error {
 	return tell(ctx, t.handle, "task.cancel")
-}
-
-// Resume starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it may
-// also be "waiting".
-//
-// Errors: [ErrConflict] if it was not given up; [ErrInvalid] for the name of a checkpoint that it does not have.
-func (t *Task[T]) Resume(ctx context.Context, options ResumeOptions) error {
-	return tell(ctx, t.handle, "task.resume", options.record())
-}
-
-// ResumeWith starts it again as Resume does, with another payload. If the options do not say which checkpoints it
-// keeps, a warning names them.
-func (t *Task[T]) ResumeWith(ctx context.Context, payload T, options ResumeOptions) error {
-	encoded, err := t.of("task.resume_with").Encode(payload)
-	if err != nil {
-		return err
-	}
-	return tell(ctx, t.handle, "task.resume_with", encoded, options.record())
 }
 
 // Why says why the task has not ended, and what would end the wait. If there are several causes, it names the first to
@@ -2218,18 +2201,10 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 // Errors: those of both.
 // Cost: two round trips; none if it is stored.
 func (j *Job[T]) Call(ctx context.Context, name string, kind string, payload T, options ...TaskOption) (T, error) {
-	add := func(ctx context.Context, options []TaskOption) (T, error) {
-		encoded, err := j.of("job.call").Encode(payload)
-		if err != nil {
-			return *new(T), err
-		}
-		reply, err := do(ctx, j.handle, "job.call", readReply, name, kind, encoded, named(options))
-		if err != nil || reply == nil {
-			return *new(T), err
-		}
-		return j.of("job.call").Decode(reply)
+	if _, err := j.Start(ctx, name, kind, payload, options...); err != nil {
+		return *new(T), err
 	}
-	return addThrough(ctx, j.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
+	return j.Join(ctx, name)
 }
 
 // Start adds a child task, once for all runs, and returns its id. It has the same tenant, if the options name none. A
@@ -2313,15 +2288,10 @@ func (j *Job[T]) Messages(ctx context.Context) iter.Seq2[T, error] {
 // Consistency: if the worker dies before the result is stored, the function is called again: see TokenOf. A name that
 // is used twice gives the first result, and a warning.
 // Cost: one round trip, which concurrent calls share; none if it is stored.
+//
+// This method takes the type of the pool. The function [Once] takes any type.
 func (j *Job[T]) Once(ctx context.Context, name string, run func() (T, error)) (T, error) {
-	if j.Remembers(name) {
-		return j.Recall(name)
-	}
-	result, err := run()
-	if err != nil {
-		return result, err
-	}
-	return result, j.Remember(ctx, name, result)
+	return Once(ctx, j, name, func(context.Context) (T, error) { return run() })
 }
 
 // Running returns how many tasks it is running.

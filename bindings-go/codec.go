@@ -128,6 +128,14 @@ type coded[T any] struct {
 	codec Codec[T]
 }
 
+// codedAs is the same object for values of another type, which are JSON. Those of its own type keep their codec.
+func codedAs[V, T any](c coded[T]) coded[V] {
+	if same, ok := any(c).(coded[V]); ok {
+		return same
+	}
+	return coded[V]{c.handle, jsonLike[V](c.codec)}
+}
+
 // of is the codec for one operation, which its errors name.
 func (c coded[T]) of(operation string) coder[T] { return coder[T]{c.codec, operation, c.name()} }
 
@@ -149,6 +157,10 @@ func (c coder[T]) Encode(value T) ([]byte, error) {
 
 func (c coder[T]) Decode(data []byte) (T, error) {
 	value, err := c.codec.Decode(data)
+	// An empty checkpoint has no value, unless the codec knows one that is written so.
+	if err != nil && len(data) == 0 && (c.operation == "job.recall" || c.operation == "job.wait") {
+		return *new(T), nil
+	}
 	return value, c.fault("read", err)
 }
 

@@ -12,6 +12,27 @@ type handlerContext struct {
 	context.Context
 	ask    func() error
 	cancel context.CancelCauseFunc
+	job    *handle // nil for an event
+}
+
+// jobKey finds the job in the context of its handler, and in all that are derived from it.
+type jobKey struct{}
+
+func (c handlerContext) Value(key any) any {
+	if key == (jobKey{}) && c.job != nil {
+		return c.job
+	}
+	return c.Context.Value(key)
+}
+
+// adopt makes a handler lend its room while it waits for this task. Such handlers could otherwise fill their worker.
+func (t *Task[T]) adopt(ctx context.Context) {
+	if ctx == nil { // the call says so
+		return
+	}
+	if job, ok := ctx.Value(jobKey{}).(*handle); ok {
+		tell(context.Background(), job, "job.adopt", t.ID())
+	}
 }
 
 func (c handlerContext) check() {

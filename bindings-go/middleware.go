@@ -20,8 +20,9 @@ type EnqueueNext func(ctx context.Context, options ...TaskOption) error
 
 // Middleware runs around the calls of a pool: see [Pool.With]. Either field may be nil.
 type Middleware[T any] struct {
-	// Enqueue runs around Enqueue, EnqueueMany, EnqueueBatch and [Job.Enqueue]. Call next to add the tasks, or return an
-	// error to refuse them. If it returns nil, the caller gets the outcome of the last call of next.
+	// Enqueue runs around Enqueue, EnqueueMany, EnqueueBatch, [Job.Enqueue] and [Job.Start], which [Job.Call] begins with.
+	// Call next to add the tasks, or return an error to refuse them. If it returns nil, the caller gets the outcome of the last
+	// call of next.
 	Enqueue func(ctx context.Context, request EnqueueRequest[T], next EnqueueNext) error
 	// Handler wraps each handler, when a worker starts.
 	Handler func(next TaskHandler[T]) TaskHandler[T]

@@ -459,12 +459,12 @@ func (o ScanOptions) record() *record {
 type SignalOptions struct {
 
 	// Timeout: how long it waits at most, counted from the first run that gets here. Default: no limit.
-	Timeout time.Duration
+	Timeout *time.Duration
 }
 
 func (o SignalOptions) record() *record {
 	given := new(record)
-	given.add("timeout", unless(o.Timeout, 0))
+	given.add("timeout", pointee(o.Timeout))
 	return given
 }
 

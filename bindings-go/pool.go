@@ -14,7 +14,7 @@ import (
 )
 
 // TaskHandler runs a task. What it returns is the task's result; after an error the task is tried again. Its context has the
-// [TimeLimit] as its deadline.
+// [TimeLimit] as its deadline. If the task is suspended, the context is canceled with a cause of kind [ErrSuspended].
 type TaskHandler[T any] func(ctx context.Context, job *Job[T]) (T, error)
 
 // TaskHeader adds a name and a value that the handler gets beside the payload: see [Job.Headers]. At most 16 KiB in all.
@@ -30,14 +30,19 @@ func readHeader(a *answer) HeaderField {
 // kindDefaults is a kind and its options.
 type kindDefaults []any
 
-// Defaults gives the tasks of a kind [Retries], [RetryAfter], [TimeLimit] and [KeepResult]. They apply whichever program adds a
-// task, unless it gives its own. Work refuses other options.
+// Defaults gives the tasks of a kind [Retries], [RetryAfter], [TimeLimit], [KeepResult] and [KeepCheckpoints]. They apply whichever
+// program adds a task, unless it gives its own. Work refuses other options.
 func Defaults(kind string, options ...TaskOption) WorkOption {
 	return option{"defaults", kindDefaults{kind, named(options)}}
 }
 
+// KeepCheckpoints keeps the checkpoints of a task that is done or cancelled, for as long as the task is kept. Only [Defaults]
+// takes it.
+func KeepCheckpoints() TaskOption { return option{"keep_checkpoints", true} }
+
 // ResultWithin is [Task.Result], which waits at most for this time.
 func (t *Task[T]) ResultWithin(ctx context.Context, timeout time.Duration) (T, error) {
+	t.adopt(ctx)
 	reply, err := do(ctx, t.handle, "task.result", readReply, record{}.with("timeout", timeout))
 	if err != nil || reply == nil {
 		return *new(T), err
@@ -62,11 +67,21 @@ func (c coded[T]) work(ctx context.Context, op string, handlers map[string]TaskH
 			ctx, release = context.WithTimeoutCause(ctx, left, &Error{Kind: ErrTimeout, Operation: op, Message: "the time of the handler is over"})
 			defer release()
 		}
-		result, err := handlers[job.Kind()](handlerContext{ctx, job.check, cancel}, job)
+		hasSucceeded := false
+		defer func() {
+			// A wait can fail before the notice of its suspension comes. What a canceled handler fails with is not logged.
+			if !hasSucceeded {
+				if suspended := suspension(job.handle); suspended != nil {
+					cancel(suspended)
+				}
+			}
+		}()
+		result, err := handlers[job.Kind()](handlerContext{ctx, job.check, cancel, job.handle}, job)
 		if err != nil {
 			job.declineIfUnreadable(err)
 			return nil, err
 		}
+		hasSucceeded = true
 		return job.encodeResult(op, result)
 	}
 	read := func(a *answer) *Worker {

@@ -31,7 +31,7 @@ func (s *Stream[T]) Serve(ctx context.Context, group string, handler Handler[T],
 		panic("ponos: nil Handler")
 	}
 	handle := func(ctx context.Context, cancel context.CancelCauseFunc, event Delivery[T]) ([]byte, error) {
-		return nil, handler(handlerContext{ctx, event.check, cancel}, event)
+		return nil, handler(handlerContext{ctx, event.check, cancel, nil}, event)
 	}
 	read := func(a *answer) *Serving {
 		sink := Sink[T]{coded[T]{newHandle(a.handle(), group), s.codec}}
@@ -69,7 +69,12 @@ func attend[G fmt.Stringer](ctx context.Context, on *handle, kind string, item f
 		h.run(func(number uint64, a *answer) {
 			given := item(a)
 			ctx, cancel := context.WithCancelCause(values)
-			h.running[number] = cancel
+			h.running[number] = func(notice error) {
+				if job, ok := any(given).(interface{ stopCause(error) error }); ok {
+					notice = job.stopCause(notice)
+				}
+				cancel(notice)
+			}
 			h.begun = append(h.begun, func() {
 				defer cancel(nil)
 				h.call(ctx, number, given, func() ([]byte, error) { return handler(ctx, cancel, given) })

@@ -24,6 +24,24 @@ func (k TaskKind[P, R]) Handler(run func(ctx context.Context, payload P, job *Jo
 	}
 }
 
+// Call does [Job.Call] for this kind.
+func (k TaskKind[P, R]) Call(ctx context.Context, job *Job[any], name string, payload P, options ...TaskOption) (R, error) {
+	if _, err := k.Start(ctx, job, name, payload, options...); err != nil {
+		return *new(R), err
+	}
+	return k.Join(ctx, job, name)
+}
+
+// Start does [Job.Start] for this kind.
+func (k TaskKind[P, R]) Start(ctx context.Context, job *Job[any], name string, payload P, options ...TaskOption) (string, error) {
+	return job.Start(ctx, name, k.Name, payload, options...)
+}
+
+// Join does [Job.Join] for a child of this kind.
+func (k TaskKind[P, R]) Join(ctx context.Context, job *Job[any], name string) (R, error) {
+	return Join[R](ctx, job, name)
+}
+
 // JobAs returns the same job of a JSON pool with values of another type: for the results of its predecessors, its messages or
 // its kept state. Add child tasks through the original job, which has the middleware.
 func JobAs[T, P any](job *Job[P]) *Job[T] {

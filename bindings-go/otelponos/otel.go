@@ -7,6 +7,7 @@ package otelponos
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	ponos "github.com/ponos-dev/ponos-go"
@@ -68,7 +69,7 @@ func start(ctx context.Context, operation string, kind trace.SpanKind, name stri
 }
 
 func record(span trace.Span, err error) error {
-	if err != nil {
+	if err != nil && !errors.Is(err, ponos.ErrSuspended) { // a task that waits has not failed
 		span.RecordError(err)
 		span.SetStatus(codes.Error, err.Error())
 	}

@@ -770,12 +770,14 @@ impl Task {
     /// Starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it may also be "waiting".
     ///
     /// *Errors*: `Conflict` if it was not given up; `Invalid` for the name of a checkpoint that it does not have.
+    #[cfg_attr(apigen, by_hand = "go")]
     pub async fn resume(self, options: ResumeOptions) -> Result<()> {
         self.0.resume_with(None, options.core()).await
     }
 
     /// Starts it again as `resume` does, with another payload. If the options do not say which checkpoints it keeps, a warning names them.
     #[cfg_attr(apigen, accepts_encoded)]
+    #[cfg_attr(apigen, by_hand = "go")]
     pub async fn resume_with(self, payload: Value, options: ResumeOptions) -> Result<()> {
         self.0.resume_with(Some(payload), options.core()).await
     }

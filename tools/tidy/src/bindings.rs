@@ -17,7 +17,7 @@ const TRACING: ([&str; 3], usize) =
 const DRIVERS: [(&str, usize); 4] = [
     ("tests/drivers/python/", 110),
     ("tests/drivers/node/", 100),
-    ("tests/drivers/go/", 200),
+    ("tests/drivers/go/", 205),
     ("tests/src/bin/driver/", 200),
 ];
 

@@ -113,7 +113,12 @@ fn method(
         read => format!("local({on}, {id:?}, {read}{sends})"),
     };
     body += &ending(operation, &call, zero, &format!("{}.of({id:?}).Decode(reply)", &receiver[..1]));
-    if operation.adds_tasks() {
+    if id == "task.result" {
+        body.insert_str(0, "t.adopt(ctx)\n");
+    }
+    if id == "job.call" {
+        body = render!("go/calls.go#start_and_join");
+    } else if operation.adds_tasks() {
         body = render!(
             "go/calls.go#through_middleware",
             on = receiver[..1],

@@ -244,6 +244,7 @@ fn structure(out: &mut String, surface: &Surface, name: &str, docs: &str, has: &
             }
             "int" if zero_matters(name) => ("*int", format!("pointee(o.{field})")),
             "string" if zero_matters(name) => ("*string", format!("pointee(o.{field})")),
+            "time.Duration" if zero_matters(name) => ("*time.Duration", format!("pointee(o.{field})")),
             "time.Duration" if matches!(kind, Type::Many(_)) => {
                 ("[]time.Duration", format!("listed(o.{field})"))
             }

@@ -1,0 +1,38 @@
+//go:build cgo
+
+package ponos
+
+import (
+	"context"
+	"errors"
+	"strings"
+)
+
+// suspension is the error of kind [ErrSuspended] if the run of a job is suspended, and otherwise nil.
+func suspension(job *handle) *Error {
+	var stopped *Error
+	err := tell(context.Background(), job, "job.check")
+	if errors.As(err, &stopped) && stopped.Kind == ErrSuspended {
+		return stopped
+	}
+	return nil
+}
+
+// stopCause corrects the notice that a handler has to stop, which calls a suspended run fenced.
+func (j *Job[T]) stopCause(notice error) error {
+	if suspended := suspension(j.handle); suspended != nil {
+		return suspended
+	}
+	return notice
+}
+
+// interrupted is the error of a call whose context is done. The first wait that hears of a suspension may cancel the
+// context of the others, so a call on a job asks whether that is the reason.
+func interrupted(ctx context.Context, on *handle, op string, maybeApplied bool) error {
+	if strings.HasPrefix(op, "job.") {
+		if suspended := suspension(on); suspended != nil {
+			return &Error{ErrSuspended, op, on.named, suspended.Message, maybeApplied, ctx.Err()}
+		}
+	}
+	return contextError(ctx, op, on.named, maybeApplied)
+}
