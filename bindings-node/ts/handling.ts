@@ -14,10 +14,14 @@ import { StreamEvent, unpackItems } from "./item.js";
 import { asHandled } from "./kind_codecs.js";
 import { call, onAbort, read } from "./queue.js";
 import { Delivery } from "./sink.js";
+import { onSuspension, suspensionOf } from "./suspension.js";
 
 /** The second argument of a handler. */
 export interface HandlerContext {
-  /** Fires when the handler is to stop; the reason is an error of kind `fenced` if another consumer or worker has its event or task. */
+  /**
+   * Fires when the handler is to stop. The reason is an error of kind `fenced` if another consumer or worker has its event or task,
+   * and of kind `suspended` if its task goes on in a later run. Then the calls of its job never settle, and no `finally` runs.
+   */
   readonly signal: AbortSignal;
 }
 
@@ -106,7 +110,7 @@ export abstract class Handled extends Held<unknown> {
   /** Makes the argument of a handler of an event or a job. */
   readonly #view: (given: object) => never;
   /** The running handlers, by the number of the call. */
-  readonly #running = new Map<number, AbortController>();
+  readonly #running = new Map<number, { stop: AbortController; given: object }>();
   /** Results that the core does not have yet: the number of the call, its result, and the error message. */
   readonly #ended: unknown[] = [];
 
@@ -146,7 +150,7 @@ export abstract class Handled extends Held<unknown> {
     const stopped = new Map(
       ends.filter(([, , why]) => why).map(([number, , why]) => [number, why as Failure]),
     );
-    for (const [number, why] of stopped) this.#running.get(number)?.abort(thrown(why));
+    for (const [number, why] of stopped) this.#stop(number, why);
     const calls = Array.isArray(begins)
       ? begins.map((job) => new Job(job, this[VALUES]))
       : unpackItems(begins, (head) => new Delivery(head, this[VALUES], this[NATIVE]));
@@ -157,10 +161,23 @@ export abstract class Handled extends Held<unknown> {
     return true;
   }
 
+  /** Tells a handler to stop. The notice calls a suspended run fenced, so its job is asked. */
+  #stop(number: number, notice: Failure): void {
+    const { stop, given } = this.#running.get(number) ?? {};
+    const suspension = given instanceof Job ? suspensionOf(given[NATIVE]) : undefined;
+    stop?.abort(suspension ?? thrown(notice));
+  }
+
   /** Calls a handler and keeps its result. */
   async #call(number: number, given: { readonly kind: string }): Promise<void> {
     const stop = new AbortController();
-    this.#running.set(number, stop);
+    this.#running.set(number, { stop, given });
+    if (given instanceof Job) {
+      onSuspension(given[NATIVE], (suspension) => {
+        stop.abort(suspension);
+        if (this.#running.delete(number)) this.#end([number, null, "it is suspended"]);
+      });
+    }
     let end: unknown = number;
     let hasReturned = false;
     try {
@@ -178,8 +195,7 @@ export abstract class Handled extends Held<unknown> {
       const told = async () => stop.signal.aborted || this.#onError(error, given as never);
       told().catch((fault) => print("onError", fault));
     }
-    this.#running.delete(number);
-    this.#end(end);
+    if (this.#running.delete(number)) this.#end(end);
   }
 
   /** Many handlers end at about the same time, so their results are reported together. */

@@ -25,6 +25,7 @@
  * @packageDocumentation
  */
 
+export type { CheckpointOptions } from "./checkpoint_codecs.js";
 export type { Client } from "./client.js";
 export { type BytesCodec, bytes, type Codec, json, str, type TextCodec, text } from "./codec.js";
 export type { Changed, Conditions, PublishConditions, ReadFrom, RemoveEvent } from "./deprecated_types.js";
@@ -40,6 +41,7 @@ export type { KindCodecs } from "./kind_codecs.js";
 export { type LogLevel, type LogRecord, setLogger } from "./log.js";
 export type { PonosMap, Status } from "./map.js";
 export type { Middleware } from "./middleware.js";
+export type { OnceOptions } from "./once.js";
 export type * from "./option_values.js";
 export { type CallOptions, version } from "./queue.js";
 export type { Delivery, SinkItem } from "./sink.js";

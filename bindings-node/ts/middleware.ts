@@ -5,10 +5,15 @@ import type { Values } from "./codec.js";
 import { type EnqueueMiddleware, used } from "./enqueuing.js";
 import type { Job } from "./generated/job.js";
 import type { HandlerContext, TaskHandler } from "./handling.js";
+import { NATIVE } from "./held.js";
+import { onSuspension } from "./suspension.js";
 
 /** What runs around the calls of a pool: see {@link Pool.use}. */
 export interface Middleware<T> extends EnqueueMiddleware<T> {
-  /** Runs in place of each handler, which `next` calls. What it returns is the result of the task. */
+  /**
+   * Runs in place of each handler, which `next` calls. What it returns is the result of the task. If the task is suspended,
+   * `next` rejects with an error of kind `suspended`: pass it on.
+   */
   handle?(job: Job<T>, next: () => Promise<unknown>, context: HandlerContext): unknown;
 }
 
@@ -31,7 +36,13 @@ export function handleThrough<T>(
   const from = async (at: number, job: Job<T>, context: HandlerContext): Promise<unknown> =>
     at === all.length
       ? handlers[job.kind]?.(job, context)
-      : all[at]?.handle?.(job, () => from(at + 1, job, context), context);
+      : all[at]?.handle?.(job, () => next(at + 1, job, context), context);
+  // A suspended handler never returns, but middleware has spans to end and permits to give back.
+  const next = (at: number, job: Job<T>, context: HandlerContext): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      onSuspension(job[NATIVE], reject);
+      from(at, job, context).then(resolve, reject);
+    });
   const first: TaskHandler<T> = (job, context) => from(0, job, context);
   return Object.fromEntries(Object.keys(handlers).map((kind) => [kind, first]));
 }

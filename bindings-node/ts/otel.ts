@@ -94,6 +94,8 @@ function inSpan<R>(
       try {
         return await work();
       } catch (error) {
+        // A task that waits has not failed.
+        if (error instanceof Error && "code" in error && error.code === "PONOS_SUSPENDED") throw error;
         if (error instanceof Error) span.recordException(error);
         span.setStatus({ code: SpanStatusCode.ERROR, message: error instanceof Error ? error.message : "" });
         throw error;

@@ -226,6 +226,21 @@ async function tasks(): Promise<void> {
   if (lines !== 2) throw new Error(`${lines} lines`);
 }
 
+export async function durable(job: Job<Order>, count: TaskKind<Order, number>): Promise<void> {
+  const receipt = await job.once("charge", async () => ({ cents: 5 }), { retries: 2 });
+  is<typeof receipt, { cents: number }>(true);
+  // @ts-expect-error: the codec has another type than the function
+  await job.once("charge", () => "five", { codec: json<number>() });
+  const approval = await job.wait<boolean>("approval");
+  is<typeof approval, boolean | undefined>(true);
+  const label = await job.call<string>("label", "label", job.payload);
+  is<typeof label, string | undefined>(true);
+  const lines = await count.call(job, "count", job.payload);
+  is<typeof lines, number>(true);
+  // @ts-expect-error: its payload is an order
+  await count.start(job, "count", 7);
+}
+
 async function rings(): Promise<void> {
   await using ring = await joinRing("ring://127.0.0.1:0");
   const store = await ring.store("numbers", { codec: json<number>() });

@@ -1,10 +1,19 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
+import {
+  type CheckpointOptions,
+  checkpointValues,
+  decodeCheckpoint,
+  signalValues,
+} from "../checkpoint_codecs.js";
+import { checked } from "../checks.js";
 import { addThrough } from "../enqueuing.js";
 import { Held, NATIVE, PARTS, VALUES } from "../held.js";
+import { type OnceOptions, runOnce } from "../once.js";
 import type { Content } from "../packed.js";
 import { type CallOptions, call, read } from "../queue.js";
 import type { Step } from "../step.js";
+import { unlessSuspended } from "../suspension.js";
 import type * as Options from "./options.js";
 import type { CancelLevel } from "./words.js";
 
@@ -54,7 +63,10 @@ export class Job<T> extends Held<T> {
    * *Errors*: `not_found` if there is none.
    */
   recall(name: string): T {
-    return this[VALUES].decode(read<Content>(this[NATIVE], "job.recall", [name]));
+    return decodeCheckpoint(
+      checkpointValues(this[VALUES]),
+      read<Content>(this[NATIVE], "job.recall", [name]),
+    ) as T;
   }
 
   /** Returns its key; empty if it has none. */
@@ -126,10 +138,12 @@ export class Job<T> extends Held<T> {
    * *Errors*: `fenced` if another worker has the task by now: stop; `closed`, `timeout`, `unavailable`.
    * *Cost*: one round trip.
    */
-  async results(options?: CallOptions): Promise<(T | undefined)[]> {
-    return (await call<(Content | undefined)[]>(this[NATIVE], "job.results", [], options)).map(
-      (each) => each && this[VALUES].decodeResult(each),
-    );
+  results(options?: CallOptions): Promise<(T | undefined)[]> {
+    return unlessSuspended<(T | undefined)[]>(this[NATIVE], async () => {
+      return (await call<(Content | undefined)[]>(this[NATIVE], "job.results", [], options)).map(
+        (each) => each && this[VALUES].decodeResult(each),
+      );
+    });
   }
 
   /**
@@ -139,8 +153,10 @@ export class Job<T> extends Held<T> {
    * `timeout`, `unavailable`.
    * *Cost*: one round trip, which concurrent calls share.
    */
-  async progress(text: string, options?: CallOptions): Promise<void> {
-    await call(this[NATIVE], "job.progress", [text], options);
+  progress(text: string, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.progress", [text], options);
+    });
   }
 
   /**
@@ -153,9 +169,11 @@ export class Job<T> extends Held<T> {
    * *Cost*: one round trip.
    */
   enqueue(kind: string, payload: T, options?: Options.TaskOptions): Promise<string> {
-    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
-      return await call(this[NATIVE], "job.enqueue", [kind, this[VALUES].encode(payload)], options);
-    });
+    return unlessSuspended(this[NATIVE], () =>
+      addThrough(this[VALUES], kind, [payload], options, async (options) => {
+        return await call(this[NATIVE], "job.enqueue", [kind, this[VALUES].encode(payload)], options);
+      }),
+    );
   }
 
   /**
@@ -167,8 +185,10 @@ export class Job<T> extends Held<T> {
    * again.
    * *Cost*: one round trip, which concurrent calls share.
    */
-  async remember(name: string, result: T, options?: CallOptions): Promise<void> {
-    await call(this[NATIVE], "job.remember", [name, this[VALUES].encode(result)], options);
+  remember(name: string, result: T, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.remember", [name, this[VALUES].encode(result)], options);
+    });
   }
 
   /**
@@ -183,8 +203,10 @@ export class Job<T> extends Held<T> {
    * resident by now: that one gets the messages.
    * *Cost*: one round trip, which concurrent calls share.
    */
-  async receive(options?: CallOptions): Promise<boolean> {
-    return await call(this[NATIVE], "job.receive", [], options);
+  receive(options?: CallOptions): Promise<boolean> {
+    return unlessSuspended<boolean>(this[NATIVE], async () => {
+      return await call(this[NATIVE], "job.receive", [], options);
+    });
   }
 
   /**
@@ -202,8 +224,10 @@ export class Job<T> extends Held<T> {
    * @example
    * await job.doneWith("sold", new Step().map(stock.txn().incr("pens", -1)));
    */
-  async doneWith(result: T, step: Step, options?: CallOptions): Promise<void> {
-    await call(this[NATIVE], "job.done_with", [this[VALUES].encode(result), step[PARTS]], options);
+  doneWith(result: T, step: Step, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.done_with", [this[VALUES].encode(result), step[PARTS]], options);
+    });
   }
 
   /**
@@ -212,8 +236,10 @@ export class Job<T> extends Held<T> {
    *
    * *Errors*: as `doneWith`. After an error, `receive` returns the messages again.
    */
-  async ackWith(step: Step, options?: CallOptions): Promise<void> {
-    await call(this[NATIVE], "job.ack_with", [step[PARTS]], options);
+  ackWith(step: Step, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.ack_with", [step[PARTS]], options);
+    });
   }
 
   /** Returns the payload of the last message to the resident. */
@@ -280,8 +306,10 @@ export class Job<T> extends Held<T> {
    * handler is stopped, it holds no worker, and afterwards the handler is called again from its top.
    * *Cost*: one round trip; none if it is stored.
    */
-  async sleep(name: string, timeMs: number, options?: CallOptions): Promise<void> {
-    await call(this[NATIVE], "job.sleep", [name, timeMs], options);
+  sleep(name: string, timeMs: number, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.sleep", [name, timeMs], options);
+    });
   }
 
   /**
@@ -290,9 +318,16 @@ export class Job<T> extends Held<T> {
    * *Consistency*: all runs get the same outcome.
    * *Cost*: one round trip, and one more for a time-out.
    */
-  async wait(name: string, options?: Options.SignalOptions): Promise<T | undefined> {
-    const found = await call<Content | undefined>(this[NATIVE], "job.wait", [name], options);
-    return found === undefined ? undefined : this[VALUES].decodeResult(found);
+  async wait<S = T>(
+    name: string,
+    options: Options.SignalOptions & CheckpointOptions<S> = {},
+  ): Promise<S | undefined> {
+    const { codec, ...others } = checked(options);
+    const found = await unlessSuspended(this[NATIVE], () =>
+      call<Content | undefined>(this[NATIVE], "job.wait", [name], others),
+    );
+    // A signal without a value is `null`, because `undefined` means a time-out.
+    return found && (decodeCheckpoint(signalValues(this[VALUES], codec), found, null) as S);
   }
 
   /**
@@ -302,8 +337,10 @@ export class Job<T> extends Held<T> {
    * *Consistency*: all runs get the same name.
    * *Cost*: three round trips; none if it is stored.
    */
-  async first(name: string, among: Iterable<string>, options?: Options.SignalOptions): Promise<string> {
-    return await call(this[NATIVE], "job.first", [name, [...among]], options);
+  first(name: string, among: Iterable<string>, options?: Options.SignalOptions): Promise<string> {
+    return unlessSuspended<string>(this[NATIVE], async () => {
+      return await call(this[NATIVE], "job.first", [name, [...among]], options);
+    });
   }
 
   /**
@@ -312,16 +349,14 @@ export class Job<T> extends Held<T> {
    * *Errors*: those of both.
    * *Cost*: two round trips; none if it is stored.
    */
-  call(name: string, kind: string, payload: T, options?: Options.TaskOptions): Promise<T | undefined> {
-    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
-      const found = await call<Content | undefined>(
-        this[NATIVE],
-        "job.call",
-        [name, kind, this[VALUES].encode(payload)],
-        options,
-      );
-      return found === undefined ? undefined : this[VALUES].decodeResult(found);
-    });
+  async call<R = T>(
+    name: string,
+    kind: string,
+    payload: T,
+    options?: Options.TaskOptions,
+  ): Promise<R | undefined> {
+    await this.start(name, kind, payload, options);
+    return this.join<R>(name, { signal: options?.signal });
   }
 
   /**
@@ -333,9 +368,11 @@ export class Job<T> extends Held<T> {
    * *Cost*: one round trip; none if it is stored.
    */
   start(name: string, kind: string, payload: T, options?: Options.TaskOptions): Promise<string> {
-    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
-      return await call(this[NATIVE], "job.start", [name, kind, this[VALUES].encode(payload)], options);
-    });
+    return unlessSuspended(this[NATIVE], () =>
+      addThrough(this[VALUES], kind, [payload], options, async (options) => {
+        return await call(this[NATIVE], "job.start", [name, kind, this[VALUES].encode(payload)], options);
+      }),
+    );
   }
 
   /**
@@ -345,9 +382,11 @@ export class Job<T> extends Held<T> {
    * *Errors*: `conflict` if the child was given up, cancelled or deleted: each run gets that.
    * *Cost*: one round trip; none if it is stored.
    */
-  async join(name: string, options?: CallOptions): Promise<T | undefined> {
-    const found = await call<Content | undefined>(this[NATIVE], "job.join", [name], options);
-    return found === undefined ? undefined : this[VALUES].decodeResult(found);
+  async join<R = T>(name: string, options?: CallOptions): Promise<R | undefined> {
+    const found = await unlessSuspended(this[NATIVE], () =>
+      call<Content | undefined>(this[NATIVE], "job.join", [name], options),
+    );
+    return found && (this[VALUES].decodeResult(found) as unknown as R);
   }
 
   /**
@@ -358,8 +397,10 @@ export class Job<T> extends Held<T> {
    * *Errors*: `conflict` if a condition of the step does not hold: each run gets that.
    * *Cost*: one round trip; none if it is stored.
    */
-  async onceWith(name: string, step: Step, options?: CallOptions): Promise<void> {
-    await call(this[NATIVE], "job.once_with", [name, step[PARTS]], options);
+  onceWith(name: string, step: Step, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.once_with", [name, step[PARTS]], options);
+    });
   }
 
   /**
@@ -393,8 +434,7 @@ export class Job<T> extends Held<T> {
    * `tokenOf`. A name that is used twice gives the first result, and a warning.
    * *Cost*: one round trip, which concurrent calls share; none if it is stored.
    */
-  async once<R extends T>(name: string, run: () => R | Promise<R>): Promise<R> {
-    if (!this.remembers(name)) await this.remember(name, await run());
-    return this.recall(name) as R;
+  once<R>(name: string, run: () => R | Promise<R>, options?: OnceOptions<R>): Promise<R> {
+    return unlessSuspended(this[NATIVE], () => runOnce(this[NATIVE], this[VALUES], name, run, options));
   }
 }

@@ -2,6 +2,7 @@
 
 import type { HandlerContext, TaskHandler } from "../handling.js";
 import { handleWith, type KindCodecs, withCodecs } from "../kind_codecs.js";
+import type { CallOptions } from "../queue.js";
 import type { Job } from "./job.js";
 import type * as Options from "./options.js";
 import type { Pool } from "./pool.js";
@@ -37,6 +38,21 @@ export class TaskKind<P, R = void> {
   /** Does `job.results` for a job whose predecessors are of this kind. */
   results(job: Job<unknown>): Promise<(R | undefined)[]> {
     return withCodecs(job, this.#codecs).results() as Promise<(R | undefined)[]>;
+  }
+
+  /** Does `job.call` for this kind. */
+  call(job: Job<unknown>, name: string, payload: P, options?: Options.TaskOptions): Promise<R> {
+    return withCodecs(job, this.#codecs).call(name, this.name, payload, options) as Promise<R>;
+  }
+
+  /** Does `job.start` for this kind. */
+  start(job: Job<unknown>, name: string, payload: P, options?: Options.TaskOptions): Promise<string> {
+    return withCodecs(job, this.#codecs).start(name, this.name, payload, options);
+  }
+
+  /** Does `job.join` for a child of this kind. */
+  join(job: Job<unknown>, name: string, options?: CallOptions): Promise<R> {
+    return withCodecs(job, this.#codecs).join(name, options) as Promise<R>;
   }
 
   /** Makes a handler for this kind, to be spread into those of `pool.work`. */

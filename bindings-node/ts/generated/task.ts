@@ -1,5 +1,7 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
+import { type CheckpointOptions, signalValues } from "../checkpoint_codecs.js";
+import { checked } from "../checks.js";
 import { Held, NATIVE, VALUES } from "../held.js";
 import type { Content } from "../packed.js";
 import { type CallOptions, call, read } from "../queue.js";
@@ -152,8 +154,13 @@ export class Task<T> extends Held<T> {
    * *Consistency*: when this returns, the signal is stored with the task.
    * *Cost*: one round trip.
    */
-  async signal(name: string, value: T, options?: CallOptions): Promise<void> {
-    await call(this[NATIVE], "task.signal", [name, this[VALUES].encode(value)], options);
+  async signal<S = T>(
+    name: string,
+    value: S,
+    options: CallOptions & CheckpointOptions<S> = {},
+  ): Promise<void> {
+    const { codec, ...others } = checked(options);
+    await call(this[NATIVE], "task.signal", [name, signalValues(this[VALUES], codec).encode(value)], others);
   }
 
   /**

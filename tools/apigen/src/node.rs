@@ -73,7 +73,7 @@ pub(crate) fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, Stri
         ("functions", head.clone() + &functions::functions(words, surface, root)),
         ("handler_options", of_handlers),
         ("heads", format::heads(surface)?),
-        ("kinds", head.clone() + &kinds::kinds(words, surface, root)),
+        ("kinds", render!("node/file.ts#kinds") + &kinds::kinds(words, surface, root)),
         ("options", options),
         ("records", records::records(words, surface)?),
         ("words", records::words(words, surface)),

@@ -18,6 +18,9 @@ const SCOPE: &str =
 const MIDDLEWARE: &str = "Adds middleware around the calls that add tasks, around handlers, or both. The first one added is the \
     outermost. It applies to this object, and to the workers that it starts from now on.";
 
+/// The operations whose methods are in the template `durable`.
+const DURABLE: [&str; 5] = ["job.recall", "job.wait", "job.call", "job.join", "task.signal"];
+
 /// Whether a class of the binding extends this one.
 pub(super) fn is_extended(class: &Class<'_>) -> bool {
     class.role == Role::Delivery || class.role == Role::Object && class.object.marks.has("extended")
@@ -61,6 +64,9 @@ pub(super) fn write(
     for operation in class.methods("node").chain(snapshots) {
         if operation.opens() {
             opening(out, words, surface, operation, root);
+        } else if DURABLE.contains(&operation.id.as_str()) {
+            let docs = self::docs(words, operation, root);
+            *out += &render!(&format!("node/durable.ts#{}", operation.function), docs);
         } else {
             method(out, words, surface, (object, operation), root)
                 .map_err(|wrong| format!("{}: {wrong}", operation.place))?;
@@ -202,7 +208,11 @@ fn method(
     let is_property = !waits && takes.is_empty() && (simple || surface.choices.contains_key(result));
     let name = if result == "Option<Duration>" { name + "Ms" } else { name };
     let takes = takes.join(", ");
-    *out += &match operation.adds_tasks() {
+    let adds_task = operation.adds_tasks();
+    *out += &match adds_task {
+        _ if *waits && object.word == "job" => {
+            render!("node/calls.ts#suspendable", docs, name, takes, returned, body, adds_task)
+        }
         true => render!(
             "node/calls.ts#through_middleware",
             docs,

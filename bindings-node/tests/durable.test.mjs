@@ -1,0 +1,129 @@
+// Durable functions: checkpoints of any type, and what a suspended handler sees.
+
+import assert from "node:assert/strict";
+import { EventEmitter, once } from "node:events";
+import { test } from "node:test";
+import { bytes, json, open, TaskKind, text, typedJson } from "@ponos/ponos";
+
+const LIMIT = { timeout: 120_000 };
+const QUICK = { retries: 2, retryAfterMs: 1 };
+
+/** A pool whose worker has room for one task, and the errors that it reports. */
+async function working(context, codec, handlers, middleware) {
+  const client = await open(`memory://${crypto.randomUUID()}`);
+  context.after(() => client.close());
+  const pool = await client.pool("p", { codec });
+  if (middleware) pool.use(middleware);
+  const errors = [];
+  await pool.work(handlers, { concurrency: 1, onError: (error) => errors.push(error) });
+  return { pool, errors };
+}
+
+test("a function without a result runs once, with any codec", LIMIT, async (context) => {
+  for (const [codec, payload] of [
+    [json(), "ann"],
+    [text, "ann"],
+    [bytes, new Uint8Array(1)],
+  ]) {
+    let mails = 0;
+    const numbers = [];
+    const { pool } = await working(context, codec, {
+      async welcome(job) {
+        await job.once("mail", () => void mails++);
+        numbers.push(await job.once("number", () => job.attempt, { codec: json() }));
+        if (job.attempt === 1) throw new Error("the printer is down");
+      },
+    });
+    await (await pool.enqueue("welcome", payload, QUICK)).result();
+    assert.deepEqual([mails, numbers], [1, [1, 1]]);
+  }
+});
+
+test("checkpoints and signals need not have the type of the pool", LIMIT, async (context) => {
+  const dated = typedJson((plain) => ({ at: new Date(plain.at) }));
+  const payload = { at: new Date(7) };
+  let seen;
+  const { pool } = await working(context, dated, {
+    async order(job) {
+      await job.remember("old", payload);
+      seen = [
+        await job.once("old", assert.fail),
+        await job.once("plain", () => ({ cents: 5 })),
+        await job.once("own", () => 7n, { codec: typedJson(BigInt) }),
+        await job.wait("approval"),
+      ];
+    },
+  });
+  const task = await pool.enqueue("order", payload, { retries: 0 });
+  await task.signal("approval", { boxes: 2 });
+  await task.result();
+  assert.deepEqual(seen, [payload, { cents: 5 }, 7n, { boxes: 2 }]);
+});
+
+test("a function whose result cannot be encoded does not run again", LIMIT, async (context) => {
+  let calls = 0;
+  const measure = (job) => job.once("measure", () => ++calls * Number.NaN);
+  const { pool } = await working(context, json(), { measure });
+  const task = await pool.enqueue("measure", 0, QUICK);
+  await assert.rejects(task.result(), /cannot be stored/);
+  await task.resume();
+  await assert.rejects(task.result(), /cannot be stored/);
+  assert.equal(calls, 1);
+});
+
+test("after its retries the last error of a function is stored", LIMIT, async (context) => {
+  let calls = 0;
+  const jam = () => Promise.reject(new Error(`jam ${++calls}`));
+  const { pool } = await working(context, json(), {
+    async ship(job) {
+      await assert.rejects(job.once("ship", jam, { retries: -1 }), RangeError);
+      return job.once("ship", jam, { retries: 2 }).catch((error) => `${error.kind} ${error.message}`);
+    },
+  });
+  assert.match(await (await pool.enqueue("ship", 0, QUICK)).result(), /^conflict .*jam 3/);
+  assert.equal(calls, 3);
+});
+
+test("a suspension reaches the signal and middleware, and no catch", LIMIT, async (context) => {
+  const seen = new EventEmitter();
+  const told = Promise.all([once(seen, "signal"), once(seen, "middleware")]);
+  const caught = [];
+  async function order(job, { signal }) {
+    signal.addEventListener("abort", () => seen.emit("signal", signal.reason.kind));
+    try {
+      return await job.wait("approval", { signal });
+    } catch (error) {
+      caught.push(error);
+    }
+  }
+  const handle = (_, next) => next().catch((error) => void seen.emit("middleware", error.kind));
+  const { pool, errors } = await working(context, json(), { order }, { handle });
+  const task = await pool.enqueue("order", 0);
+  assert.deepEqual(await told, [["suspended"], ["suspended"]]);
+  await task.signal("approval", "yes");
+  assert.equal(await task.result(), "yes");
+  assert.deepEqual([caught, errors], [[], []]);
+});
+
+test("typed kinds call each other in parallel, through middleware", LIMIT, async (context) => {
+  const square = new TaskKind("square", { payload: typedJson(BigInt), result: typedJson(BigInt) });
+  const handlers = {
+    ...square.handler((n, job) => (job.tenant === "acme" ? n * n : 0n)),
+    async sum(job) {
+      const squares = await Promise.all([1n, 2n, 3n].map((n) => square.call(job, `square-${n}`, n)));
+      return Number(squares.reduce((sum, each) => sum + each, 0n));
+    },
+  };
+  const enqueue = ({ kind, options }, next) => next(kind === "square" ? { tenant: "acme" } : options);
+  const { pool, errors } = await working(context, json(), handlers, { enqueue });
+  assert.equal(await (await pool.enqueue("sum", 0)).result(), 14);
+  assert.deepEqual(errors, []);
+});
+
+test("a handler that waits for the result of its child lends its room", LIMIT, async (context) => {
+  const { pool } = await working(context, json(), {
+    parent: async (job) => pool.task(await job.enqueue("child", 3)).result(),
+    child: (job) => job.payload + 1,
+  });
+  assert.equal(await (await pool.enqueue("parent", 0)).result(), 4);
+});

@@ -1,0 +1,42 @@
+// What a handler sees when its task is suspended: its calls never settle, so that no `catch` takes that for a failure.
+
+import { PonosError } from "./error.js";
+import type { Handle } from "./handle.js";
+import { read } from "./queue.js";
+
+type Listener = (suspension: PonosError) => void;
+
+/** Those who wait for a handler, by its job. They have to be told that it will not return. */
+const listeners = new WeakMap<Handle, Listener[]>();
+
+const isSuspension = (error: unknown): error is PonosError =>
+  error instanceof PonosError && error.kind === "suspended";
+
+/** @internal The error of a job whose run is suspended. */
+export function suspensionOf(job: Handle): PonosError | undefined {
+  try {
+    read(job, "job.check");
+  } catch (error) {
+    if (isSuspension(error)) return error;
+  }
+  return undefined;
+}
+
+/** @internal Calls `listener` when the handler of a job is left at a call that never settles. */
+export function onSuspension(job: Handle, listener: Listener): void {
+  listeners.set(job, [...(listeners.get(job) ?? []), listener]);
+}
+
+/** @internal Makes a call of a job. It never settles if it fails because the run is suspended. */
+export async function unlessSuspended<A>(job: Handle, make: () => A | Promise<A>): Promise<A> {
+  try {
+    return await make();
+  } catch (error) {
+    if (!isSuspension(error)) throw error;
+    const waiting = listeners.get(job) ?? [];
+    listeners.delete(job);
+    for (const listener of waiting) listener(error);
+    // A new promise each time: nothing refers to it, so the garbage collector frees the handler.
+    return new Promise<never>(() => {});
+  }
+}
