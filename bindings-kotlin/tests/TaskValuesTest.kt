@@ -71,7 +71,7 @@ sealed interface Upload {
     ) : Upload
 }
 
-private class Records(private val text: String) : Handler() {
+class Records(private val text: String) : Handler() {
     val count = AtomicInteger()
 
     override fun publish(record: LogRecord) {

@@ -2094,7 +2094,7 @@ public class Pool<T : Any> internal constructor(
         token: String,
         result: T,
     ) {
-        handle.call("pool.complete", token, codec.write(result))
+        handle.call("pool.complete", token, codec.writeResult(result))
     }
 
     /**
@@ -3436,6 +3436,7 @@ public class Task<T : Any> internal constructor(
     public suspend fun result(
         timeout: Duration? = null,
     ): T? {
+        adopt()
         val options = listOf<Any?>(
             timeout,
         )
@@ -5952,7 +5953,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         result: T,
     ) {
-        handle.call("job.remember", name, codec.write(result))
+        handle.call("job.remember", name, codec.writeResult(result))
     }
 
     /**
@@ -5990,7 +5991,7 @@ public class PonosJob<T : Any> internal constructor(
         result: T,
         step: Step,
     ) {
-        handle.call("job.done_with", codec.write(result), step.parts)
+        handle.call("job.done_with", codec.writeResult(result), step.parts)
     }
 
     /**
@@ -6244,6 +6245,68 @@ public class PonosJob<T : Any> internal constructor(
         return answer?.asValue(codec)
     }
 
+    /** As `call` with the name of a kind, for a kind that has types of its own. */
+    public suspend fun <P : Any, R : Any> call(
+        name: String,
+        kind: TaskKind<P, R>,
+        payload: P,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): R {
+        withCodec(kind.payload).start(
+            name,
+            kind.name,
+            payload,
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers,
+            keepResult,
+        )
+        return join(name, kind)
+    }
+
     /**
      * Adds a child task, once for all runs, and returns its id. It has the same tenant, if the options
      * name none. A child that has not ended is cancelled when this task is done or cancelled.
@@ -6355,6 +6418,67 @@ public class PonosJob<T : Any> internal constructor(
         return answer.asText()
     }
 
+    /** As `start` with the name of a kind, for a kind that has types of its own. */
+    public suspend fun <P : Any, R : Any> start(
+        name: String,
+        kind: TaskKind<P, R>,
+        payload: P,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): String {
+        return withCodec(kind.payload).start(
+            name,
+            kind.name,
+            payload,
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers,
+            keepResult,
+        )
+    }
+
     /**
      * Waits until the child that `start` has added under this name has ended, and returns its result.
      * Meanwhile the task is suspended, as in `sleep`.
@@ -6403,7 +6527,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         result: T,
     ) {
-        handle.call("job.finish", name, codec.write(result))
+        handle.call("job.finish", name, codec.writeResult(result))
     }
 
     /**

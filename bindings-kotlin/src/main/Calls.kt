@@ -47,7 +47,11 @@ internal suspend fun Handle.call(operation: String, vararg arguments: Any?): Any
     } finally {
         if (isEnqueue) PendingEnqueues.end(call)
     }
-    return call.result()
+    try {
+        return call.result()
+    } catch (suspended: PonosException.Suspended) {
+        throw cancelHandler(suspended)
+    }
 }
 
 /** Lets the other coroutines of this thread run, also in a loop of calls that never suspend. */

@@ -5,6 +5,10 @@ package ponos
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flow
 
+/** As the `once` that stores JSON, but with this codec. */
+public suspend fun <R : Any> PonosJob<*>.once(name: String, codec: Codec<R>, run: suspend () -> R): R =
+    once(name, codec, null, run)
+
 /** The items of a list or set; null if the key is absent or has a plain value. */
 public fun <T : Any> MapReads<T>.itemsOf(key: String): List<T>? = entry(key)?.items
 
@@ -26,13 +30,6 @@ public fun Task<*>.watchProgress(): Flow<String> = flow {
         seen = nextProgress(seen)
     }
 }
-
-/**
- * Calls [run] and stores its result under a name. A retry of the task gets the stored result. If the worker dies
- * before the result is stored, [run] is called again.
- */
-public suspend fun <R : Any> PonosJob<*>.once(name: String, codec: Codec<R>, run: suspend () -> R): R =
-    with(PonosJob(handle, codec)) { if (remembers(name)) recall(name) else run().also { remember(name, it) } }
 
 /** The messages of a resident, until it ends: see [PonosJob.receive]. Collect it without a buffer. */
 public fun <T : Any> PonosJob<T>.messages(): Flow<T> = flow { while (receive()) emit(message) }

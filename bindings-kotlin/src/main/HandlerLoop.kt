@@ -15,6 +15,7 @@ import java.lang.System.Logger.Level
 import java.util.concurrent.ConcurrentLinkedQueue
 import kotlin.coroutines.ContinuationInterceptor
 import kotlin.coroutines.CoroutineContext
+import kotlin.coroutines.EmptyCoroutineContext
 
 /** The core keeps no more of a failure than this many characters. */
 private const val MAX_FAILURE = 16_384
@@ -22,6 +23,15 @@ private const val MAX_FAILURE = 16_384
 /** The core limits how many handlers run. Each may block a thread, so the 64 of `Dispatchers.IO` are too few. */
 @OptIn(ExperimentalCoroutinesApi::class) // stable from coroutines 1.9 on
 private val handlerThreads: CoroutineContext = Dispatchers.IO.limitedParallelism(100_000)
+
+/** A handler that runs. That of an event has no [job]. */
+private class Call(val coroutine: Job, val job: Handle?) {
+    /** The notice calls a suspended run fenced, so its job is asked. */
+    fun cancel(notice: String) {
+        val suspended = job?.suspension()
+        coroutine.cancel(suspended?.message ?: notice, suspended)
+    }
+}
 
 /** Starts a coroutine for each task or event, cancels it when the core says so, and reports how it has ended. */
 private class HandlerLoop<G>(
@@ -32,7 +42,7 @@ private class HandlerLoop<G>(
     private val handler: suspend (G) -> ByteArray?,
 ) {
     private val handlers: CoroutineScope = CoroutineScope(handlerThreads + context + SupervisorJob())
-    private val running: MutableMap<Long, Job> = HashMap()
+    private val running: MutableMap<Long, Call> = HashMap()
     private val ended: ConcurrentLinkedQueue<CallEnd> = ConcurrentLinkedQueue()
     private val news: Channel<Unit> = Channel(Channel.CONFLATED)
 
@@ -58,7 +68,9 @@ private class HandlerLoop<G>(
 
     private fun prepare(call: Long, given: G): Job {
         var end: CallEnd? = null
-        val coroutine = handlers.launch(start = CoroutineStart.LAZY) {
+        val job = given as? Handle
+        val own = job?.let(::CurrentJob) ?: EmptyCoroutineContext
+        val coroutine = handlers.launch(own, CoroutineStart.LAZY) {
             end = try {
                 CallEnd(call, handler(given), null)
             } catch (error: Throwable) {
@@ -66,11 +78,12 @@ private class HandlerLoop<G>(
                 CallEnd(call, null, describe(error))
             }
         }
-        running[call] = coroutine
+        job?.handler = coroutine
+        running[call] = Call(coroutine, job)
         coroutine.invokeOnCompletion { cause ->
             // A job holds its payload outside the heap, where it brings no garbage collection. A cancelled job stays
             // valid for threads that have yet to read its stopReason.
-            if (cause == null) (given as? Handle)?.free()
+            if (cause == null) job?.free()
             ended.add(end ?: CallEnd(call, null, "it did not begin: ${cause?.let(::describe)}"))
             news.trySend(Unit)
         }

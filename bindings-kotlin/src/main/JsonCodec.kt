@@ -7,8 +7,10 @@ import kotlinx.serialization.SerializationException
 import kotlinx.serialization.builtins.serializer
 import kotlinx.serialization.json.Json
 import kotlinx.serialization.json.JsonElement
+import kotlinx.serialization.serializer
 import java.lang.System.Logger.Level
 import java.util.concurrent.ConcurrentHashMap
+import kotlin.reflect.KType
 
 private const val SUBCLASS_ADVICE = "declare a sealed class, or convert the value"
 
@@ -23,6 +25,11 @@ internal class JsonCodec<T : Any>(
     private val declaredBytes: JsonBytes = JsonBytes(format, serializer.descriptor)
 
     override val name: String = "json"
+
+    /** The same format and exactness for another type. */
+    @Suppress("UNCHECKED_CAST")
+    fun <V : Any> of(type: KType): Codec<V> =
+        JsonCodec(format.serializersModule.serializer(type) as KSerializer<V>, format, isExact)
 
     override fun encode(value: T): ByteArray = encode(value, refusesChanges = isExact)
 
@@ -58,4 +65,11 @@ internal class JsonCodec<T : Any>(
         val isNothing = serializer === Unit.serializer() && text.trim() in listOf("null", "[]", "")
         return if (isNothing) "{}" else text
     }
+}
+
+/** JSON for another type, with the settings of this codec if it is one for JSON. */
+@PublishedApi
+internal fun <V : Any> Codec<*>.jsonOf(type: KType): Codec<V> {
+    val json = this as? JsonCodec ?: JsonCodec(Unit.serializer(), Codec.defaultJson, isExact = false)
+    return json.of(type)
 }

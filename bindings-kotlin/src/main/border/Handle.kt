@@ -1,5 +1,6 @@
 package ponos
 
+import kotlinx.coroutines.Job
 import java.lang.ref.Cleaner
 import java.lang.ref.Reference
 
@@ -16,6 +17,9 @@ internal class Handle(val number: ULong) {
 
     @Volatile var isFreed: Boolean = false
         private set
+
+    /** Of a job: the coroutine of its handler. */
+    @Volatile var handler: Job? = null
 
     val name: String by lazy { keeping(this) { ponos.ffi.name(number) } }
 

@@ -65,6 +65,8 @@ internal class NativeCall(private val on: Handle, val operation: String, private
     /** Frees an object that the caller will never get. Left to the garbage collector, a worker would claim tasks. */
     fun discard() {
         (value as? Handle)?.free()
+        // The core would wait for the end of a function that never runs.
+        if (operation == "job.begin" && value == true) on.now("job.abandon", arguments.first())
     }
 
     private fun submit(request: ByteBuffer, buffer: NativeBuffer): Boolean = keeping(this) {

@@ -69,6 +69,8 @@ pub(super) fn lower(kind: &Kind, value: &str) -> String {
         Kind::Optional(inner) => optional(value, &lower(inner, "it")),
         Kind::Many(inner) => within(value, ".map", &lower(inner, "it")),
         Kind::Needed(_) => format!("Unset.orNull({value})"),
+        // The work that has made a result is done, so the codec refuses less.
+        Kind::Value if value == "result" => format!("codec.writeResult({value})"),
         Kind::Value => format!("codec.write({value})"),
         Kind::Object(_) => format!("{value}.handle"),
         Kind::Written(name) => format!("{value}{}", written(name).2),

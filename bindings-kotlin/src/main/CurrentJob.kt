@@ -1,0 +1,21 @@
+// The job of the handler that a coroutine belongs to.
+
+package ponos
+
+import kotlinx.coroutines.currentCoroutineContext
+import kotlin.coroutines.AbstractCoroutineContextElement
+import kotlin.coroutines.CoroutineContext
+
+internal class CurrentJob(val handle: Handle) : AbstractCoroutineContextElement(CurrentJob) {
+    companion object Key : CoroutineContext.Key<CurrentJob>
+}
+
+/** Makes a handler lend its room while it waits for this task. Such handlers could otherwise fill their worker. */
+internal suspend fun Task<*>.adopt() {
+    val job = currentCoroutineContext()[CurrentJob] ?: return
+    try {
+        job.handle.now("job.adopt", id)
+    } catch (_: PonosException.Closed) {
+        // The coroutine has outlived its handler, which has no room to lend any more.
+    }
+}
