@@ -5,7 +5,7 @@
 #   tools/kotlin.sh package FILES OUT         writes the jars into OUT: the compiled Kotlin, and the folder FILES
 #   tools/kotlin.sh install                   installs the jar of target/packages with Maven
 #   tools/kotlin.sh compile NAME FOLDER       compiles a program against it; `java @target/installed/kotlin/NAME/options CLASS` runs it
-#   tools/kotlin.sh tests                     compiles the tests, the scenario driver and the docs' programs, under the name `tests`
+#   tools/kotlin.sh tests                     compiles the tests, the scenario driver, the example and the docs' programs, under the name `tests`
 #   tools/kotlin.sh lint [--format]           runs ktlint on the hand-written files
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -118,6 +118,7 @@ tests() {
     cp -R bindings-kotlin/tests "$folder/tests"
     cp -R tests/drivers/kotlin "$folder/driver"
     cp -R tests/handlers/kotlin "$folder/service"
+    cp -R examples/kotlin "$folder/examples"
     extract_programs "$folder/docs"
     compile tests "$folder"
 }
@@ -127,7 +128,7 @@ lint() {
     [ -f "$build/ktlint-cli-$ktlint-all.jar" ] || maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
         -Dartifact="com.pinterest.ktlint:ktlint-cli:$ktlint:jar:all" -DoutputDirectory="$build"
     java "${short_lived[@]}" --add-opens java.base/java.lang=ALL-UNNAMED -jar "$build/ktlint-cli-$ktlint-all.jar" --relative "$@" \
-        bindings-kotlin/src/main bindings-kotlin/tests tests/drivers/kotlin tests/handlers/kotlin benches/bindings/kotlin
+        bindings-kotlin/src/main bindings-kotlin/tests tests/drivers/kotlin tests/handlers/kotlin examples/kotlin benches/bindings/kotlin
 }
 
 case ${1:-} in

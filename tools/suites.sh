@@ -28,7 +28,7 @@ subjects() {
     "") echo '[^/]*' ;;
     map) echo 'map|watch|txn|cache|codec|typed' ;;
     stream) echo 'stream|sink|serve|merge|opening' ;;
-    pool) echo 'pool|app|task_values|deploy|unawaited|handlers|worker|processes|middleware|failure|coming_from|examples' ;;
+    pool) echo 'pool|durable|app|task_values|deploy|unawaited|handlers|worker|processes|middleware|failure|coming_from|examples' ;;
     ring) echo 'ring|ring_applications' ;;
     *) echo "PONOS_PRIMITIVE is map, stream, pool or ring, not $PONOS_PRIMITIVE" >&2 && return 2 ;;
     esac

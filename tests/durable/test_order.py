@@ -1,0 +1,68 @@
+"""The example of an order is one durable function in all languages."""
+
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+import ponos
+import ponos.sync
+import programs
+import pytest
+
+#: After how many seconds a wait counts as a hang.
+HANG = 120
+
+#: So that no call fails on a busy machine.
+PATIENT = "?timeout=60s&connect_timeout=60s"
+
+
+@contextmanager
+def worker(language: str, url: str) -> Iterator[subprocess.Popen[str]]:
+    command = [*programs.command(language), "work", url + PATIENT]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout is not None
+            assert process.stdout.readline() == "ready\n"
+            yield process
+        finally:
+            process.kill()
+
+
+def until(condition: Callable[[], bool]) -> None:
+    end = time.monotonic() + HANG
+    while not condition():
+        assert time.monotonic() < end, "it hangs"
+        time.sleep(0.05)
+
+
+@pytest.mark.parametrize("language", programs.LANGUAGES)
+def test_one_order_is_shipped_and_one_is_refunded(language: str) -> None:
+    printed = subprocess.check_output(programs.command(language), text=True, timeout=HANG)
+    assert printed.splitlines() == [
+        "charged 500",
+        "shipped: label 1, label 2",
+        "charged 500",
+        "refunded 500",
+        "refunded",
+    ]
+
+
+def test_an_order_outlives_its_worker_and_ends_in_another_language(url: str) -> None:
+    with ponos.sync.open(url + PATIENT) as client:
+        shop = client.scope("shop")
+        pool = shop.pool("orders", codec=ponos.json)
+        with worker("python", url) as first:
+            task = pool.enqueue("order", {"item": "pen", "cents": 500})
+            until(lambda: task.info().state == "waiting")
+            first.kill()
+            assert first.communicate(timeout=HANG)[0] == "charged 500\n"
+
+        with worker("go", url) as second:
+            task.signal("approval", {"approved": True, "boxes": 2})
+            assert task.result(timeout=HANG) == {"status": "shipped", "labels": ["label 1", "label 2"]}
+            second.terminate()
+            assert second.communicate(timeout=HANG)[0] == ""
+            assert second.returncode == 0
+
+        assert shop.map("stock", codec=ponos.json)["pen"] == -1
