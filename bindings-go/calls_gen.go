@@ -1054,7 +1054,7 @@ func (t *Task[T]) Delete(ctx context.Context) error {
 	return tell(ctx, t.handle, "task.delete")
 }
 
-// Signal sends the signal that its handler gets from Wait, now or later. A name takes one signal.
+// Signal sends the signal that its handler waits for, now or later. A name takes one signal.
 //
 // Errors: [ErrConflict] if the task has ended, has this signal already, or has stopped waiting for it; [ErrLimited]
 // above the limits of checkpoints; [ErrNotFound], [ErrClosed], [ErrTimeout], [ErrUnavailable].
@@ -2189,7 +2189,8 @@ func (j *Job[T]) Wait(ctx context.Context, name string, options SignalOptions) (
 }
 
 // First waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the timeout
-// is over first. They are signals, or children of Start. Then Wait or Join returns the value at once.
+// is over first. They are signals, or children of Start. The call that waits for that checkpoint then returns its value
+// at once.
 // Consistency: all runs get the same name.
 // Cost: three round trips; none if it is stored.
 func (j *Job[T]) First(ctx context.Context, name string, among []string, options SignalOptions) (string, error) {
@@ -2284,7 +2285,7 @@ func (j *Job[T]) Messages(ctx context.Context) iter.Seq2[T, error] {
 // does not call it. The result has a type of its own, and may be empty.
 //
 // Errors: those of the function, which is called again in the next attempt; [ErrInvalid] if its result cannot be
-// stored: then it is not; Suspended and [ErrFenced] if this run is over: pass these on.
+// stored: then it is not; [ErrSuspended] and [ErrFenced] if this run is over: pass these on.
 // Consistency: if the worker dies before the result is stored, the function is called again: see TokenOf. A name that
 // is used twice gives the first result, and a warning.
 // Cost: one round trip, which concurrent calls share; none if it is stored.

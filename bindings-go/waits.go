@@ -12,7 +12,6 @@ import (
 func Wait[S, T any](ctx context.Context, job *Job[T], name string, timeout time.Duration) (S, bool, error) {
 	var options SignalOptions
 	if timeout != Forever {
-		timeout = max(timeout, 0) // time.Until is negative for a deadline that has passed
 		options.Timeout = &timeout
 	}
 	typed := Job[S]{codedAs[S](job.coded)}

@@ -3393,7 +3393,7 @@ impl Options for api::SignalOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("timeout", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
-        Ok(Self { timeout: args.option("timeout")? })
+        Ok(Self { timeout: args.option("time left")? })
     }
 }
 

@@ -64,7 +64,7 @@
 //! | options | `verbatim` | errors do not translate their names |
 //! | | `reusable` | programs keep them or pass them on, so they need a type |
 //! | | `go_option = "SetOption"` | Go takes functions of this type. New sets have none, and are structs |
-//! | option | `zero_matters` | zero, false or empty differs from absent |
+//! | option | `zero_matters` | zero, false or empty differs from absent; a time below zero is zero |
 //! | | `bound` | a limit of a sum, with the type of that sum |
 //! | | `lifetime` | a time that may be for ever |
 //! | | `items = "ids"` | the noun for the items of a list, unless they are patterns |

@@ -54,7 +54,7 @@ impl Job {
     }
 
     /// Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the `timeout` is over first. They
-    /// are signals, or children of `start`. Then `wait` or `join` returns the value at once.
+    /// are signals, or children of `start`. The call that waits for that checkpoint then returns its value at once.
     ///
     /// *Consistency*: all runs get the same name. *Cost*: three round trips; none if it is stored.
     pub async fn first(self, name: String, among: Vec<String>, options: SignalOptions) -> Result<String> {
@@ -166,7 +166,7 @@ impl Job {
 
 /// # Writes
 impl Task {
-    /// Sends the signal that its handler gets from `wait`, now or later. A name takes one signal.
+    /// Sends the signal that its handler waits for, now or later. A name takes one signal.
     ///
     /// *Errors*: `Conflict` if the task has ended, has this signal already, or has stopped waiting for it; `Limited` above the limits of
     /// checkpoints; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: when this returns, the signal is stored with the task.

@@ -16,6 +16,9 @@ const LONGEST: f64 = 100.0 * 365.0 * 24.0 * 3_600_000.0;
 const LIMITS: [&str; 8] =
     ["timeout", "within", "wait", "max_wait", "wait_for_room", "wait_for_start", "grace", "time_limit"];
 
+/// The times of durable waits. Programs compute them from a date, which has passed in a later run: then they are zero.
+const REMAINING: [&str; 2] = ["time", "time left"];
+
 /// What errors call options that are times, and the shortest that makes sense, in milliseconds.
 const NAMED: [(&str, &str, f64); 5] = [
     ("ttl", "the time to live", 1.0),
@@ -47,7 +50,11 @@ fn duration(language: Language, name: &str, given: Plain) -> Result<Duration> {
     let (unit, factor) = language.unit();
     let given = if let Plain::Span(ms) = given { ms / factor } else { f64::read(name, given)? };
     let ms = given * factor;
-    let ms = if is_endless(language, ms) && LIMITS.contains(&name) { LONGEST } else { ms };
+    let ms = match REMAINING.contains(&name) {
+        true if ms < 0.0 => 0.0,
+        is_remaining if is_endless(language, ms) && (is_remaining || LIMITS.contains(&name)) => LONGEST,
+        _ => ms,
+    };
     if (least..=LONGEST).contains(&ms) {
         return Ok(Duration::from_secs_f64(ms / 1e3));
     }

@@ -3565,7 +3565,7 @@ public class Task<T : Any> internal constructor(
     }
 
     /**
-     * Sends the signal that its handler gets from `wait`, now or later. A name takes one signal.
+     * Sends the signal that its handler waits for, now or later. A name takes one signal.
      *
      * Errors: [PonosException.Conflict] if the task has ended, has this signal already, or has stopped
      * waiting for it; [PonosException.Limited] above the limits of checkpoints; [PonosException.NotFound],
@@ -5669,8 +5669,9 @@ public class MergedReader<T : Any> internal constructor(
  * If the task is not done when the handler returns, call `giveUp`, `decline`, `postpone` or
  * `leaveOpen` before.
  *
- * Errors: `Suspended` if the task goes on in a later run, and [PonosException.Fenced] if another
- * worker has it: pass these on; [PonosException.Invalid] for a name that is used twice in a run.
+ * Errors: [PonosException.Suspended] if the task goes on in a later run, and [PonosException.Fenced]
+ * if another worker has it: pass these on; [PonosException.Invalid] for a name that is used twice in a
+ * run.
  */
 public class PonosJob<T : Any> internal constructor(
     internal val handle: Handle,
@@ -6114,8 +6115,8 @@ public class PonosJob<T : Any> internal constructor(
 
     /**
      * Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if
-     * the `timeout` is over first. They are signals, or children of `start`. Then `wait` or `join` returns
-     * the value at once.
+     * the `timeout` is over first. They are signals, or children of `start`. The call that waits for that
+     * checkpoint then returns its value at once.
      *
      * Consistency: all runs get the same name.
      *

@@ -23,7 +23,7 @@ import type { CancelLevel } from "./words.js";
  * If the task is not done when the handler returns, call `giveUp`, `decline`, `postpone` or `leaveOpen`
  * before.
  *
- * *Errors*: `Suspended` if the task goes on in a later run, and `fenced` if another worker has it: pass
+ * *Errors*: `suspended` if the task goes on in a later run, and `fenced` if another worker has it: pass
  * these on; `invalid` for a name that is used twice in a run.
  */
 export class Job<T> extends Held<T> {
@@ -332,8 +332,8 @@ export class Job<T> extends Held<T> {
 
   /**
    * Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the
-   * `timeoutMs` is over first. They are signals, or children of `start`. Then `waitMs` or `join` returns the
-   * value at once.
+   * `timeoutMs` is over first. They are signals, or children of `start`. The call that waits for that
+   * checkpoint then returns its value at once.
    * *Consistency*: all runs get the same name.
    * *Cost*: three round trips; none if it is stored.
    */
@@ -429,7 +429,7 @@ export class Job<T> extends Held<T> {
    * and does not call it. The result has a type of its own, and may be empty.
    *
    * *Errors*: those of the function, which is called again in the next attempt; `invalid` if its result cannot
-   * be stored: then it is not; `Suspended` and `fenced` if this run is over: pass these on.
+   * be stored: then it is not; `suspended` and `fenced` if this run is over: pass these on.
    * *Consistency*: if the worker dies before the result is stored, the function is called again: see
    * `tokenOf`. A name that is used twice gives the first result, and a warning.
    * *Cost*: one round trip, which concurrent calls share; none if it is stored.

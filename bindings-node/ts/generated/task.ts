@@ -147,7 +147,7 @@ export class Task<T> extends Held<T> {
   }
 
   /**
-   * Sends the signal that its handler gets from `waitMs`, now or later. A name takes one signal.
+   * Sends the signal that its handler waits for, now or later. A name takes one signal.
    *
    * *Errors*: `conflict` if the task has ended, has this signal already, or has stopped waiting for it;
    * `limited` above the limits of checkpoints; `not_found`, `closed`, `timeout`, `unavailable`.

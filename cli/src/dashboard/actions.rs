@@ -43,12 +43,12 @@ async fn pool(pool: &Pool, verb: &str, given: &Parameters) -> Result<Value> {
             task()?.resume_with(Some(new_payload(pool, given).await?), options).await?;
         }
         "retry-from" => {
-            task()?.resume_with(None, ResumeOptions::default().forget_from(given.text("checkpoint"))).await?
+            let options = ResumeOptions::default().forget_from(given.text("checkpoint"));
+            task()?.resume_with(None, options).await?;
         }
         "signal" => {
-            task()?
-                .signal(&given.required("signal", str::parse::<String>)?, new_payload(pool, given).await?)
-                .await?
+            let name: String = given.required("signal", str::parse)?;
+            task()?.signal(&name, new_payload(pool, given).await?).await?;
         }
         "pause" => pool.pause(&given.whose()?).await?,
         "resume" => pool.resume(&given.whose()?).await?,

@@ -6,7 +6,7 @@ use ponos::pool::{
     BatchOptions, Done, Handlers, Job, Pool, ScheduleOptions, Task, TaskOptions, TaskState, When, WorkOptions,
 };
 use ponos::{Error, ErrorKind, Ponos, Result};
-use ponos_test_support::{RedisServer, until};
+use ponos_test_support::RedisServer;
 
 use super::{everywhere, reaches, sleepers};
 

@@ -191,6 +191,9 @@ fn options(out: &mut String, name: &str, options: &Options, surface: &Surface) {
     for Field { name: field, kind, .. } in options.fields.iter().chain(&options.hidden) {
         let _ = match kind {
             Type::All(_) => writeln!(out, "{field}: Options::read(args)?,"),
+            _ if kind.is_one("Duration") && surface.marks(&format!("{name}.{field}")).has("zero_matters") => {
+                writeln!(out, "{field}: args.option(\"time left\")?,")
+            }
             _ if kind.may_be_absent() => writeln!(out, "{field}: args.option({field:?})?,"),
             _ => writeln!(out, "{field}: args.take({field:?})?,"),
         };

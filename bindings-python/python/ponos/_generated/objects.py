@@ -2740,7 +2740,7 @@ class Task(Held[V]):
         await do(self._ask, "task.delete")
 
     async def signal(self, name: str, value: object) -> None:
-        """Sends the signal that its handler gets from `wait`, now or later. A name takes one signal.
+        """Sends the signal that its handler waits for, now or later. A name takes one signal.
 
         Errors: `ConflictError` if the task has ended, has this signal already, or has stopped waiting for it;
         `LimitedError` above the limits of checkpoints; `NotFoundError`, `ClosedError`, `TimeoutError`,
@@ -4592,8 +4592,8 @@ class Job(Held[V]):
     If the task is not done when the handler returns, call `give_up`, `decline`, `postpone` or `leave_open`
     before.
 
-    Errors: `Suspended` if the task goes on in a later run, and `FencedError` if another worker has it: pass these
-    on; `InvalidError` for a name that is used twice in a run.
+    Errors: `SuspendedError` if the task goes on in a later run, and `FencedError` if another worker has it: pass
+    these on; `InvalidError` for a name that is used twice in a run.
     """
 
     __slots__ = ()
@@ -4984,8 +4984,8 @@ class Job(Held[V]):
 
     async def first(self, name: str, among: Topics, *, timeout: float | timedelta | None = None) -> str:
         """Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the
-        `timeout` is over first. They are signals, or children of `start`. Then `wait` or `join` returns the value at
-        once.
+        `timeout` is over first. They are signals, or children of `start`. The call that waits for that checkpoint
+        then returns its value at once.
 
         - `timeout`, in seconds: How long it waits at most, counted from the first run that gets here. Default: no
           limit.
@@ -5358,7 +5358,7 @@ class Job(Held[V]):
           gets the last error as a `ConflictError`. Default: the error passes.
 
         Errors: those of the function, which is called again in the next attempt; `InvalidError` if its result cannot
-        be stored: then it is not; `Suspended` and `FencedError` if this run is over: pass these on.
+        be stored: then it is not; `SuspendedError` and `FencedError` if this run is over: pass these on.
         Consistency: if the worker dies before the result is stored, the function is called again: see `token_of`. A
         name that is used twice gives the first result, and a warning.
         Cost: one round trip, which concurrent calls share; none if it is stored.

@@ -94,7 +94,7 @@ impl Job {
             let (child, add) = pool.add_of_one(&new, false);
             let record =
                 self.record_of(name, Checkpoint { child, ..self.new_checkpoint(CALL, NEVER) }, Bytes::new());
-            let call = Command::Call(Call { record: record.clone(), add: new.marked(add) });
+            let call = Command::Call(Box::new(Call { record: record.clone(), add: new.marked(add) }));
             let stored =
                 with_room(new.options.wait_for_room, || self.store(record.clone(), call.clone(), None));
             let child = stored.await.map_err(|error| explain_refusal(&new, false, error))?.checkpoint.child;

@@ -108,7 +108,7 @@ impl Job {
         loop {
             match read().await {
                 Err(error) if matches!(error.kind(), ErrorKind::Timeout | ErrorKind::Unavailable) => {
-                    failures += 1
+                    failures += 1;
                 }
                 answer => return answer,
             }

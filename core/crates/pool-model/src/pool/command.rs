@@ -78,7 +78,7 @@ tagged! {
         /// Gives a checkpoint its value from outside.
         Signal(Signal) = 31,
         /// A handler adds a child, whose outcome becomes a checkpoint.
-        Call(Call) = 32,
+        Call(Box<Call>) = 32,
     }
 }
 

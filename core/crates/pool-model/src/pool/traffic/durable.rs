@@ -76,7 +76,7 @@ impl Traffic {
                     child,
                     ..Checkpoint::default()
                 });
-                Command::Call(Call { record, add })
+                Command::Call(Box::new(Call { record, add }))
             }
             8..10 => {
                 let (token, id) = (self.token(), self.id_in(b"wwwuurdpxo"));
