@@ -136,9 +136,9 @@ async fn the_first_outcome_wins_in_all_runs_and_the_loser_ends_with_the_task() {
 async fn a_suspended_handler_can_begin_nothing() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?;
-        let (tell, mut jobs) = tokio::sync::mpsc::unbounded_channel();
+        let (tell, mut jobs) = tokio::sync::mpsc::channel(1);
         let keep = move |job: Job| {
-            drop(tell.send(job.clone()));
+            drop(tell.try_send(job.clone()));
             approve(job)
         };
         let _worker = pool.work_with(Handlers::new().on("k", keep), narrow()).await?;

@@ -137,7 +137,7 @@ impl World {
             match timeout(900 * SECOND, task.result()).await {
                 Ok(Ok(result)) => return result,
                 Ok(Err(error)) if matches!(error.kind(), ErrorKind::Timeout | ErrorKind::Unavailable) => {
-                    sleep(SECOND).await
+                    sleep(SECOND).await;
                 }
                 Ok(Err(error)) => panic!("{error}\n{:?}", self.plan),
                 Err(_) => panic!(

@@ -147,7 +147,7 @@ fn lasting(result: Result<Bytes>) -> Result<String> {
     match result {
         Err(error) if error.kind() == ErrorKind::Conflict => Ok(format!(
             "failed {}",
-            error.message().split_once("with: ").map_or(error.message(), |(_, end)| end)
+            error.message().split_once("with: ").map_or_else(|| error.message(), |(_, end)| end)
         )),
         result => result.map(|value| text(&value)),
     }
