@@ -39,6 +39,7 @@ mod meters;
 mod metrics;
 mod options;
 mod overview;
+mod parents;
 mod patience;
 mod pause;
 mod reads;

@@ -11,9 +11,9 @@ use tokio::sync::watch;
 
 use super::meters::PoolMeters;
 use super::options::PoolOptions;
+use super::parents::Parents;
 use super::waiters::Waiters;
 use super::whose::Whose;
-use super::worker::Parents;
 use crate::engine::Engine;
 use crate::engine::pool::{PoolEngine, PoolId, PoolSink, unreadable};
 use crate::engine::step::Home;

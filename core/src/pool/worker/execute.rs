@@ -82,7 +82,7 @@ impl Runner {
             decided = control.outcome.take();
             children = std::mem::take(&mut control.children);
         });
-        self.pool.shared.parents.remove(&run, children);
+        children.iter().for_each(|child| self.pool.shared.parents.remove(child, run.task.head.fence));
         if ended == Err(Interrupt::Suspended) {
             Box::pin(self.until_unwound(&run)).await;
         }

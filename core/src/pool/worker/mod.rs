@@ -34,7 +34,6 @@ use std::sync::Arc;
 pub use self::done::Done;
 pub use self::hosted::HostedTask;
 pub use self::job::Job;
-pub(super) use self::lending::Parents;
 pub use self::resident::{Letter, Resident, Turn};
 use ponos_macros::boxed;
 

@@ -69,7 +69,7 @@ pub(super) struct Control {
     pub(super) ends_with_grace: bool,
     /// The tasks for whose results it lends its room, and how many calls wait for those now.
     pub(super) children: Vec<TaskId>,
-    pub(super) lenders: usize,
+    pub(super) loans: usize,
     /// The messages of a resident.
     pub(super) mail: Mail,
 }
