@@ -1039,9 +1039,10 @@ func (t *Task[T]) Attempts(ctx context.Context) ([]Attempt, error) {
 	return do(ctx, t.handle, "task.attempts", all(readAttempt))
 }
 
-// RunNow ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.
+// RunNow ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A
+// suspended task runs, and waits again if its code still has that wait.
 //
-// Errors: [ErrConflict] if it is neither delayed nor retrying.
+// Errors: [ErrConflict] if it is not delayed, retrying or suspended.
 func (t *Task[T]) RunNow(ctx context.Context) error {
 	return tell(ctx, t.handle, "task.run_now")
 }
@@ -2254,7 +2255,7 @@ func (j *Job[T]) TokenOf(name string) string {
 }
 
 // Again begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its
-// id, its key and its options.
+// id, its key, its options, and the signals that it has not taken.
 func (j *Job[T]) Again(payload T) error {
 	encoded, err := j.of("job.again").Encode(payload)
 	if err != nil {

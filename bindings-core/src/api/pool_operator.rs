@@ -260,9 +260,10 @@ impl Task {
 ///
 /// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`.
 impl Task {
-    /// Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.
+    /// Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A suspended task runs, and waits
+    /// again if its code still has that wait.
     ///
-    /// *Errors*: `Conflict` if it is neither delayed nor retrying.
+    /// *Errors*: `Conflict` if it is not delayed, retrying or suspended.
     pub async fn run_now(self) -> Result<()> {
         self.0.run_now().await
     }

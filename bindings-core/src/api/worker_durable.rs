@@ -143,7 +143,8 @@ impl Job {
         Ok(self.0.job()?.token_of(&name))
     }
 
-    /// Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its id, its key and its options.
+    /// Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its id, its key, its options,
+    /// and the signals that it has not taken.
     pub fn again(&self, payload: Value) -> Result<()> {
         self.0.means(Done::Again(payload));
         Ok(())

@@ -44,7 +44,7 @@ impl Argument for Duration {
 fn duration(language: Language, name: &str, given: Plain) -> Result<Duration> {
     let named = NAMED.iter().find(|(known, ..)| *known == name);
     let (_, what, least) = named.copied().unwrap_or((name, name, 0.0));
-    if matches!(given, Plain::Nil) {
+    if matches!(given, Plain::Nil | Plain::Time(_)) {
         return Err(mistyped(what, Duration::WANTED, &given));
     }
     let (unit, factor) = language.unit();

@@ -3547,8 +3547,9 @@ public class Task<T : Any> internal constructor(
 
     /**
      * Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.
+     * A suspended task runs, and waits again if its code still has that wait.
      *
-     * Errors: [PonosException.Conflict] if it is neither delayed nor retrying.
+     * Errors: [PonosException.Conflict] if it is not delayed, retrying or suspended.
      */
     public suspend fun runNow() {
         handle.call("task.run_now")
@@ -6567,7 +6568,7 @@ public class PonosJob<T : Any> internal constructor(
 
     /**
      * Begins the task again when the handler has returned, with this payload and without checkpoints. It
-     * keeps its id, its key and its options.
+     * keeps its id, its key, its options, and the signals that it has not taken.
      */
     public fun again(
         payload: T,

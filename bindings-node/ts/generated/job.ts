@@ -413,7 +413,7 @@ export class Job<T> extends Held<T> {
 
   /**
    * Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps
-   * its id, its key and its options.
+   * its id, its key, its options, and the signals that it has not taken.
    */
   again(payload: T): void {
     read(this[NATIVE], "job.again", [this[VALUES].encode(payload)]);

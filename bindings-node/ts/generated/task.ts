@@ -128,9 +128,10 @@ export class Task<T> extends Held<T> {
   }
 
   /**
-   * Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.
+   * Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A
+   * suspended task runs, and waits again if its code still has that wait.
    *
-   * *Errors*: `conflict` if it is neither delayed nor retrying.
+   * *Errors*: `conflict` if it is not delayed, retrying or suspended.
    */
   async runNow(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "task.run_now", [], options);

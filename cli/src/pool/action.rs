@@ -39,7 +39,7 @@ impl Action {
     /// Refuses a task in a state in which this would change nothing.
     #[boxed]
     pub(crate) async fn check(self, task: &Task) -> Result<()> {
-        use TaskState::{Cancelled, Dead, Delayed, Done, Parked, Retrying, Running};
+        use TaskState::{Cancelled, Dead, Delayed, Done, Parked, Retrying, Running, Waiting};
         let TaskInfo { state, starts, .. } = task.info().await?;
         let is_postponed = state == Delayed && starts > 0;
         let (applies, rule) = match self {
@@ -47,9 +47,10 @@ impl Action {
                 matches!(state, Dead | Parked | Retrying) || is_postponed,
                 "only a dead, parked or retrying one can be retried",
             ),
-            Self::Run => {
-                (matches!(state, Delayed | Retrying), "only a delayed or retrying one can be run early")
-            }
+            Self::Run => (
+                matches!(state, Delayed | Retrying | Waiting),
+                "only a delayed or retrying one can be run early, or a waiting one",
+            ),
             Self::Cancel => {
                 (!matches!(state, Done | Dead | Cancelled), "it has ended already, and can be deleted")
             }

@@ -253,9 +253,10 @@ impl Task {
         cancelled.await.map_err(self.at("task.cancel"))
     }
 
-    /// Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.
+    /// Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A task that is
+    /// [waiting](super::TaskState::Waiting) runs, and waits again if its code still has that wait.
     ///
-    /// *Errors*: `Conflict` if it is neither delayed nor retrying; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    /// *Errors*: `Conflict` if it is not delayed, retrying or waiting; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
     #[boxed]
     pub async fn run_now(&self) -> Result<()> {
         let promoted = async {

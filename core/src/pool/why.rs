@@ -13,36 +13,49 @@ use super::task::Task;
 use crate::error::{Error, Result, excerpt, quoted};
 use crate::handler::first_line;
 use crate::model::pool::checkpoint::Checkpoint;
-use crate::model::pool::keys;
 use crate::model::pool::records::{self, Line, Spec, State};
 use crate::model::pool::task::Options;
 use crate::model::pool::why::{Facts, why};
 use crate::model::pool::wire::Wire;
+use crate::model::pool::{journal, keys};
 use crate::model::why::{WaitCause, Why};
 
 /// How far a chain of predecessors is followed.
 const CHAIN: usize = 100;
 
+/// How many generations of children are followed.
+const DEPTH: usize = 5;
+
 impl Shared {
     async fn why(&self, task: &records::Task) -> Result<Why> {
+        self.why_within(task, DEPTH).await
+    }
+
+    /// `depth` bounds how far it follows the tasks that this one waits for: they may wait in a circle.
+    #[boxed]
+    async fn why_within(&self, task: &records::Task, depth: usize) -> Result<Why> {
         let mut facts = self.facts(task).await?;
         facts.blocker = match task.head.state {
             State::InLine => self.holder(&task.spec).await?,
-            State::Blocked => self.first_predecessor(task).await?,
-            State::Waiting => self.awaited_child(&facts.pending).await?,
+            State::Blocked => self.first_predecessor(task, depth).await?,
+            State::Waiting if depth > 0 => self.awaited_child(&facts.pending, depth - 1).await?,
             _ => None,
         };
         Ok(why(task, &facts))
     }
 
     /// A child that has not ended. A parked one comes first, because only an operator can end that wait.
-    async fn awaited_child(&self, pending: &[(SmolStr, Checkpoint)]) -> Result<Option<(records::Task, Why)>> {
+    async fn awaited_child(
+        &self,
+        pending: &[(SmolStr, Checkpoint)],
+        depth: usize,
+    ) -> Result<Option<(records::Task, Why)>> {
         let ids = pending.iter().map(|(_, checkpoint)| checkpoint.child.clone()).filter(|id| !id.is_empty());
         let children = self.tasks(&ids.take(CHAIN).collect::<Vec<_>>()).await?;
         let Some(child) = children.into_iter().min_by_key(|child| child.head.state != State::Parked) else {
             return Ok(None);
         };
-        let why = why(&child, &self.facts(&child).await?);
+        let why = self.why_within(&child, depth).await?;
         Ok(Some((child, why)))
     }
 
@@ -54,6 +67,16 @@ impl Shared {
         let all = self.checkpoints(task).await?.1.into_iter().map(|(name, stored)| (name, stored.checkpoint));
         // A wait that an earlier run has left behind may have a time before that of the task.
         Ok(all.filter(|(_, checkpoint)| checkpoint.is_pending() && checkpoint.due >= task.head.at).collect())
+    }
+
+    /// The checkpoint whose stored error has made a handler give its task up.
+    async fn failed_checkpoint(&self, task: &records::Task) -> Result<Option<SmolStr>> {
+        let is_given_up = matches!(task.head.state, State::Dead | State::Parked);
+        let Some(error) = (if is_given_up { self.last_error(task).await? } else { None }) else {
+            return Ok(None);
+        };
+        let mut names = self.checkpoints(task).await?.1.into_iter().map(|(name, _)| name);
+        Ok(names.find(|name| error.contains(&journal::subject(name))))
     }
 
     /// All facts but the blocker.
@@ -75,6 +98,7 @@ impl Shared {
                 super::info::explain(task, error)
             },
             pending: self.pending(task).await?,
+            failed: self.failed_checkpoint(task).await?,
             blocker: None,
             now: self.engine.now(),
         })
@@ -100,12 +124,16 @@ impl Shared {
     }
 
     /// The predecessor at the start of the chain that a task waits for.
-    async fn first_predecessor(&self, task: &records::Task) -> Result<Option<(records::Task, Why)>> {
+    async fn first_predecessor(
+        &self,
+        task: &records::Task,
+        depth: usize,
+    ) -> Result<Option<(records::Task, Why)>> {
         let mut first = task.clone();
         for _ in 0..CHAIN {
             let Some(before) = self.predecessor(&first).await? else { return Ok(None) };
             if before.head.state != State::Blocked {
-                let why = Box::pin(self.why(&before)).await?;
+                let why = self.why_within(&before, depth).await?;
                 return Ok(Some((before, why)));
             }
             first = before;

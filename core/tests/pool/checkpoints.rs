@@ -275,3 +275,41 @@ async fn with_replay_always_an_effect_outside_of_once_is_repeated() -> Result<()
     }
     Ok(())
 }
+
+#[tokio::test]
+async fn a_function_that_outlasts_its_failed_handler_is_stored_and_nothing_begins_behind_it() {
+    everywhere(async |url| {
+        let pool = Ponos::open(&url).await?.pool("p").await?;
+        let effects = Effects::default();
+        let order = async |job: Job, effects: Effects| {
+            if job.attempt() > 1 {
+                return job.once("charge", effects.make("charge")).await;
+            }
+            // As a branch of `gather` or `Promise.all`, it is not cancelled with its handler.
+            let (begins, has_begun) = tokio::sync::oneshot::channel();
+            let mut branch = tokio::task::JoinSet::new();
+            branch.spawn(async move {
+                let charge = async {
+                    begins.send(()).expect("the handler waits");
+                    let ended = job.wait("never", None).await.expect_err("the handler has returned");
+                    assert_eq!(ended.kind(), ErrorKind::Suspended);
+                    // A run that did not wait for this function would be over after a round trip.
+                    job.progress("charging").await?;
+                    effects.make("charge").await
+                };
+                job.once("charge", charge).await?;
+                job.once("mail", effects.make("mail")).await
+            });
+            branch.detach_all();
+            has_begun.await.expect("it begins");
+            Err(Error::unavailable("the other branch fails"))
+        };
+        let _worker = pool.work(effects.on("order", order)).await?;
+        let task = pool.enqueue_with("order", "", quick_retries()).await?;
+        assert_eq!(task.result().await?, "charge");
+        assert_eq!(task.info().await?.progress, "charging");
+        assert_eq!(effects.all(), ["charge"]);
+        Ok(())
+    })
+    .await;
+}

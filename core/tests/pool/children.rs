@@ -106,6 +106,7 @@ async fn a_handler_that_fails_with_the_error_of_its_child_is_not_retried() {
         let task = pool.enqueue("parent", "").await?;
         assert!(task.result().await.expect_err("it fails").to_string().contains("no paper"));
         assert_eq!(task.info().await?.failures, 1);
+        assert!(task.why().await?.remedy.contains("from the checkpoint \"child\""));
         Ok(())
     })
     .await;
@@ -145,6 +146,26 @@ async fn parents_that_wait_for_results_lend_their_room_and_take_it_back() {
         let handlers = Handlers::new().on("report", report).on("echo", echo);
         let _worker = pool.work_with(handlers, WorkOptions::default().concurrency(2)).await?;
         assert_eq!(try_join_all(tasks.iter().map(|task| task.result())).await?, payloads);
+        Ok(())
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn a_parent_gives_the_cause_of_its_child() {
+    everywhere(async |url| {
+        let pool = Ponos::open(&url).await?.pool("p").await?;
+        let before = pool.enqueue("unserved", "").await?;
+        let call = move |job: Job| {
+            let options = TaskOptions::default().after(&before);
+            async move { job.call("child", "parent", "", options).await }
+        };
+        let _worker =
+            pool.work_with(Handlers::new().on("parent", call), WorkOptions::default().concurrency(1)).await?;
+        let task = pool.enqueue("parent", "").await?;
+        reaches(&task, TaskState::Waiting).await?;
+        let why = task.why().await?;
+        assert!(why.remedy.contains("start a worker that handles the kind \"unserved\""), "{why:?}");
         Ok(())
     })
     .await;

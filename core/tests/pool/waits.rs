@@ -220,3 +220,74 @@ async fn with_the_test_clock_a_month_of_sleeping_passes() -> Result<()> {
     assert_eq!(pool.info().await?.kinds[0].done_total, 1);
     Ok(())
 }
+
+#[tokio::test]
+async fn a_task_that_is_cancelled_while_its_handler_lingers_undoes_nothing() {
+    everywhere(async |url| {
+        let pool = Ponos::open(&url).await?.pool("p").await?;
+        let effects = Effects::default();
+        let order = async |job: Job, effects: Effects| {
+            let other = async {
+                if job.payload() == b"busy" {
+                    job.once("work", std::future::pending::<Result<Bytes>>()).await?;
+                }
+                std::future::pending::<Result<Bytes>>().await
+            };
+            let Err(_) = tokio::try_join!(approve(job.clone()), other) else { unreachable!() };
+            job.once("refund", effects.make("refund")).await
+        };
+        let _worker = pool.work(effects.on("order", order)).await?;
+        for payload in ["idle", "busy"] {
+            let task = pool.enqueue("order", payload).await?;
+            until("it waits", async || Ok::<_, Error>(!task.checkpoints().await?.is_empty())).await?;
+            task.cancel().await?;
+            reaches(&task, TaskState::Cancelled).await?;
+        }
+        assert_eq!(effects.all(), [""; 0]);
+        Ok(())
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn a_task_that_begins_again_keeps_only_the_signals_that_it_has_not_taken() {
+    everywhere(async |url| {
+        let pool = Ponos::open(&url).await?.pool("p").await?;
+        let round = async |job: Job| {
+            if job.payload().is_empty() {
+                job.wait("go", None).await?;
+                job.first("race", &["tick"], None).await?;
+                return Ok::<_, Error>(Done::Again("second".into()));
+            }
+            let mut found = Vec::new();
+            for name in ["go", "tick", "stop"] {
+                found.push(job.wait(name, Some(Duration::ZERO)).await?);
+            }
+            Ok(format!("{found:?}").into())
+        };
+        let task = pool.enqueue("k", "").await?;
+        for name in ["go", "tick", "stop"] {
+            task.signal(name, name).await?;
+        }
+        let _worker = pool.work(Handlers::new().on("k", round)).await?;
+        assert_eq!(task.result().await?, r#"[None, None, Some(b"stop")]"#);
+        Ok(())
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn a_waiting_task_is_run_now_on_code_that_has_no_wait() {
+    everywhere(async |url| {
+        let pool = Ponos::open(&url).await?.pool("p").await?;
+        let old = pool.work_with(Handlers::new().on("k", approve), narrow()).await?;
+        let task = pool.enqueue("k", "").await?;
+        reaches(&task, TaskState::Waiting).await?;
+        old.close().await;
+        let _new = pool.work(Handlers::new().on("k", async |_: Job| Ok::<_, Error>("no wait"))).await?;
+        task.run_now().await?;
+        assert_eq!(task.result().await?, "no wait");
+        Ok(())
+    })
+    .await;
+}

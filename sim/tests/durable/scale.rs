@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use ponos::pool::{BatchOptions, Handlers, Job, Pool, TaskOptions, WorkOptions};
+use ponos::pool::{BatchOptions, Handlers, Job, Limit, Pool, TaskOptions, Whose, WorkOptions};
 use ponos::{Bytes, Error, Ponos};
 use ponos_sim::run::{record_on, stage};
 use ponos_sim::topology::Topology;
@@ -107,5 +107,20 @@ fn checkpoints_are_added_removed_and_swapped_under_a_thousand_waiting_tasks() {
         let _new = pool.work(code(&["added", "b", "nap", "a", "doze", "c"])).await.unwrap();
         until_counted(&pool, "order", (0, 1_000)).await;
         assert_eq!(calls.load(Ordering::Relaxed), 5 * 1_000, "each function has run once");
+    });
+}
+
+#[test]
+fn a_parent_does_not_linger_in_the_place_that_a_limit_has_for_its_child() {
+    stage(0, 1, &[], async |_| {
+        let pool = Ponos::open("memory://limit").await.unwrap().pool("p").await.unwrap();
+        pool.limit(&Whose::Tenant("acme".into()), Limit { running: Some(1), ..Limit::default() })
+            .await
+            .unwrap();
+        let parent = async |job: Job| job.call("child", "child", "", TaskOptions::default()).await;
+        let handlers = Handlers::new().on("parent", parent).on("child", async |_: Job| Ok::<_, Error>(()));
+        let _worker = pool.work(handlers).await.unwrap();
+        let task = pool.for_tenant("acme").enqueue("parent", "").await.unwrap();
+        task.result_within(SECOND / 10).await.unwrap();
     });
 }

@@ -2725,9 +2725,10 @@ class Task(Held[V]):
         return [Attempt(*each) for each in await do(self._ask, "task.attempts")]
 
     async def run_now(self) -> None:
-        """Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker.
+        """Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A
+        suspended task runs, and waits again if its code still has that wait.
 
-        Errors: `ConflictError` if it is neither delayed nor retrying.
+        Errors: `ConflictError` if it is not delayed, retrying or suspended.
         """
         await do(self._ask, "task.run_now")
 
@@ -5328,7 +5329,7 @@ class Job(Held[V]):
 
     def again(self, payload: V) -> None:
         """Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its
-        id, its key and its options.
+        id, its key, its options, and the signals that it has not taken.
         """
         self._ask("job.again", self._encode(payload))
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::model::pool::attempts::Failure;
-use crate::model::pool::checkpoint::{Checkpoint, MAX_BYTES, MAX_CHECKPOINTS, Seen, Summary};
+use crate::model::pool::checkpoint::{Checkpoint, MAX_BYTES, MAX_CHECKPOINTS, Restart, Seen, Summary};
 use crate::model::pool::command::{
     Accept, Add, Claim, Declare, End, Leave, Open, Post, Receive, Record, Resume, Row, Signal, Swept, Sync,
     Synced, Tick, Write,
@@ -121,7 +121,7 @@ macro_rules! definitions {
 fn fill_in(script: String) -> String {
     let definitions = definitions! {
         Account AgeCursor Bounds Checkpoint Extension Failure Head Header Holder Inbox Line Member Merged Queue Retention Schedule Seat
-        Seen Served Session Settings Share Spec Summary Tally
+        Restart Seen Served Session Settings Share Spec Summary Tally
         Accept Add Claim Declare End Leave Open Post Receive Record Resume Row Signal Swept Sync Synced Tick Write;
         BASE_FORMAT FORMAT FEW_CLASSES MAX_BYTES MAX_CHECKPOINTS QUIET SWEPT
     };

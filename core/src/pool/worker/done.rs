@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
+use crate::model::pool::checkpoint::Restart;
 use crate::model::pool::task::{Options, Outcome};
 use crate::time;
 
@@ -20,7 +21,8 @@ pub enum Done {
     Later(Duration),
     /// A retry makes no sense: the task is given up, for this reason.
     GiveUp(String),
-    /// The task begins again with this payload and without checkpoints. It keeps its id, its key and its options.
+    /// The task begins again with this payload and without checkpoints. It keeps its id, its key, its options, and
+    /// the signals that no wait has taken.
     Again(Bytes),
 }
 
@@ -49,7 +51,8 @@ impl Done {
         match self {
             Self::Again(payload) => {
                 let options = Options::of_body(body).unwrap_or_default().0;
-                Outcome::Again(Options { after: Vec::new(), batch: 0, ..options }.body(&payload))
+                let body = Options { after: Vec::new(), batch: 0, ..options }.body(&payload);
+                Outcome::Again(Restart { body, ..Restart::default() })
             }
             Self::Later(time) => Outcome::Open(time::whole_ms(time)),
             Self::Result(result) => Outcome::Done(result),

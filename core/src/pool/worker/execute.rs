@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
+use ponos_macros::boxed;
 use tracing::Instrument;
 
 use super::done::Done;
@@ -16,6 +17,7 @@ use super::runner::{Runner, State};
 use crate::error::{ErrorKind, Result};
 use crate::handler::{Admission, Host, Permit, first_line};
 use crate::model::call::{CancelLevel, Interrupt, Stage, Terms};
+use crate::model::pool::checkpoint::Restart;
 use crate::model::pool::command::{Claim, Claimed, End};
 use crate::model::pool::journal::Journal;
 use crate::model::pool::records::Task;
@@ -110,6 +112,7 @@ impl Runner {
         state.suspects.remove(|other| *other == fence);
         drop((permit, admission));
         self.report_end(state, end, !lingers);
+        run.busy.get().inspect(|busy| busy.rest(None));
     }
 
     /// Queues an end for the next sync: that of a task, or of its shadow.
@@ -147,6 +150,9 @@ impl Runner {
             ended = handler.instrument(span("pool.work", self.pool.name())) => ended,
             never = mail => match never {},
         };
+        if run.close_journal() {
+            Box::pin(self.until_functions_end(run)).await;
+        }
         if run.control.borrow().writes > 0 {
             run.until(|control| control.writes == 0).await;
         }
@@ -157,15 +163,35 @@ impl Runner {
         let declined = run.control.borrow().declined.clone();
         match declined.filter(|_| !is_given_up) {
             Some(reason) => self.decline(run, reason).await,
-            None => self.outcome(run, ended),
+            None => match self.outcome(run, ended) {
+                Outcome::Again(restart) => self.with_signals(run, restart).await,
+                outcome => outcome,
+            },
         }
+    }
+
+    /// A task that begins again takes along the signals that it has not taken: their senders were told that they are stored.
+    #[boxed]
+    async fn with_signals(&self, run: &Run, restart: Restart) -> Outcome {
+        let Ok((summary, all)) = self.pool.shared.checkpoints(&run.task).await else {
+            return Outcome::Postponed(0);
+        };
+        Outcome::Again(Restart {
+            news: summary.news,
+            signals: run.journal.lock().untaken_signals(all),
+            ..restart
+        })
     }
 
     /// Reads what earlier runs have stored.
     async fn load(&self, run: &Run) -> Result<()> {
         if run.task.head.starts > 1 {
             let (summary, checkpoints) = self.pool.shared.checkpoints(&run.task).await?;
-            *run.journal.lock() = Journal::new(summary.news, checkpoints);
+            let journal = Journal::new(summary.news, checkpoints);
+            if journal.is_durable() {
+                run.hold_test_clock();
+            }
+            *run.journal.lock() = journal;
         }
         if run.task.is_resident() { self.receive(run, true).await } else { Ok(()) }
     }

@@ -165,7 +165,7 @@ impl Job {
             if !self.run.journal.lock().reach(name) {
                 tracing::warn!(
                     id = ?self.id(), kind = ?self.kind(), ?name,
-                    "once is used twice with one name, and returns the first result: give each call a name of its own"
+                    "once is used twice with one name, and all its calls get the first result: give each call a name of its own"
                 );
             }
             match self.known(name, ONCE)? {
@@ -175,7 +175,13 @@ impl Job {
                 Some(stored) => self.until(&Wait { names: Vec::new(), due: stored.checkpoint.due }).await?,
                 None => self.check_room(name, 0)?,
             }
-            self.check_run()?;
+            // Release 0.2.0 lets a handler that was cancelled clean up in `once`.
+            let is_durable = self.run.journal.lock().is_durable();
+            if is_durable {
+                self.check_open()
+            } else {
+                self.check_unreturned().and_then(|()| self.check_run())
+            }?;
             self.run.journal.lock().go_on();
             self.count_work(name).map(|()| true)
         };

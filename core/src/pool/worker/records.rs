@@ -9,6 +9,7 @@ use smol_str::SmolStr;
 use super::job::Job;
 use super::run::Run;
 use crate::error::{Error, ErrorKind, Result, excerpt, quoted};
+use crate::handler::first_line;
 use crate::model::pool::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, Stored};
 use crate::model::pool::command::{Command, Record, Reply};
 use crate::model::pool::journal::subject;
@@ -38,6 +39,7 @@ impl Drop for Work {
     fn drop(&mut self) {
         self.run.journal.lock().end_work(&self.name);
         self.run.wakers.idleness.notify_one();
+        self.run.wakers.work.notify_waiters();
     }
 }
 
@@ -64,7 +66,8 @@ impl Job {
     /// Begins a call whose name must be new in this run. Returns its checkpoint, if the run knows one.
     pub(super) fn reach(&self, name: &str, kind: CheckpointKind) -> Result<Option<Stored>> {
         check_name("the name", name)?;
-        self.check_run()?;
+        self.check_open()?;
+        self.run.hold_test_clock();
         if self.run.task.is_resident() && kind != CheckpointKind::Once {
             return Err(Error::invalid(
                 "a resident cannot be suspended: wait in a task, or for its messages",
@@ -125,7 +128,7 @@ impl Job {
 
     /// The value of a checkpoint that has its outcome, or its failure.
     pub(super) fn value_of(&self, name: &str, Stored { checkpoint, value }: Stored) -> Result<Bytes> {
-        let error = excerpt(&String::from_utf8_lossy(&checkpoint.error));
+        let error = excerpt(first_line(&String::from_utf8_lossy(&checkpoint.error)));
         let child = format!("has failed: its task {}", quoted(&checkpoint.child));
         let (kind, predicate) = match (checkpoint.state, checkpoint.cause, checkpoint.failures) {
             (CheckpointState::Cancelled, ..) => (ErrorKind::Conflict, format!("{child} was cancelled")),
@@ -220,7 +223,7 @@ impl Job {
     pub(super) fn replay(&self) -> Result<()> {
         if self.runner.pool.shared.engine.replays() && !self.run.task.is_resident() {
             self.run.stop_if(|journal| {
-                (!journal.is_working()).then(|| journal.stop(Outcome::Postponed(0))).is_some()
+                !journal.is_working() && !journal.has_returned() && journal.stop(Outcome::Postponed(0))
             });
         }
         self.check_awake()

@@ -1,7 +1,7 @@
 //! The state of a run of a claimed task.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Once};
+use std::sync::{Arc, Once, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -15,6 +15,7 @@ use crate::model::pool::TaskId;
 use crate::model::pool::journal::Journal;
 use crate::model::pool::records::Task;
 use crate::model::pool::task::{Message, Moves, Options, Outcome};
+use crate::time::settable::Busy;
 
 /// A run of a task on this worker.
 pub(super) struct Run {
@@ -26,6 +27,7 @@ pub(super) struct Run {
     pub(super) call: Call<SharedRun>,
     pub(super) journal: Mutex<Journal>,
     pub(super) wakers: Wakers,
+    pub(super) busy: OnceLock<Busy>,
     pub(super) control: watch::Sender<Control>,
 }
 
@@ -37,6 +39,8 @@ pub(super) struct Wakers {
     pub(super) outcomes: Notify,
     /// Its handler may have become idle.
     pub(super) idleness: Notify,
+    /// A function or a write of its handler has ended.
+    pub(super) work: Notify,
     /// Starts the task that follows its waits.
     pub(super) start: Once,
 }
@@ -109,6 +113,7 @@ impl Run {
             news: Notify::new(),
             outcomes: Notify::new(),
             idleness: Notify::new(),
+            work: Notify::new(),
             start: Once::new(),
         };
         Self {
@@ -118,9 +123,15 @@ impl Run {
             payload,
             call,
             journal: Mutex::default(),
+            busy: OnceLock::new(),
             wakers,
             control: watch::Sender::default(),
         }
+    }
+
+    /// Lets a test's clock wait longer for this run than for other handlers. A sleep that began late would end after the test.
+    pub(super) fn hold_test_clock(&self) {
+        self.busy.get_or_init(Busy::library);
     }
 
     /// Waits until the control is as `is_so` wants it.
@@ -146,11 +157,13 @@ impl Run {
         }
     }
 
-    /// The engine has news: a resident looks what it is, and a task was cancelled.
+    /// The engine has news: a resident looks what it is, and a task was cancelled. One that only waits ends as if it was suspended.
     pub(super) fn signal(&self) {
         if self.task.is_resident() {
             self.control.send_modify(|control| control.mail.has_news = true);
-        } else {
+        } else if !self
+            .stop_if(|journal| journal.idle_mark().is_some() && journal.stop(Outcome::Postponed(0)))
+        {
             self.call.tell(CancelLevel::Cancelled);
         }
     }

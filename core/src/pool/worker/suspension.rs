@@ -11,14 +11,20 @@ use super::scheduler::backoff;
 use crate::error::{Error, ErrorKind, Result};
 use crate::handler::Host;
 use crate::model::call::{CancelLevel, Interrupt, PATIENCE, Stage};
-use crate::model::pool::NEVER;
 use crate::model::pool::journal::{Journal, SETTLE, Wait};
+use crate::model::pool::records::Bounds;
+use crate::model::pool::store::Table;
 use crate::model::pool::task::Outcome;
+use crate::model::pool::wire::Wire;
+use crate::model::pool::{NEVER, keys};
 use crate::pool::shared::fenced;
 use crate::time;
 
 /// The time is counted in ticks, in milliseconds: short ones at first. So a pause of the process does not count as idleness.
 const TICKS: (u64, u64) = (5, 50);
+
+/// How long a function of `once` is waited for after its handler has returned.
+const OUTLAST: Duration = Duration::from_secs(60);
 
 /// A wait that the journal counts, until it is dropped.
 struct Open<'a>(&'a Run, u64);
@@ -33,10 +39,17 @@ impl Drop for Open<'_> {
 impl Run {
     /// Ends the run with this outcome, and stops its handler.
     pub(super) fn stop(&self, outcome: Outcome) {
-        self.stop_if(|journal| {
-            journal.stop(outcome);
-            true
-        });
+        self.stop_if(|journal| journal.stop(outcome));
+    }
+
+    /// Ends the waits of a handler that has returned. Returns whether a function of `once` still runs.
+    pub(super) fn close_journal(&self) -> bool {
+        let mut journal = self.journal.lock();
+        journal.returned();
+        if self.wakers.start.is_completed() {
+            self.wakers.outcomes.notify_waiters();
+        }
+        journal.is_working() && journal.suspension().is_none()
     }
 
     /// Stops the handler if `decide` has suspended the journal. No call of the handler comes in between.
@@ -64,12 +77,30 @@ impl Job {
         ))
     }
 
+    /// Fails if the handler has returned: a branch that outlives it must begin nothing.
+    pub(super) fn check_unreturned(&self) -> Result<()> {
+        if !self.run.journal.lock().has_returned() {
+            return Ok(());
+        }
+        Err(Error::new(ErrorKind::Suspended, "the handler has returned, and its other calls end with it"))
+    }
+
+    /// Fails if no checkpoint may begin, and no wait go on.
+    pub(super) fn check_open(&self) -> Result<()> {
+        self.check_unreturned()?;
+        self.check_wanted()
+    }
+
     /// Fails if the handler has to stop.
     pub(super) fn check_wanted(&self) -> Result<()> {
         self.check_run()?;
         match self.stop_reason() {
             None | Some(CancelLevel::Draining) => Ok(()),
-            Some(CancelLevel::Cancelled) => Err(Error::closed("the task is cancelled, or its worker closes")),
+            Some(CancelLevel::Cancelled) => {
+                // A handler would take any other error for a failure, and undo its work.
+                self.run.stop(Outcome::Postponed(0));
+                self.check_awake()
+            }
             Some(CancelLevel::Deadline) => Err(Error::timeout("the time of the handler is over")),
             Some(CancelLevel::Fenced | CancelLevel::Closed) => Err(fenced()),
         }
@@ -81,7 +112,7 @@ impl Job {
         let mut open = None;
         loop {
             let outcomes = self.run.wakers.outcomes.notified();
-            self.check_wanted()?;
+            self.check_open()?;
             let now = self.now();
             let due = {
                 let mut journal = self.run.journal.lock();
@@ -95,7 +126,7 @@ impl Job {
             self.run.wakers.idleness.notify_one();
             tokio::select! {
                 biased;
-                () = self.cancelled() => return self.check_wanted().and_then(|()| Err(fenced())),
+                () = self.cancelled() => return self.check_open().and_then(|()| Err(fenced())),
                 () = outcomes => {}
                 () = time::sleep(Duration::from_millis(due.saturating_sub(now))), if due < NEVER => {}
             }
@@ -153,13 +184,14 @@ impl Job {
 
     async fn suspend_when_idle(&self) {
         let run = &self.run;
+        let is_hurried = self.is_pressed() || self.holds_limit().await;
         loop {
             let mark = run.journal.lock().idle_mark();
             let Some(mark) = mark else {
                 run.wakers.idleness.notified().await;
                 continue;
             };
-            if !self.stays_idle(mark).await {
+            if !self.stays_idle(mark, is_hurried).await {
                 continue;
             }
             let now = self.now();
@@ -171,11 +203,11 @@ impl Job {
     }
 
     /// Returns whether the handler has done nothing for long enough.
-    async fn stays_idle(&self, mark: u64) -> bool {
+    async fn stays_idle(&self, mark: u64, is_hurried: bool) -> bool {
         let mut idle = 0;
         self.runner.runtime.until_fetch().await;
         loop {
-            let (now, is_pressed) = (self.now(), self.is_pressed());
+            let (now, is_pressed) = (self.now(), is_hurried || self.is_pressed());
             let patience = {
                 let journal = self.run.journal.lock();
                 (journal.idle_mark() == Some(mark)).then(|| journal.patience(now, is_pressed))
@@ -191,6 +223,15 @@ impl Job {
         }
     }
 
+    /// Whether a limit on running tasks counts this run. Other tasks may wait for its place, its own children among them.
+    async fn holds_limit(&self) -> bool {
+        let task = &self.run.task;
+        let mut names = vec![keys::tenant_limit(&*task.spec.tenant), keys::kind_limit(&*task.spec.kind)];
+        names.extend(keys::key_limit_of(task));
+        let limits = self.runner.pool.shared.rows(Table::Limits, &names).await.unwrap_or_default();
+        limits.into_iter().flatten().filter_map(Bounds::decode).any(|bounds| bounds.running < NEVER)
+    }
+
     /// Whether the run should not linger: its room is needed, the wait would use up its time limit, or a test sets the clock.
     fn is_pressed(&self) -> bool {
         self.runner.runtime.with(|calls| calls.room() == 0)
@@ -201,6 +242,25 @@ impl Job {
 }
 
 impl Runner {
+    /// Gives the functions of `once` that outlast their handler the time to store their results. Otherwise a retry would run them
+    /// again, and beside themselves. That happens when a parallel branch fails.
+    pub(super) async fn until_functions_end(&self, run: &Run) {
+        let ended = async {
+            loop {
+                let changed = run.wakers.work.notified();
+                if !run.journal.lock().is_working() {
+                    return;
+                }
+                changed.await;
+            }
+        };
+        tokio::select! {
+            biased;
+            () = ended => {}
+            () = time::sleep(OUTLAST) => {}
+        }
+    }
+
     /// Gives a suspended handler of another language the time to return, so that it needs no shadow.
     pub(super) async fn until_unwound(&self, run: &Run) {
         if self.runtime.host == Host::Foreign {

@@ -19,8 +19,8 @@ impl Job {
     /// Waits for this time, counted from the first run that gets here. Meanwhile the task is *suspended*: its handler is stopped,
     /// it holds no worker, and afterwards the handler is called again from its top.
     ///
-    /// *Errors*: `Suspended` and `Fenced` if this run is over; `Invalid` for a name that is used twice, and in a resident; `Closed`
-    /// if the task is cancelled. *Cost*: one round trip; none if it is stored.
+    /// *Errors*: `Suspended` and `Fenced` if this run is over; `Invalid` for a name that is used twice, and in a resident.
+    /// *Cost*: one round trip; none if it is stored.
     ///
     /// ```
     /// # tokio::runtime::Runtime::new()?.block_on(async {

@@ -128,6 +128,16 @@ structs! {
         pub keeps: bool,
     }
 
+    /// How a task begins again.
+    pub struct Restart {
+        /// The [`Summary::news`] at which `signals` were read. If there is more, the handler runs once more instead.
+        pub news: u64,
+        /// The new body.
+        pub body: Bytes,
+        /// The names and values of the signals that it takes along.
+        pub signals: Vec<(SmolStr, Bytes)>,
+    }
+
     /// What a run knew of the [`Summary`] when it was suspended.
     pub struct Seen {
         /// See [`Summary::count`]. If the engine has fewer, it has lost writes.

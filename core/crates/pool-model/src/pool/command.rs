@@ -115,7 +115,7 @@ pub enum Ending {
     Open,
     /// The task is suspended until news or [`End::at`]. The value is what the run has [seen](super::checkpoint::Seen).
     Wait,
-    /// The task starts afresh. The value is its new body.
+    /// The task starts afresh. The value is a [`Restart`](super::checkpoint::Restart).
     Again,
 }
 

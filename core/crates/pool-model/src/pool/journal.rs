@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bytes::Bytes;
 use smol_str::SmolStr;
 
 use super::NEVER;
@@ -64,6 +65,7 @@ pub struct Journal {
     failures: Vec<SmolStr>,
     is_durable: bool,
     has_advanced: bool,
+    has_returned: bool,
     suspension: Option<Outcome>,
 }
 
@@ -279,7 +281,7 @@ impl Journal {
     /// A number that stays the same while the handler does nothing but wait; `None` if it does something else.
     #[must_use]
     pub fn idle_mark(&self) -> Option<u64> {
-        (!self.waits.is_empty() && self.working.is_empty()).then_some(self.moves)
+        (!self.waits.is_empty() && self.working.is_empty() && !self.has_returned).then_some(self.moves)
     }
 
     /// For how many milliseconds an idle run has to stay so before it is suspended. `is_pressed`: its room is needed.
@@ -304,13 +306,38 @@ impl Journal {
             return false;
         }
         let due = self.waits.values().map(|wait| self.due(wait)).fold(NEVER, u64::min);
-        self.stop(Outcome::Wait(due, self.seen.clone()));
-        true
+        self.stop(Outcome::Wait(due, self.seen.clone()))
     }
 
-    /// Ends the run with this outcome, whatever its handler does from now on.
-    pub fn stop(&mut self, outcome: Outcome) {
+    /// The handler has returned. Functions that are under way may end, but nothing begins or waits.
+    pub const fn returned(&mut self) {
+        self.has_returned = true;
+    }
+
+    /// See [`Journal::returned`].
+    #[must_use]
+    pub const fn has_returned(&self) -> bool {
+        self.has_returned
+    }
+
+    /// Those of these checkpoints that are signals which no call of the handler has taken.
+    #[must_use]
+    pub fn untaken_signals(&self, all: Vec<(SmolStr, Stored)>) -> Vec<(SmolStr, Bytes)> {
+        let firsts = all.iter().filter(|(_, stored)| stored.checkpoint.kind == CheckpointKind::First);
+        let winners: BTreeSet<Bytes> = firsts.map(|(_, stored)| stored.value.clone()).collect();
+        let is_untaken = |(name, Stored { checkpoint, .. }): &(SmolStr, Stored)| {
+            // A signal that a wait was stored for has the time of that wait.
+            let came_unasked = checkpoint.kind == CheckpointKind::Signal && checkpoint.due == 0;
+            came_unasked && !self.used.contains(name) && !winners.contains(name.as_bytes())
+        };
+        all.into_iter().filter(is_untaken).map(|(name, stored)| (name, stored.value)).collect()
+    }
+
+    /// Ends the run with this outcome, whatever its handler does from now on. Returns false if it is suspended already.
+    pub fn stop(&mut self, outcome: Outcome) -> bool {
+        let is_first = self.suspension.is_none();
         self.suspension.get_or_insert(outcome);
+        is_first
     }
 
     /// How the run ends, if it is suspended.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
 
-use super::checkpoint::Seen;
+use super::checkpoint::{Restart, Seen};
 use super::command::{Add, Claim, End, Ending, OnTaken};
 use super::pack::{Pack, fields, pack, sparse, unpack, variants};
 use super::records::{Hold, Spec, Task};
@@ -224,8 +224,8 @@ pub enum Outcome {
     Open(u64),
     /// The task is suspended until news, or until this time.
     Wait(u64, Seen),
-    /// The task starts afresh, with this body.
-    Again(Bytes),
+    /// The task starts afresh.
+    Again(Restart),
     /// The handler was never called.
     Unstarted,
 }
@@ -252,7 +252,9 @@ impl Task {
             Outcome::Postponed(pause) => return End { at: after(pause), ..end },
             Outcome::Open(time) => return End { ending: Ending::Open, at: after(time), ..end },
             Outcome::Wait(at, seen) => return End { ending: Ending::Wait, at, value: seen.encode(), ..end },
-            Outcome::Again(value) => return End { ending: Ending::Again, failures: 0, value, ..end },
+            Outcome::Again(restart) => {
+                return End { ending: Ending::Again, failures: 0, value: restart.encode(), ..end };
+            }
             Outcome::Unstarted => return End { ending: Ending::Unstarted, ..end },
             Outcome::Failed(error) => (error, false),
             Outcome::GiveUp(error) => (error, true),

@@ -6,7 +6,7 @@ use super::checkpoint::{Checkpoint, CheckpointKind};
 use super::limit::Limit;
 use super::records::{Account, Bounds, Member, Routing, State, Task};
 use super::{NEVER, WorkerId, keys};
-use crate::error::quoted;
+use crate::error::{excerpt, quoted};
 use crate::map::value::Deadline;
 use crate::why::{WaitCause, Why, rounded};
 
@@ -55,6 +55,8 @@ pub struct Facts {
     pub blocker: Option<(Task, Why)>,
     /// The checkpoints that it waits for, if it is suspended.
     pub pending: Vec<(SmolStr, Checkpoint)>,
+    /// The checkpoint with whose stored error it has failed.
+    pub failed: Option<SmolStr>,
     /// How it has failed, in one line.
     pub failure: String,
 }
@@ -70,7 +72,9 @@ pub fn why(task: &Task, facts: &Facts) -> Why {
         State::Cancelled => Why::new(WaitCause::Nothing, &facts.failure, ""),
         State::Dead | State::Parked => {
             let other = if head.state == State::Dead { "delete" } else { "cancel" };
-            let remedy = format!("fix the cause and retry the task {id}, or {other} it");
+            let from = facts.failed.as_ref().map(|name| format!(" from the checkpoint {}", quoted(name)));
+            let remedy =
+                format!("fix the cause and retry the task {id}{}, or {other} it", from.unwrap_or_default());
             Why::new(WaitCause::GivenUp, &facts.failure, remedy)
         }
         State::Running => running(task, facts),
@@ -130,7 +134,7 @@ fn suspended(task: &Task, facts: &Facts) -> Why {
             Why::new(WaitCause::Signal, reason, format!("send one of these signals, or {cancel}"))
         }
         (Once, _) => {
-            let error = crate::error::excerpt(&String::from_utf8_lossy(&pending.error));
+            let error = excerpt(String::from_utf8_lossy(&pending.error).lines().next().unwrap_or_default());
             let reason = format!("{shown} is tried again in {left}; its last failure was: {error}");
             Why::new(WaitCause::Backoff, reason, cancel)
         }

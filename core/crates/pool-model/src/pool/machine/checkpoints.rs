@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::super::NEVER;
 use super::super::checkpoint::{
-    Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Seen, Stored, Summary,
+    Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Restart, Seen, Stored, Summary,
 };
 use super::super::command::{End, Record, Signal};
 use super::super::keys::{self, Fields, part};
@@ -81,6 +81,12 @@ impl Machine<'_> {
         DONE
     }
 
+    /// `due` is that of the wait for it.
+    fn new_signal(&self, due: u64) -> Checkpoint {
+        let state = CheckpointState::Done;
+        Checkpoint { kind: CheckpointKind::Signal, state, began: self.now, due, ..Checkpoint::default() }
+    }
+
     pub(super) fn send_signal(&mut self, signal: &Signal) -> Reply {
         if let Some(reply) = self.repeated(&signal.token) {
             return reply;
@@ -91,13 +97,7 @@ impl Machine<'_> {
         }
         let name = signal.name.as_bytes();
         let stored = self.checkpoint(&task, name);
-        let done = Checkpoint {
-            kind: CheckpointKind::Signal,
-            state: CheckpointState::Done,
-            began: self.now,
-            due: stored.as_ref().map_or(0, |old| old.checkpoint.due),
-            ..Checkpoint::default()
-        };
+        let done = self.new_signal(stored.as_ref().map_or(0, |old| old.checkpoint.due));
         let summary = self.summary(&task);
         let count = summary.count as usize + usize::from(stored.is_none());
         let is_closed = |old: &Stored| !old.checkpoint.may_become(&done) || old.checkpoint.due <= self.now;
@@ -141,14 +141,20 @@ impl Machine<'_> {
         }
     }
 
-    /// Starts a task afresh, with another body.
-    pub(super) fn begin_again(&mut self, mut task: Task, body: &Bytes) {
+    /// Starts a task afresh, unless a signal has come that its run does not know.
+    pub(super) fn begin_again(&mut self, mut task: Task, restart: &Bytes) {
+        let restart =
+            Restart::decode(restart.clone()).filter(|restart| restart.news == self.summary(&task).news);
+        let Some(Restart { body, signals, .. }) = restart else { return self.requeue(task, 0) };
         // Parts and links to children belong to the order, so a new one drops them.
         self.collect(&keys::parts(&task));
         task.head.order = self.stamp();
         task.head.has_parts = false;
         task.head.crashes = 0;
-        self.put_body(&mut task, body);
+        self.put_body(&mut task, &body);
+        for (name, value) in signals {
+            self.put_checkpoint(&mut task, name.as_bytes(), Stored { checkpoint: self.new_signal(0), value });
+        }
         self.requeue(task, 0);
     }
 

@@ -18,7 +18,7 @@ impl Machine<'_> {
 
     pub(super) fn promote(&mut self, id: &str) -> Reply {
         let Some(task) = self.task(id) else { return NOT_FOUND };
-        if !matches!(task.head.state, State::Delayed | State::Retrying) {
+        if !task.head.state.is_timed() {
             return CONFLICT;
         }
         self.enter(task);

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use smol_str::SmolStr;
 
 use super::super::NEVER;
-use super::super::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, Seen, Stored, Summary};
+use super::super::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, Restart, Seen, Stored, Summary};
 use super::super::command::{Call, Claim, Command, End, Ending, Record, Resume, Signal};
 use super::super::keys::{self, Fields, part};
 use super::super::records::State;
@@ -24,9 +24,6 @@ impl Traffic {
 
     pub(super) fn durable_end(&mut self, claim: Claim) -> End {
         let lingers = self.one_in(10);
-        if self.one_in(6) {
-            return End { claim, ending: Ending::Again, lingers, value: self.value(), ..End::default() };
-        }
         let task = self.task(claim.id.clone());
         let summary = task.and_then(|task| self.record::<Summary>(&keys::parts(&task).then(part::SUMMARY)));
         let Summary { count, news, .. } = summary.unwrap_or_default();
@@ -34,6 +31,11 @@ impl Traffic {
             count: count + u32::from(self.one_in(9)),
             news: news.saturating_sub(self.one_in(5).into()),
         };
+        if self.one_in(6) {
+            let signals = (0..self.below(3)).map(|_| (self.checkpoint_name(), self.value())).collect();
+            let value = Restart { news: seen.news, body: self.value(), signals }.encode();
+            return End { claim, ending: Ending::Again, lingers, value, ..End::default() };
+        }
         let at = if self.one_in(2) { NEVER } else { self.now + self.below(3_000) };
         End { claim, ending: Ending::Wait, at, lingers, value: seen.encode(), ..End::default() }
     }
@@ -44,6 +46,11 @@ impl Traffic {
         let new = Stored { checkpoint: Checkpoint { began: self.now, due, ..checkpoint }, value };
         let claim = self.claim(State::Running);
         Record { claim, name: self.checkpoint_name(), new, replaces: false, keeps: self.one_in(4) }
+    }
+
+    fn one_of_waiting(&mut self) -> Command {
+        let id = self.id_in(b"w");
+        if self.one_in(2) { Command::Cancel(id) } else { Command::Promote(id) }
     }
 
     pub(super) fn for_checkpoints(&mut self) -> Command {
@@ -87,7 +94,7 @@ impl Traffic {
                 let forget = (0..self.below(4)).map(|_| self.checkpoint_name()).collect();
                 Command::Resume(Resume { token, id, body, forget })
             }
-            _ if self.one_in(2) => Command::Cancel(self.id_in(b"w")),
+            _ if self.one_in(2) => self.one_of_waiting(),
             _ => Command::Delete((self.id_in(b"w"), State::Waiting)),
         }
     }

@@ -10,6 +10,8 @@ local function new_checkpoint(kind, state, order, began, ended, due, failures, c
   }
 end
 
+local function new_signal(due, value) return new_checkpoint(SIGNAL, SUCCEEDED, 0, now, 0, due, 0, FAILED, '', '', '', value) end
+
 local function encode(each)
   return pack('<Checkpoint>', each.kind, each.state, each.order, each.began, each.ended, each.due, each.failures, each.cause,
     #each.child, each.child, #each.error, each.error, #each.among, each.among)
@@ -99,7 +101,7 @@ commands[31] = function(command)
   if reply or not task then return reply or NOT_FOUND end
   if ENDED[task.state] or task.spec.routing == RESIDENT then return CONFLICT end
   local old, summary = machine.checkpoint(task, title), machine.summary(task)
-  local new = new_checkpoint(SIGNAL, SUCCEEDED, 0, now, 0, old and old.due or 0, 0, FAILED, '', '', '', value)
+  local new = new_signal(old and old.due or 0, value)
   if old and (not may_become(old, new) or old.due <= now) then return machine.stored_reply(old) end
   if summary.count + (old and 0 or 1) > <MAX_CHECKPOINTS> or summary.bytes + #value > <MAX_BYTES> then return '\8' .. blob('') end
   if not upgrade(<QUIET>) then return OLD_RELEASE end
@@ -119,10 +121,17 @@ function machine.suspend_run(task, at, seen)
   if task.spec.at_once > 1 then release_key(task) end
 end
 
-function machine.begin_again(task, body)
+function machine.begin_again(task, restart)
+  local news, body, signals, at = record('<Restart>', restart)
+  if news ~= machine.summary(task).news then return machine.requeue(task, 0) end
   collect(parts_of(task))
   task.order, task.has_parts, task.crashes = stamp(), 0, 0
   put_body(task, body)
+  for _ = 1, signals do
+    local title, value, behind = read('>I2c0I4c0', restart, at)
+    machine.put_checkpoint(task, title, new_signal(0, value))
+    at = behind
+  end
   machine.requeue(task, 0)
 end
 

@@ -12,7 +12,7 @@ end
 commands[24] = function(command)
   local task = task_by((read('>I2c0', command, 2)))
   if not task then return NOT_FOUND end
-  if task.state ~= DELAYED and task.state ~= RETRYING then return CONFLICT end
+  if not TIMED[task.state] then return CONFLICT end
   enter(task)
   return OK
 end
