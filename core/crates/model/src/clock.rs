@@ -19,6 +19,8 @@ pub struct Clock {
     offset: i64,
     /// The last note of other clients.
     heard: Told,
+    /// The note before that one. It comes back if the server loses its latest writes.
+    former: Told,
     /// The last note of this client.
     said: Told,
     /// When it began.
@@ -65,6 +67,7 @@ impl Clock {
         Self {
             offset: minus(sample.server, here) + told.skew,
             heard: told,
+            former: told,
             said: told,
             born: sample.asked,
             asked: sample.asked,
@@ -117,8 +120,11 @@ impl Clock {
         let tolerated = JUMP + fresh.unsure + self.unsure;
         let slept = moved.unsigned_abs() > JUMP && (moved - difference).unsigned_abs() <= tolerated;
         // A new note was written after the last look.
-        let is_news = told != self.heard && told != self.said;
+        let is_news = ![self.heard, self.former, self.said].contains(&told);
         let knows_better = is_news && told.age > self.asked.saturating_sub(self.born);
+        if told != self.heard {
+            self.former = self.heard;
+        }
         (self.heard, self.asked, self.ahead) = (told, sample.asked, fresh.ahead);
         if difference.unsigned_abs() <= tolerated || slept || knows_better {
             (self.offset, self.unsure) = (fresh.offset, fresh.unsure);
@@ -180,6 +186,19 @@ mod tests {
         let before = old.now(61_000);
         assert!(old.learn(&sample(61_100, 10 * HOUR + 61_000, 7 * HOUR + 61_000), wrong).is_some());
         assert_eq!(old.now(61_000), before);
+    }
+
+    #[test]
+    fn a_note_that_a_failover_brings_back_is_no_news() {
+        let first = Told { skew: HOUR.cast_signed(), age: 500_000 };
+        let mut clock = Clock::begin(&sample(100, 9 * HOUR, 7 * HOUR), first);
+        let before = clock.now(9_000);
+        let jumped = |passed| sample(100 + passed, 10 * HOUR + passed, 7 * HOUR + passed);
+        let second = clock.learn(&jumped(1_000), first).expect("the clock has jumped again");
+        assert!(clock.learn(&jumped(2_000), second).is_none());
+        let third = clock.learn(&jumped(3_000), first);
+        assert_eq!(clock.now(9_000), before);
+        assert_eq!(third.map(|told| told.skew), Some(second.skew));
     }
 
     #[test]
