@@ -71,17 +71,11 @@ async fn what_is_cleared_or_destroyed_is_freed_in_the_background() -> Result<()>
 /// A server disconnects subscribers whose output buffer is full, so a large change is only announced to them.
 #[tokio::test]
 async fn what_is_large_is_announced_and_cuts_off_no_listener() -> Result<()> {
-    let server = RedisServer::with(&["--client-output-buffer-limit", "pubsub 1mb 0 0"]);
+    let server = RedisServer::with(&["--client-output-buffer-limit", "pubsub 1mb 0 0", "--logfile", "log"]);
     let (writer, hearer) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
     let (map, copy) = (writer.map("m").await?, hearer.map("m").await?);
     let (stream, heard) = (writer.stream("s").await?, hearer.stream("s").await?);
     let (mut reader, sink) = (heard.reader().await?, heard.sink("g").await?);
-    let listeners = || {
-        let list = server.command(&["CLIENT", "LIST", "TYPE", "pubsub"]);
-        let ids = list.lines().filter_map(|line| line.split(' ').find(|field| field.starts_with("id=")));
-        ids.map(str::to_owned).collect::<BTreeSet<_>>()
-    };
-    let before = listeners();
     // The first batch behind it goes the short way through the server, the others the long one.
     stream.publish("t", "small").await?;
     for _ in 0..3 {
@@ -96,7 +90,16 @@ async fn what_is_large_is_announced_and_cuts_off_no_listener() -> Result<()> {
     }
     soon("the last change", copy.wait_for(map.revision())).await?;
     assert_eq!(copy.len(), 7);
-    assert_eq!((before.len(), listeners()), (2, before), "nobody was cut off");
+    // The server's log decides: on a busy machine a client may also connect again by itself.
+    let has_cut_off = || server.file("log").contains("output buffer limits");
+    assert!(!has_cut_off(), "{}", server.file("log"));
+    let overflows = async || {
+        if let Some(channel) = server.command(&["PUBSUB", "CHANNELS"]).lines().nth(2) {
+            server.run(&format!("PUBLISH {channel} {}", "x".repeat(2 << 20)));
+        }
+        Ok(has_cut_off())
+    };
+    until("the log tells of a message that is too large", overflows).await?;
     Ok(())
 }
 

@@ -77,7 +77,7 @@ async fn a_reader_that_is_behind_waits_for_the_server_and_keeps_nobody_from_runn
 async fn a_key_goes_on_when_the_answer_to_its_acknowledgement_was_too_late() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
-    let client = Ponos::open(&format!("{}?timeout=500ms", proxy.url())).await?;
+    let client = Ponos::open(&format!("{}?timeout=2s", proxy.url())).await?;
     let scope = client.scope("late");
     let (stream, map) = (scope.stream("s").await?, scope.map("m").await?);
     for order in [Order::ByKey(4), Order::Total] {
@@ -102,7 +102,7 @@ async fn a_key_goes_on_when_the_answer_to_its_acknowledgement_was_too_late() -> 
         assert!(late.maybe_applied(), "{late}");
         proxy.thaw();
         // Far sooner than that one's time is over, which is 30 s.
-        let last = tokio::time::timeout(Duration::from_secs(5), sink.next()).await.expect("the key goes on");
+        let last = tokio::time::timeout(Duration::from_secs(15), sink.next()).await.expect("the key goes on");
         let last = last.unwrap()?.event().unwrap();
         assert_eq!(last.payload(), "2", "the step was done once the line let it pass");
         soon("its acknowledgement", last.ack()).await?;

@@ -69,6 +69,12 @@ impl RedisServer {
         format!("redis://127.0.0.1:{}", self.port)
     }
 
+    /// The text of a file in its working directory, such as that of `--logfile`.
+    #[must_use]
+    pub fn file(&self, name: &str) -> String {
+        std::fs::read_to_string(self.folder.join(name)).expect("the server has written the file")
+    }
+
     /// Whether the program can speak TLS: one that cannot stops at the first of these words, the other at the second.
     #[must_use]
     pub fn speaks_tls() -> bool {
