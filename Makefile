@@ -58,7 +58,7 @@ generate: ## write anew what follows from bindings-core/src/api
 fix: ## mend what verify can mend
 	@tools/fix.sh
 
-bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|rings|apps|calls|jvm|servers|operator ROUNDS"]
+bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|durable|rings|apps|calls|jvm|servers|operator ROUNDS"]
 	@tools/bench.sh $(ARGS)
 
 soak: ## run the long randomised tests: [ARGS=…]
