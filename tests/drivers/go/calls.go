@@ -36,13 +36,13 @@ var functions = map[string]any{
 	"start snapshot": ponos.FromSnapshot,
 }
 
-// withOptions are the methods that take the options which a released method lacks.
+// withOptions are the methods of a task that take the options which a released method lacks.
 var withOptions = map[string]string{"Resume": "ResumeForgetting", "ResumeWith": "ResumeWithForgetting"}
 
 func (c call) run() []reflect.Value {
 	function, args := reflect.ValueOf(cmp.Or(options[c.Do], functions[c.Do])), c.Args
 	if !function.IsValid() {
-		function = c.on().MethodByName(cmp.Or(withOptions[c.Do], c.Do))
+		function = cmp.Or(c.on().MethodByName(withOptions[c.Do]), c.on().MethodByName(c.Do))
 	}
 	var given []reflect.Value
 	for at := range function.Type().NumIn() {
