@@ -56,11 +56,18 @@ async fn failing_over() -> Result<(Ponos, Arc<Cluster>)> {
     Ok((Ponos::open(&url).await?, cluster))
 }
 
+/// A client gives up a page that is held for long, and may finish its read before the failover has ended. The relay has the servers
+/// until then, and they would outlive a test that ended first.
+async fn assert_failed_over(cluster: &Arc<Cluster>) {
+    eventually("the end of the failover", || Arc::strong_count(cluster) == 1).await;
+    assert!(cluster.nodes[3].is_primary());
+}
+
 #[tokio::test]
 async fn a_map_that_loads_in_a_failover_has_all_keys() -> Result<()> {
     let (client, cluster) = failing_over().await?;
     assert_eq!(client.map("b").await?.len(), KEYS);
-    assert!(cluster.nodes[3].is_primary());
+    assert_failed_over(&cluster).await;
     Ok(())
 }
 
@@ -74,7 +81,7 @@ async fn an_export_to_a_file_begins_again_after_a_failover() -> Result<()> {
     std::fs::remove_file(&path).unwrap();
     client.scope("c").import(&mut &file[..], ImportOptions::default()).await?;
     assert_eq!(client.scope("c").map("b").await?.len(), KEYS);
-    assert!(cluster.nodes[3].is_primary());
+    assert_failed_over(&cluster).await;
     Ok(())
 }
 

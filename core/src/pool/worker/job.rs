@@ -251,6 +251,7 @@ impl Job {
     /// };
     /// let _worker = pool.work(Handlers::new().on("sell", sell)).await?;
     /// assert_eq!(pool.enqueue("sell", "").await?.result().await?, "sold");
+    /// stock.sync().await?; // the result may be here before the local copy has the change
     /// assert_eq!(stock.get("pen").as_deref(), Some(&b"-1"[..]));
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
