@@ -1156,8 +1156,8 @@ func (r *Ring) DeclareLost(ctx context.Context, peers []string) error {
 // takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes fail, and it
 // waits for those in flight.
 //
-// Errors: [ErrClosed] if it has left already; [ErrTimeout] after "leave_timeout" of the URL (default 25 seconds): the
-// peer has ended then, as if it had died.
+// Errors: [ErrClosed] if it has left already; [ErrTimeout] after 25 seconds without progress, or after "leave_timeout"
+// of the URL: the peer has ended then, as if it had died.
 // Cost: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that the ring can do
 // without.
 func (r *Ring) Leave(ctx context.Context) error {
@@ -1187,9 +1187,9 @@ func (r *Ring) Limiter(ctx context.Context, name string, count int, per time.Dur
 // 1 if it is left out.
 //
 // Errors: [ErrInvalid] without parts; those of a limiter's Take.
-// Consistency: after a refusal the other parts are refunded, so concurrent calls may miss those tokens for a moment.
-// They stay taken if this call is cancelled.
-// Cost: that of one Take, or of two with a refund.
+// Consistency: it looks at all parts first, so a call that one of them refuses takes nothing from the others. If
+// another caller gets the last token in between, they are refunded.
+// Cost: that of one Take for a refusal, and else of three.
 func (r *Ring) TakeAll(ctx context.Context, parts ...Take) (Decision, error) {
 	defer runtime.KeepAlive(parts) // the core knows the limiters by number only
 	return do(ctx, r.handle, "ring.take_all", readDecision, packTakes(parts))
@@ -1524,8 +1524,9 @@ func (l *Limiter) Take(ctx context.Context, key string, options TakeOptions) (De
 // Wait waits until a key has enough tokens, and takes them. It returns a refusal as soon as the timeout cannot suffice.
 //
 // Errors: as Take.
-// Consistency: callers that wait are not served in order.
-// Cost: one Take for each try.
+// Consistency: callers of one process are served in order, and processes take turns. Cancelling it gives its tokens
+// back.
+// Cost: one to three calls, and one in each second for the first caller of a key.
 func (l *Limiter) Wait(ctx context.Context, key string, options WaitOptions) (Decision, error) {
 	return do(ctx, l.handle, "limiter.wait", readDecision, key, options.record())
 }
@@ -1551,7 +1552,8 @@ func (l *Limiter) Reset(ctx context.Context, key string) error {
 // Errors: [ErrInvalid] for a bad topic, or a payload over "max_value"; [ErrTimeout]; [ErrClosed]. A dead peer is no
 // error.
 // Consistency: at most once, and in order for each publishing peer.
-// Cost: one copy for each peer with a subscriber, and no round trip.
+// Cost: one copy for each peer with a subscriber. Only the first message of this process for a subscription waits for a
+// round trip, and the first 100 of a client.
 func (p *PubSub[T]) Publish(ctx context.Context, topic string, payload T) (Sent, error) {
 	encoded, err := p.of("pubsub.publish").Encode(payload)
 	if err != nil {
@@ -2719,7 +2721,8 @@ func JoinRingWith(ctx context.Context, url string, o JoinOptions) (*Ring, error)
 // when it comes or goes. "ring://10.0.0.5:7400/name" names any member and the ring; Peers may name more, or take its
 // place: "ring:///name?peers=k8s:app=shop". It needs the secret or the certificates of the ring.
 //
-// Errors: [ErrInvalid] for a bad URL; [ErrUnavailable] if no ring is found within 30 seconds.
+// Errors: [ErrInvalid] for a bad URL; [ErrUnavailable] if no ring is found within 30 seconds, unless it has
+// StartWhenDown.
 // Consistency: its calls are as those of a peer.
 // Cost: a connection to each member.
 func ConnectRing(ctx context.Context, url string) (*Ring, error) {

@@ -251,6 +251,9 @@ type JoinOptions struct {
 	OldSecret string
 	// RegistryPassword: the password of "registry_user" in etcd or ZooKeeper.
 	RegistryPassword string
+	// StartWhenDown: a client starts although it finds no ring within two seconds. It keeps looking, and until then its
+	// calls fail, or limiters answer as their "when_down" says.
+	StartWhenDown bool
 }
 
 func (o JoinOptions) record() *record {
@@ -260,6 +263,7 @@ func (o JoinOptions) record() *record {
 	given.add("advertise", unless(o.Advertise, ""))
 	given.add("old_secret", unless(o.OldSecret, ""))
 	given.add("registry_password", unless(o.RegistryPassword, ""))
+	given.add("start_when_down", unless(o.StartWhenDown, false))
 	return given
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "86ebd86ef21db205"
+var schema = "1def68c1f4f199c6"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -400,7 +400,7 @@ const (
 	DownFail WhenDown = "fail"
 	// DownAllow: the call is allowed.
 	DownAllow WhenDown = "allow"
-	// DownLocal: this peer decides alone, with its share of the limit.
+	// DownLocal: this process decides alone, with the limit divided by the number of processes that use it.
 	DownLocal WhenDown = "local"
 )
 
@@ -1114,8 +1114,8 @@ type MemberInfo struct {
 	Partitions int
 	// Leaving: whether it is leaving the ring.
 	Leaving bool
-	// Keys: how many keys it keeps. Members tell this figure and those below to clients: a peer knows only its own, and has
-	// 0 for others.
+	// Keys: how many keys it keeps. Members tell this figure and those below to clients: a peer has 0 for others, except in
+	// Incoming.
 	Keys int
 	// Bytes: about how many bytes of memory they take.
 	Bytes int
@@ -1336,8 +1336,8 @@ type RingEvent struct {
 	Address string
 	// Reason: why a member has Left.
 	Reason string
-	// Lost: of Moved: the partitions whose keys may be lost, because most of their owners were. Owners tells the partition
-	// of a key.
+	// Lost: the partitions whose keys may be lost, because most of their owners were. An event has them before a read can
+	// miss such a key, and Moved has them when the hand-over has ended. Owners tells the partition of a key.
 	Lost *[]int
 }
 
@@ -1385,8 +1385,8 @@ type RingStatus struct {
 	// Serving: whether this peer serves calls: it hears most members, and has not left. It stays true during hand-overs, so
 	// use it for a readiness probe.
 	Serving bool
-	// Problems: what is wrong at the moment, in sentences: errors of discovery, peers that can be reached in one direction
-	// only, and settings that differ from those of the ring.
+	// Problems: what is wrong at the moment, in sentences: what the ring waits for and the cure, errors of discovery, peers
+	// that can be reached in one direction only, full peers, and settings that differ from those of the ring.
 	Problems []string
 	// Evicted: how many keys this peer has evicted since it joined.
 	Evicted uint64

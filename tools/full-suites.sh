@@ -37,12 +37,13 @@ on_registries() {
         micromamba create --yes --quiet --prefix "$PONOS_SERVERS/conda" --channel conda-forge \
             kubernetes-server=1.34.3 kubernetes-client=1.34.3 consul=1.7.3
     fi
-    if [ ! -d "$PONOS_SERVERS/zookeeper" ]; then
+    if [ tests/rings/zookeeper.pom.xml -nt "$PONOS_SERVERS/zookeeper" ]; then
         mvn --quiet --file tests/rings/zookeeper.pom.xml dependency:copy-dependencies \
             -DoutputDirectory="$PONOS_SERVERS/zookeeper" -DmarkersDirectory="$PONOS_SERVERS/markers"
     fi
     test_python tests/rings/other_registries.py
     test_python tests/sidecar/on_kubernetes.py
+    test_python tests/rings/full_peers.py -s
 }
 
 # New seeds, unless PONOS_SEED repeats a run. A case that fails here becomes a test with a fixed input.

@@ -2932,6 +2932,7 @@ impl Options for api::JoinOptions {
         ("advertise", None),
         ("old_secret", None),
         ("registry_password", None),
+        ("start_when_down", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -2941,6 +2942,7 @@ impl Options for api::JoinOptions {
             advertise: args.option("advertise")?,
             old_secret: args.option("old_secret")?,
             registry_password: args.option("registry_password")?,
+            start_when_down: args.option("start_when_down")?,
         })
     }
 }

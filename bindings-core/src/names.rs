@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "86ebd86ef21db205";
+pub(crate) const SCHEMA: &str = "1def68c1f4f199c6";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -129,6 +129,7 @@ pub(crate) const NAMES: &[&str] = &[
     "slots",
     "stand_in",
     "start",
+    "start_when_down",
     "state",
     "task_id",
     "tenant",

@@ -7,8 +7,7 @@ use ponos_sim::ring::run::{Report, Story, run};
 const TEN_MINUTES: u64 = 600_000;
 
 /// Rings in which wrong changes show that few others notice: those of tools/mutants.toml. If the simulation changes, others do.
-const REGRESSIONS: [u64; 18] =
-    [2, 3, 8, 11, 13, 14, 19, 24, 26, 53, 248, 615, 644, 860, 1_390, 14_771, 42_157, 50_227];
+const REGRESSIONS: [u64; 9] = [1, 2, 3, 7, 8, 12, 18, 26, 1_258];
 
 /// Runs cases on both cores.
 fn run_all(seeds: impl Iterator<Item = u64> + Clone + Send) -> Vec<(u64, Report)> {
@@ -46,6 +45,8 @@ fn whatever_happens_to_a_ring_no_promise_breaks() {
         ("unknown", 10),
         ("lost memory", 5),
         ("left", 12),
+        ("leave timed out", 1),
+        ("full", 100),
         ("acks", 1_000),
         ("applied", 25_000),
         ("not applied", 250),

@@ -8,7 +8,7 @@ use ponos::model::ring::peer::Rules;
 use ponos::model::ring::stateful::Mode;
 use ponos_sim::ring::case::{Applications, Beginning, Case};
 use ponos_sim::ring::fault::Fault;
-use ponos_sim::ring::history::{Act, Call, Way};
+use ponos_sim::ring::history::{Act, BOUND, Call, Way};
 use ponos_sim::ring::mail::Heard;
 use ponos_sim::ring::run::{Report, Story, run};
 
@@ -26,6 +26,7 @@ fn case(founders: usize, joining: usize, copies: usize, faults: &[(u64, Fault)])
         keeps: true,
         rules: Rules { min_members: founders, sizes: Sizes { partitions: 64, copies }, ..Rules::default() },
         has_registry: false,
+        has_leases: false,
         has_tiers: false,
         lists: false,
         has_siblings: false,
@@ -44,8 +45,8 @@ fn play(case: &Case) -> Report {
     report
 }
 
-/// How long a change may take that depends on what is there: several of one key wait for each other, and longer if an owner is dead.
-const CHANGED: u64 = 5_000;
+/// How long a change may take that depends on what is there: several of one key wait for each other.
+const CHANGED: u64 = BOUND;
 
 /// The calls that failed, or took longer than so many milliseconds. A change may end without knowing whether it was made, if others have
 /// written the key since.
@@ -105,6 +106,46 @@ fn a_killed_peer_lets_no_call_of_others_fail() {
         let failed = late(&report, SOON).into_iter().filter(has_enough).filter(|call| call.seat != 1);
         assert_eq!(failed.collect::<Vec<_>>(), Vec::<&Call>::new());
     }
+}
+
+/// The time in which three of four calls were answered that the first two seats have taken after [`THEN`]: plain ones, and changes.
+fn upper_quartiles(report: &Report) -> [u64; 2] {
+    let calls = report.history.calls.iter().filter(|call| call.seat < 2 && Way::of(call.key) == Way::Strict);
+    let calls = calls.filter(|call| (THEN + 2_000..THEN + 25_000).contains(&call.began));
+    [false, true].map(|is_change| {
+        let of_kind = calls.clone().filter(|call| call.act.is_change() == is_change);
+        let mut times: Vec<u64> = of_kind.filter_map(|call| Some(call.ended? - call.began)).collect();
+        times.sort_unstable();
+        times[times.len() * 3 / 4]
+    })
+}
+
+#[test]
+fn calls_keep_their_speed_beside_an_owner_that_is_dead_frozen_slow_or_deaf() {
+    const LONG: u64 = 28_000;
+    let busy =
+        |faults: &[(u64, Fault)]| upper_quartiles(&play(&Case { clients: 40, ..case(3, 0, 3, faults) }));
+    let healthy = busy(&[(THEN, Fault::Loss(0, 0))]);
+    for fault in
+        [Fault::Crash(2, LONG), Fault::Pause(2, LONG), Fault::Lag(2, 150, LONG), Fault::Deaf(2, LONG)]
+    {
+        let times = busy(&[(THEN, fault.clone())]);
+        assert!(
+            times[0] <= 2 * healthy[0] && times[1] <= 3 * healthy[1],
+            "{fault:?}: {times:?}, not {healthy:?}"
+        );
+    }
+}
+
+#[test]
+fn exact_commands_do_not_wait_for_a_slow_runner() {
+    let slow = case(3, 0, 3, &[(THEN, Fault::Lag(2, 400, 40_000))]);
+    let history = play(&Case { applications: Applications::Faulty, clients: 4, ..slow }).history;
+    let calls = history.invocations.iter().filter(|call| call.seat < 2 && call.mode == Mode::Exact);
+    let calls = calls.filter(|call| (THEN + 2_000..THEN + 35_000).contains(&call.began));
+    let times: Vec<u64> = calls.map(|call| call.result().expect("a result").0 - call.began).collect();
+    let slow = times.iter().filter(|time| **time >= 800).count();
+    assert!(slow * 10 < times.len(), "{slow} of {}", times.len());
 }
 
 #[test]
@@ -299,7 +340,13 @@ fn members_that_were_taken_for_lost_bring_back_what_they_have() {
 /// Pods of a ring with the settings that users have.
 fn deployment(pods: usize, loss: Loss, faults: &[(u64, Fault)]) -> Case {
     let rules = Rules { loss, ..Rules::default() };
-    Case { rules, has_registry: true, keeps: false, ..case(pods, 0, 3, faults) }
+    Case {
+        rules,
+        has_registry: true,
+        has_leases: loss == Loss::Registry,
+        keeps: false,
+        ..case(pods, 0, 3, faults)
+    }
 }
 
 #[test]
@@ -313,6 +360,21 @@ fn pods_that_have_ended_are_replaced_within_ten_seconds_and_their_keys_reported(
             report.history.reached
         );
     }
+}
+
+#[test]
+fn a_loss_by_leaves_that_time_out_is_reported_before_a_read_misses_a_write() {
+    let report = play(&deployment(5, Loss::Proven, &[(THEN, Fault::Rollout(vec![1, 2, 3], 20))]));
+    assert_eq!(report.history.reached["leave timed out"], 3);
+    assert!(report.history.reached["lost partitions"] > 0 && report.history.before_losses.len() > 100);
+}
+
+#[test]
+fn a_rolling_update_by_kills_goes_on_when_registrations_expire_and_prove_nothing() {
+    let kills = [0, 1, 2].map(|seat| (THEN + 12_000 * seat as u64, Fault::Wipe(seat, 1_000)));
+    let report = play(&Case { has_leases: true, ..deployment(3, Loss::Proven, &kills) });
+    assert_eq!(report.history.reached["lost partitions"], 0);
+    assert_eq!(failed(&report, &[0, 1, 2], THEN + 30_000..THEN + 60_000), 0);
 }
 
 #[test]

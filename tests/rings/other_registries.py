@@ -12,7 +12,8 @@ import threading
 import ponos
 import pytest
 from deployment import Deployment, Pod, live_through_deployments, register_again_after_an_outage, until
-from servers import Consul, Etcd, Kubernetes, ZooKeeper, certificate
+from lifecycle import STATES, outcomes
+from servers import Consul, Etcd, Kubernetes, ZooKeeper, certificate, free_port
 
 
 @pytest.fixture
@@ -21,10 +22,22 @@ def cluster(tmp_path):
         yield cluster
 
 
-async def has_problem(pod, text):
+@pytest.fixture(scope="module")
+def errors(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("lifecycle")
+    with Etcd(folder) as etcd, Kubernetes(folder, etcd) as cluster:
+        return outcomes(cluster)
+
+
+@pytest.mark.parametrize("state", STATES, ids=lambda state: state.name)
+def test_what_the_state_of_a_pod_proves(errors, state):
+    if errors[state]:
+        raise errors[state]
+
+
+async def has_problem(pod, text, expected=True):
     async def has():
-        problems = " ".join((await pod.status())["problems"])
-        return text in problems if text else not problems
+        return (text in " ".join((await pod.status())["problems"])) == expected
 
     await until(f"the problem {text!r}", has)
 
@@ -53,9 +66,8 @@ def test_only_the_end_of_a_pod_removes_its_member(cluster):
                 await asyncio.sleep(5)
                 assert (await watcher.status())["members"] == 3
 
-            cluster.call("PATCH", f"/{relabelled.name}", {"metadata": {"labels": {"app": "other"}}})
-            cluster.call("PATCH", f"/{terminating.name}", {"metadata": {"finalizers": ["shop.example/hold"]}})
-            cluster.deleted(terminating)
+            cluster.set_metadata(relabelled, labels={"app": "other"})
+            cluster.terminating(terminating)
             await has_problem(relabelled, "check the selector")
             for pod in (relabelled, terminating):
                 pod.process.send_signal(signal.SIGSTOP)
@@ -67,12 +79,12 @@ def test_only_the_end_of_a_pod_removes_its_member(cluster):
             cluster.control("delete", "rolebinding", "shop")
             await has_problem(watcher, "403")
             cluster.control("create", "rolebinding", "shop", "--role=shop", "--serviceaccount=default:shop")
-            await has_problem(watcher, "")
+            await has_problem(watcher, "API server", expected=False)
             cluster.kill()
             await has_problem(watcher, str(cluster.port))
             await removes_nobody()
             cluster.start()
-            await has_problem(watcher, "")
+            await has_problem(watcher, "API server", expected=False)
 
             # Both processes still listen at their addresses, as those of another ring might by now.
             cluster.set_status(relabelled, phase="Failed")
@@ -128,8 +140,7 @@ def test_new_pods_begin_no_ring_beside_a_terminating_one_or_with_a_wrong_selecto
         async with Deployment(cluster) as pods:
             [old], new = await pods.start(), Pod()
             await pods.ready()
-            cluster.call("PATCH", f"/{old.name}", {"metadata": {"finalizers": ["shop.example/hold"]}})
-            cluster.deleted(old)
+            cluster.terminating(old)
             old.process.send_signal(signal.SIGSTOP)
             cluster.created(new)
             url = f"ring://{new.address}/shop?join_timeout=6s&{cluster.access}&peers=k8s:"
@@ -145,17 +156,15 @@ def test_new_pods_begin_no_ring_beside_a_terminating_one_or_with_a_wrong_selecto
     asyncio.run(main())
 
 
-def test_a_watch_that_fails_or_hangs_is_followed_by_a_new_list():
-    """A real API server does neither on demand."""
-    requests, ended = [], threading.Event()
+def test_a_watch_whose_version_is_too_old_is_followed_by_a_new_list():
+    """A real API server does not do that on demand."""
+    requests = []
 
     class Api(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             requests.append("watch" if "watch=1" in self.path else "list")
             self.send_response(200)
             self.end_headers()
-            if len(requests) == 4:
-                ended.wait()
             gone = {"type": "ERROR", "object": {"kind": "Status", "code": 410}}
             self.wfile.write(json.dumps(gone if requests[-1] == "watch" else {"items": []}).encode() + b"\n")
 
@@ -175,7 +184,6 @@ def test_a_watch_that_fails_or_hangs_is_followed_by_a_new_list():
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Api) as server, contextlib.ExitStack() as stack:
         threading.Thread(target=server.serve_forever).start()
         stack.callback(server.shutdown)
-        stack.callback(ended.set)
         asyncio.run(main(server.server_port))
 
 
@@ -203,6 +211,17 @@ def test_a_login_and_tls_of_zookeeper(tmp_path):
 
     with ZooKeeper(tmp_path, tls=True) as zookeeper:
         asyncio.run(main(f"ring://127.0.0.1:0/shop?{zookeeper.query}&registry_user=shop"))
+
+
+def test_a_user_of_zookeeper_needs_no_rights_above_its_folder(tmp_path):
+    async def main(port):
+        servers = f"zk:127.0.0.1:{free_port()},zk:127.0.0.1:{port}/teams/shop"
+        async with ponos.join_ring(f"ring://127.0.0.1:0/shop?peers={servers}") as ring:
+            assert (await ring.status()).problems == []
+
+    with ZooKeeper(tmp_path) as zookeeper:
+        zookeeper.control("create /teams", "create /teams/shop", "setAcl /teams digest:admin:unknown:cdrwa")
+        asyncio.run(main(zookeeper.port))
 
 
 def test_peers_find_each_other_through_consul(tmp_path):

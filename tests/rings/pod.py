@@ -20,7 +20,9 @@ def say(**fields):
 
 async def answer(ring):
     status = await ring.status()
-    fields = {name: getattr(status, name, None) for name in ("ready", "problems", "protocol", "began")}
+    fields = {
+        name: getattr(status, name, None) for name in ("ready", "serving", "problems", "protocol", "began")
+    }
     say(members=len(status.members), **fields)
 
 

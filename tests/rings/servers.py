@@ -12,6 +12,7 @@ import urllib.request
 from pathlib import Path
 
 GUIDE = Path(__file__).parents[2] / "docs" / "kubernetes.md"
+MANIFEST = re.search(r"```yaml\n(.*?)```", GUIDE.read_text(), re.DOTALL)[1]
 RESERVATIONS: list[socket.socket] = []
 
 
@@ -32,7 +33,7 @@ def run(*words, **options):
     return subprocess.run(words, check=True, capture_output=True, text=True, **options).stdout
 
 
-def certificate(folder, name, authority="ca"):
+def certificate(folder, name, authority="ca", field="O"):
     """Signs a certificate for 127.0.0.1, and makes its authority if there is none. Returns the three files."""
     ca, cert, key = folder / f"{authority}.pem", folder / f"{name}.pem", folder / f"{name}.key"
     new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
@@ -44,7 +45,7 @@ def certificate(folder, name, authority="ca"):
         "-addext",
         "basicConstraints=CA:FALSE",
         "-subj",
-        f"/O={name}",
+        f"/{field}={name}",
     ]
     run(*new, "-keyout", key, "-out", cert, "-CA", ca, "-CAkey", ca.with_suffix(".key"), *leaf)
     return ca, cert, key
@@ -89,7 +90,8 @@ class Server:
 
 
 class Etcd(Server):
-    def __init__(self, folder, tls=False):
+    def __init__(self, folder, tls=False, user=None):
+        """With `user`, its certificate has that common name, and it asks clients for theirs."""
         port, peer = free_port(), f"http://127.0.0.1:{free_port()}"
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{port}"
         command = [
@@ -102,7 +104,8 @@ class Etcd(Server):
         command += [f"--advertise-client-urls={self.url}"]
         self.query, self.flags = f"peers=etcd:{self.url}&lost=registry", [f"--endpoints={self.url}"]
         if tls:
-            ca, cert, key = certificate(folder, "etcd")
+            ca, cert, key = certificate(folder, user or "etcd", field="CN" if user else "O")
+            command += ["--client-cert-auth"] if user else []
             command += [f"--cert-file={cert}", f"--key-file={key}", f"--trusted-ca-file={ca}"]
             self.query += f"&registry_ca={ca}&registry_cert={cert}&registry_key={key}"
             self.flags += [f"--cacert={ca}", f"--cert={cert}", f"--key={key}"]
@@ -140,6 +143,11 @@ class ZooKeeper(Server):
         main = "org.apache.zookeeper.server.ZooKeeperServerMain"
         super().__init__(folder, port, ["java", "-Xmx128m", "-cp", installed("zookeeper/*"), main, "zoo.cfg"])
 
+    def control(self, *commands):
+        shell = ["java", "-cp", installed("zookeeper/*"), "org.apache.zookeeper.ZooKeeperMain"]
+        for command in commands:
+            run(*shell, "-server", f"127.0.0.1:{self.port}", *command.split())
+
 
 class Consul(Server):
     def __init__(self, folder):
@@ -164,8 +172,33 @@ class Consul(Server):
         urllib.request.urlopen(urllib.request.Request(url, service, method="PUT")).close()
 
 
-class Kubernetes(Server):
-    """An API server with the manifest of the guide. The tests do the work of controllers and kubelets."""
+class Kubelet:
+    """The work of controllers and kubelets, for a server that has `call`."""
+
+    def created(self, pod, app="shop", spec=None):
+        """The pod never becomes ready."""
+        container = {"name": "shop", "image": "shop", "ports": [{"name": "ring", "containerPort": pod.port}]}
+        metadata = {"name": pod.name, "labels": {"app": app}}
+        containers = spec(container) if spec else {"containers": [container]}
+        self.call("POST", "", {"metadata": metadata, "spec": containers})
+        self.set_status(pod, phase="Running", podIP="127.0.0.1", podIPs=[{"ip": "127.0.0.1"}])
+
+    def set_status(self, pod, **status):
+        self.call("PATCH", f"/{pod.name}/status", {"status": status})
+
+    def set_metadata(self, pod, **metadata):
+        self.call("PATCH", f"/{pod.name}", {"metadata": metadata})
+
+    def deleted(self, pod):
+        self.call("DELETE", f"/{pod.name}")
+
+    def terminating(self, pod):
+        self.set_metadata(pod, finalizers=["shop.example/hold"])
+        self.deleted(pod)
+
+
+class Kubernetes(Kubelet, Server):
+    """An API server with the manifest of the guide."""
 
     def __init__(self, folder, etcd):
         port = free_port()
@@ -192,11 +225,7 @@ class Kubernetes(Server):
     def __enter__(self):
         self.start()
         try:
-            self.control(
-                "apply",
-                "--filename=-",
-                input=re.search(r"```yaml\n(.*?)```", GUIDE.read_text(), re.DOTALL)[1],
-            )
+            self.control("apply", "--filename=-", input=MANIFEST)
             self.token.write_text(self.control("create", "token", "shop"))
         except BaseException:
             self.kill()
@@ -212,16 +241,3 @@ class Kubernetes(Server):
         )
         with urllib.request.urlopen(request, context=ssl.create_default_context(cafile=self.ca)) as answer:
             return json.load(answer)
-
-    def created(self, pod):
-        """The pod never becomes ready."""
-        container = {"name": "shop", "image": "shop", "ports": [{"name": "ring", "containerPort": pod.port}]}
-        metadata = {"name": pod.name, "labels": {"app": "shop"}}
-        self.call("POST", "", {"metadata": metadata, "spec": {"containers": [container]}})
-        self.set_status(pod, phase="Running", podIP="127.0.0.1", podIPs=[{"ip": "127.0.0.1"}])
-
-    def set_status(self, pod, **status):
-        self.call("PATCH", f"/{pod.name}/status", {"status": status})
-
-    def deleted(self, pod):
-        self.call("DELETE", f"/{pod.name}")

@@ -32,7 +32,7 @@ def test_a_ring_of_an_earlier_release_is_upgraded_and_its_secret_and_certificate
             await pods.start(2, f"{tls}&secret=old&peers={first.address}", python, ["load"])
             await pods.ready()
             await roll(pods, "secret=new&old_secret=old")
-            assert [(await pod.status())["protocol"] for pod in pods.pods] == [4] * 3
+            assert [(await pod.status())["protocol"] for pod in pods.pods] == [5] * 3
 
             trusted.write_text(old_ca.read_text() + new_ca.read_text())
             certificate(tmp_path, "peer", "new")
@@ -50,3 +50,45 @@ def test_a_ring_of_an_earlier_release_is_upgraded_and_its_secret_and_certificate
                 assert {entry.key async for entry in store} == written | {"count"}
 
     asyncio.run(main())
+
+
+OLD_APPLICATIONS = """
+import asyncio, sys, ponos
+
+async def main():
+    async with ponos.join_ring(sys.argv[1]) as ring:
+        news, limiter = await ring.pubsub("news", codec=ponos.json), await ring.limiter("api", 10, 86_400)
+        async with news.subscribe("ask") as questions:
+            await news.publish("answer", "ready")
+            async for event in questions:
+                if event.kind != "gap":
+                    await news.publish("answer", (await limiter.take(event.payload)).remaining)
+
+asyncio.run(main())
+"""
+
+
+def test_peers_of_0_2_0_share_limits_and_topics_with_newer_ones():
+    async def main():
+        async with ponos.join_ring("ring://127.0.0.1:0/shop?partitions=16&timeout=30s") as ring:
+            news, limiter = await ring.pubsub("news", codec=ponos.json), await ring.limiter("api", 10, 86_400)
+            answers = aiter(await news.subscribe("answer"))
+            python = f"{os.environ['PONOS_RELEASED']}/65827566/bin/python"
+            url = f"ring://127.0.0.1:0/shop?timeout=30s&peers={ring.address}"
+            old = await asyncio.create_subprocess_exec(python, "-c", OLD_APPLICATIONS, url)
+            try:
+                assert (await anext(answers)).payload == "ready"
+                client = await ponos.connect_ring(f"ring://{ring.address}/shop")
+                questions = await client.pubsub("news", codec=ponos.json)
+                # Each release runs some of the keys.
+                for key in map(str, range(20)):
+                    assert (await limiter.wait(key, cost=2)).remaining == 8
+                    await questions.publish("ask", key)
+                    assert (await anext(answers)).payload == 7
+                    assert (await limiter.take(key)).remaining == 6
+            finally:
+                old.kill()
+                await old.wait()
+            assert (await anext(answers)).kind == "gap"
+
+    asyncio.run(asyncio.wait_for(main(), 180))

@@ -47,7 +47,7 @@ pub async fn join_ring(url: String, options: JoinOptions) -> Result<Ring> {
 /// "ring://10.0.0.5:7400/name" names any member and the ring; `peers` may name more, or take its place: "ring:///name?peers=k8s:app=shop".
 /// It needs the secret or the certificates of the ring.
 ///
-/// *Errors*: `Invalid` for a bad URL; `Unavailable` if no ring is found within 30 seconds. *Consistency*: its calls are as those of a peer.
+/// *Errors*: `Invalid` for a bad URL; `Unavailable` if no ring is found within 30 seconds, unless it has `start_when_down`. *Consistency*: its calls are as those of a peer.
 /// *Cost*: a connection to each member.
 pub async fn connect_ring(url: String, options: JoinOptions) -> Result<Ring> {
     ponos::ring::Ring::connect_with(&url, options.core()).await.map(Ring)
@@ -66,6 +66,9 @@ pub struct JoinOptions {
     pub old_secret: Option<String>,
     /// The password of "registry_user" in etcd or ZooKeeper.
     pub registry_password: Option<String>,
+    /// A client starts although it finds no ring within two seconds. It keeps looking, and until then its calls fail, or limiters answer as
+    /// their "when_down" says.
+    pub start_when_down: bool,
 }
 
 impl JoinOptions {
@@ -73,6 +76,7 @@ impl JoinOptions {
         let mut options = ponos::ring::JoinOptions::default();
         (options.peers, options.secret, options.advertise) = (self.peers, self.secret, self.advertise);
         (options.old_secret, options.registry_password) = (self.old_secret, self.registry_password);
+        options.start_when_down = self.start_when_down;
         options
     }
 }
@@ -386,7 +390,7 @@ impl Ring {
     /// Leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last peer of a ring takes the data with
     /// it. The peer takes calls until the others have its keys. Then new reads and writes fail, and it waits for those in flight.
     ///
-    /// *Errors*: `Closed` if it has left already; `Timeout` after "leave_timeout" of the URL (default 25 seconds): the peer has ended then,
+    /// *Errors*: `Closed` if it has left already; `Timeout` after 25 seconds without progress, or after "leave_timeout" of the URL: the peer has ended then,
     /// as if it had died. *Cost*: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that the ring
     /// can do without.
     pub async fn leave(self) -> Result<()> {

@@ -16,7 +16,7 @@ pub enum WhenDown {
     Fail,
     /// The call is allowed.
     Allow,
-    /// This peer decides alone, with its share of the limit.
+    /// This process decides alone, with the limit divided by the number of processes that use it.
     Local,
 }
 
@@ -131,9 +131,9 @@ impl Ring {
 impl Ring {
     /// Takes tokens of several keys or limiters, all or nothing. Each part is a limiter, a key and a cost, which is 1 if it is left out.
     ///
-    /// *Errors*: `Invalid` without parts; those of a limiter's `take`. *Consistency*: after a refusal the other parts are refunded, so
-    /// concurrent calls may miss those tokens for a moment. They stay taken if this call is cancelled. *Cost*: that of one `take`, or of two
-    /// with a refund.
+    /// *Errors*: `Invalid` without parts; those of a limiter's `take`. *Consistency*: it looks at all parts first, so a call that one of them
+    /// refuses takes nothing from the others. If another caller gets the last token in between, they are refunded. *Cost*: that of one `take`
+    /// for a refusal, and else of three.
     pub async fn take_all(self, parts: Vec<Take>) -> Result<Decision> {
         let parts =
             parts.iter().map(|part| (&part.limiter, &*part.key, TakeOptions { cost: part.cost }.tokens()));
@@ -180,7 +180,8 @@ impl Limiter {
 
     /// Waits until a key has enough tokens, and takes them. It returns a refusal as soon as the `timeout` cannot suffice.
     ///
-    /// *Errors*: as `take`. *Consistency*: callers that wait are not served in order. *Cost*: one `take` for each try.
+    /// *Errors*: as `take`. *Consistency*: callers of one process are served in order, and processes take turns. Cancelling it
+    /// gives its tokens back. *Cost*: one to three calls, and one in each second for the first caller of a key.
     pub async fn wait(self, key: String, options: WaitOptions) -> Result<Decision> {
         self.0.wait(&key, options.take.tokens(), options.timeout).await.map(Into::into)
     }

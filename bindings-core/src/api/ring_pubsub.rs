@@ -74,7 +74,8 @@ impl PubSub {
     /// Sends a message to the subscribers of a topic, such as "flights.SFO.late".
     ///
     /// *Errors*: `Invalid` for a bad topic, or a payload over "max_value"; `Timeout`; `Closed`. A dead peer is no error. *Consistency*: at most once,
-    /// and in order for each publishing peer. *Cost*: one copy for each peer with a subscriber, and no round trip.
+    /// and in order for each publishing peer. *Cost*: one copy for each peer with a subscriber. Only the first message of this process
+    /// for a subscription waits for a round trip, and the first 100 of a client.
     pub async fn publish(self, topic: String, payload: Value) -> Result<Sent> {
         let sent = self.0.publish(&topic, payload).await?;
         Ok(Sent { peers: sent.peers, silent: sent.silent, subscribers: sent.subscribers })

@@ -118,6 +118,8 @@ public object Ponos {
      * @param advertise Where others reach this peer, if it listens at "0.0.0.0".
      * @param oldSecret The secret that some peers still have, while the ring changes to `secret`.
      * @param registryPassword The password of "registry_user" in etcd or ZooKeeper.
+     * @param startWhenDown A client starts although it finds no ring within two seconds. It keeps looking,
+     * and until then its calls fail, or limiters answer as their "when_down" says.
      */
     public suspend fun joinRing(
         url: String,
@@ -126,6 +128,7 @@ public object Ponos {
         advertise: String? = null,
         oldSecret: String? = null,
         registryPassword: String? = null,
+        startWhenDown: Boolean = false,
     ): Ring {
         val options = listOf<Any?>(
             peers,
@@ -133,6 +136,7 @@ public object Ponos {
             advertise,
             oldSecret,
             registryPassword,
+            startWhenDown,
         )
         return Ring(keptUntilClosed(library.call("join_ring", url, options).asHandle()))
     }
@@ -144,7 +148,7 @@ public object Ponos {
      * certificates of the ring.
      *
      * Errors: [PonosException.Invalid] for a bad URL; [PonosException.Unavailable] if no ring is found
-     * within 30 seconds.
+     * within 30 seconds, unless it has `startWhenDown`.
      *
      * Consistency: its calls are as those of a peer.
      *
@@ -156,6 +160,8 @@ public object Ponos {
      * @param advertise Where others reach this peer, if it listens at "0.0.0.0".
      * @param oldSecret The secret that some peers still have, while the ring changes to `secret`.
      * @param registryPassword The password of "registry_user" in etcd or ZooKeeper.
+     * @param startWhenDown A client starts although it finds no ring within two seconds. It keeps looking,
+     * and until then its calls fail, or limiters answer as their "when_down" says.
      */
     public suspend fun connectRing(
         url: String,
@@ -164,6 +170,7 @@ public object Ponos {
         advertise: String? = null,
         oldSecret: String? = null,
         registryPassword: String? = null,
+        startWhenDown: Boolean = false,
     ): Ring {
         val options = listOf<Any?>(
             peers,
@@ -171,6 +178,7 @@ public object Ponos {
             advertise,
             oldSecret,
             registryPassword,
+            startWhenDown,
         )
         return Ring(keptUntilClosed(library.call("connect_ring", url, options).asHandle()))
     }
@@ -3796,8 +3804,8 @@ public class Ring internal constructor(
      * peer of a ring takes the data with it. The peer takes calls until the others have its keys. Then new
      * reads and writes fail, and it waits for those in flight.
      *
-     * Errors: [PonosException.Closed] if it has left already; [PonosException.Timeout] after
-     * "leave_timeout" of the URL (default 25 seconds): the peer has ended then, as if it had died.
+     * Errors: [PonosException.Closed] if it has left already; [PonosException.Timeout] after 25 seconds
+     * without progress, or after "leave_timeout" of the URL: the peer has ended then, as if it had died.
      *
      * Cost: as long as the others need to copy the keys of this peer. It does not wait for a dead peer
      * that the ring can do without.
@@ -3882,10 +3890,10 @@ public class Ring internal constructor(
      *
      * Errors: [PonosException.Invalid] without parts; those of a limiter's `take`.
      *
-     * Consistency: after a refusal the other parts are refunded, so concurrent calls may miss those tokens
-     * for a moment. They stay taken if this call is cancelled.
+     * Consistency: it looks at all parts first, so a call that one of them refuses takes nothing from the
+     * others. If another caller gets the last token in between, they are refunded.
      *
-     * Cost: that of one `take`, or of two with a refund.
+     * Cost: that of one `take` for a refusal, and else of three.
      */
     public suspend fun takeAll(
         parts: List<Take>,
@@ -4656,9 +4664,10 @@ public class Limiter internal constructor(
      *
      * Errors: as `take`.
      *
-     * Consistency: callers that wait are not served in order.
+     * Consistency: callers of one process are served in order, and processes take turns. Cancelling it
+     * gives its tokens back.
      *
-     * Cost: one `take` for each try.
+     * Cost: one to three calls, and one in each second for the first caller of a key.
      *
      * @param cost The number of tokens. Default: 1.
      * @param timeout How long it may wait. Default: until it has the tokens.
@@ -4732,7 +4741,8 @@ public class PubSub<T : Any> internal constructor(
      *
      * Consistency: at most once, and in order for each publishing peer.
      *
-     * Cost: one copy for each peer with a subscriber, and no round trip.
+     * Cost: one copy for each peer with a subscriber. Only the first message of this process for a
+     * subscription waits for a round trip, and the first 100 of a client.
      */
     public suspend fun publish(
         topic: String,

@@ -794,8 +794,8 @@ public data class MemberInfo internal constructor(
     /** Whether it is leaving the ring. */
     val leaving: Boolean,
     /**
-     * How many keys it keeps. Members tell this figure and those below to clients: a peer knows only its
-     * own, and has 0 for others.
+     * How many keys it keeps. Members tell this figure and those below to clients: a peer has 0 for
+     * others, except in `incoming`.
      */
     val keys: Int,
     /** About how many bytes of memory they take. */
@@ -1007,8 +1007,9 @@ public data class RingEvent internal constructor(
     /** Why a member has `left`. */
     val reason: String?,
     /**
-     * Of `moved`: the partitions whose keys may be lost, because most of their owners were. `owners` tells
-     * the partition of a key.
+     * The partitions whose keys may be lost, because most of their owners were. An event has them before a
+     * read can miss such a key, and `moved` has them when the hand-over has ended. `owners` tells the
+     * partition of a key.
      */
     val lost: List<Int>,
 )
@@ -1069,8 +1070,9 @@ public data class RingStatus internal constructor(
      */
     val serving: Boolean,
     /**
-     * What is wrong at the moment, in sentences: errors of discovery, peers that can be reached in one
-     * direction only, and settings that differ from those of the ring.
+     * What is wrong at the moment, in sentences: what the ring waits for and the cure, errors of
+     * discovery, peers that can be reached in one direction only, full peers, and settings that differ
+     * from those of the ring.
      */
     val problems: List<String>,
     /** How many keys this peer has evicted since it joined. */
@@ -2167,6 +2169,6 @@ public enum class WhenDown {
     FAIL,
     /** The call is allowed. */
     ALLOW,
-    /** This peer decides alone, with its share of the limit. */
+    /** This process decides alone, with the limit divided by the number of processes that use it. */
     LOCAL,
 }

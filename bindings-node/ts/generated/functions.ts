@@ -85,7 +85,8 @@ export async function joinRing(url: string | URL, options?: Options.JoinOptions)
  * when it comes or goes. "ring://10.0.0.5:7400/name" names any member and the ring; `peers` may name more,
  * or take its place: "ring:///name?peers=k8s:app=shop". It needs the secret or the certificates of the ring.
  *
- * *Errors*: `invalid` for a bad URL; `unavailable` if no ring is found within 30 seconds.
+ * *Errors*: `invalid` for a bad URL; `unavailable` if no ring is found within 30 seconds, unless it has
+ * `startWhenDown`.
  * *Consistency*: its calls are as those of a peer.
  * *Cost*: a connection to each member.
  */

@@ -49,8 +49,9 @@ export class Limiter extends Held {
    * cannot suffice.
    *
    * *Errors*: as `take`.
-   * *Consistency*: callers that wait are not served in order.
-   * *Cost*: one `take` for each try.
+   * *Consistency*: callers of one process are served in order, and processes take turns. Cancelling it gives
+   * its tokens back.
+   * *Cost*: one to three calls, and one in each second for the first caller of a key.
    */
   async wait(key: string, options?: Options.WaitOptions): Promise<records.Decision> {
     return records.decision(await call(this[NATIVE], "limiter.wait", [key], options));

@@ -256,6 +256,11 @@ export interface JoinOptions extends CallOptions {
   oldSecret?: string | undefined;
   /** The password of "registry_user" in etcd or ZooKeeper. */
   registryPassword?: string | undefined;
+  /**
+   * A client starts although it finds no ring within two seconds. It keeps looking, and until then its calls
+   * fail, or limiters answer as their "when_down" says.
+   */
+  startWhenDown?: boolean | undefined;
 }
 
 /** Options of a new state. */

@@ -18,7 +18,8 @@ export class PubSub<T> extends Named<T> {
    * *Errors*: `invalid` for a bad topic, or a payload over "max_value"; `timeout`; `closed`. A dead peer is no
    * error.
    * *Consistency*: at most once, and in order for each publishing peer.
-   * *Cost*: one copy for each peer with a subscriber, and no round trip.
+   * *Cost*: one copy for each peer with a subscriber. Only the first message of this process for a
+   * subscription waits for a round trip, and the first 100 of a client.
    */
   async publish(topic: string, payload: T, options?: CallOptions): Promise<records.Sent> {
     return records.sent(

@@ -870,8 +870,8 @@ export interface MemberInfo {
   /** Whether it is leaving the ring. */
   readonly leaving: boolean;
   /**
-   * How many keys it keeps. Members tell this figure and those below to clients: a peer knows only its own,
-   * and has 0 for others.
+   * How many keys it keeps. Members tell this figure and those below to clients: a peer has 0 for others,
+   * except in `incoming`.
    */
   readonly keys: number;
   /** About how many bytes of memory they take. */
@@ -1122,8 +1122,9 @@ export interface RingEvent {
   /** Why a member has `left`. */
   readonly reason: string | undefined;
   /**
-   * Of `moved`: the partitions whose keys may be lost, because most of their owners were. `owners` tells the
-   * partition of a key.
+   * The partitions whose keys may be lost, because most of their owners were. An event has them before a read
+   * can miss such a key, and `moved` has them when the hand-over has ended. `owners` tells the partition of a
+   * key.
    */
   readonly lost: number[];
 }
@@ -1185,8 +1186,9 @@ export interface RingStatus {
    */
   readonly serving: boolean;
   /**
-   * What is wrong at the moment, in sentences: errors of discovery, peers that can be reached in one direction
-   * only, and settings that differ from those of the ring.
+   * What is wrong at the moment, in sentences: what the ring waits for and the cure, errors of discovery,
+   * peers that can be reached in one direction only, full peers, and settings that differ from those of the
+   * ring.
    */
   readonly problems: string[];
   /** How many keys this peer has evicted since it joined. */

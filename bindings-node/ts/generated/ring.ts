@@ -132,8 +132,8 @@ export class Ring extends Opener {
    * ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and
    * writes fail, and it waits for those in flight.
    *
-   * *Errors*: `closed` if it has left already; `timeout` after "leave_timeout" of the URL (default 25
-   * seconds): the peer has ended then, as if it had died.
+   * *Errors*: `closed` if it has left already; `timeout` after 25 seconds without progress, or after
+   * "leave_timeout" of the URL: the peer has ended then, as if it had died.
    * *Cost*: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that
    * the ring can do without.
    */
@@ -189,9 +189,9 @@ export class Ring extends Opener {
    * is 1 if it is left out.
    *
    * *Errors*: `invalid` without parts; those of a limiter's `take`.
-   * *Consistency*: after a refusal the other parts are refunded, so concurrent calls may miss those tokens for
-   * a moment. They stay taken if this call is cancelled.
-   * *Cost*: that of one `take`, or of two with a refund.
+   * *Consistency*: it looks at all parts first, so a call that one of them refuses takes nothing from the
+   * others. If another caller gets the last token in between, they are refunded.
+   * *Cost*: that of one `take` for a refusal, and else of three.
    *
    * @example
    * const ring = await joinRing("ring://127.0.0.1:0");

@@ -317,6 +317,6 @@ export type WhenBehind = "keep" | "skip" | "reject";
  *
  * - `"fail"`: The call fails with an error.
  * - `"allow"`: The call is allowed.
- * - `"local"`: This peer decides alone, with its share of the limit.
+ * - `"local"`: This process decides alone, with the limit divided by the number of processes that use it.
  */
 export type WhenDown = "fail" | "allow" | "local";

@@ -255,3 +255,32 @@ async fn a_ring_that_was_split_soon_heals_by_itself_and_deleted_keys_stay_delete
         peer.close().await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn competing_changes_succeed_while_one_of_three_is_down() -> Result<()> {
+    let all: [String; 3] = addresses();
+    let peers = join_all(&all, &all, "&lost_after=1h&timeout=30s").await;
+    let one = peers[0].store("s")?;
+    let other = peers[1].store("s")?;
+    peers[2].close().await;
+    for round in 1..=100 {
+        let (first, second) = tokio::try_join!(one.incr("n", 1), other.incr("n", 1))?;
+        assert_eq!(first.value.max(second.value), 2 * round);
+    }
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_frozen_peer_is_not_blamed_on_its_version_or_certificate() -> Result<()> {
+    let all: [String; 3] = addresses();
+    let victim = Victim::start("ring::faults::a_peer", &url(&all[2], &all, ""));
+    let _peers = join_all(&all[..2], &all, "").await;
+    let client = Ring::connect(&format!("ring://{}/test", all[0])).await?;
+    until(&client, REMOVED, |status| status.members.iter().all(|member| member.live)).await;
+    victim.pause();
+    let is_named = |problem: &String| problem.contains(&all[2]);
+    until(&client, REMOVED * 3, |status| status.problems.iter().any(is_named)).await;
+    let problems = client.status().await?.problems.join("; ");
+    assert!(!problems.contains("Ponos 0.") && !problems.contains("certificate"), "{problems}");
+    Ok(())
+}

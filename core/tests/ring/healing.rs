@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use futures_util::future::join_all as all_of;
-use ponos::ring::{Command, Level, Ring, RingEventKind, StoreOptions};
+use ponos::ring::{Command, Level, Ring, RingEvent, RingEventKind, StoreOptions};
 use ponos::{ErrorKind, Result};
 use ponos_test_support::{Authority, free_address, soon};
 use tokio::net::TcpListener;
@@ -142,6 +142,11 @@ async fn a_client_declares_members_lost_and_outlives_its_ring() -> Result<()> {
     fill(&peers[0].store("s")?, Level::All).await?;
     all_of(peers[1..].iter().map(Ring::close)).await;
     let client = Ring::connect(&format!("ring:///test?peers={}", all.join(","))).await?;
+    assert_eq!(
+        client.status().await?.protocol,
+        peers[0].status().await?.protocol,
+        "it has never heard two members"
+    );
     client.declare_lost(&all[1..]).await?;
     assert_filled(&client.store("s")?).await?;
 
@@ -150,7 +155,8 @@ async fn a_client_declares_members_lost_and_outlives_its_ring() -> Result<()> {
     let _next = join_all(&all, &all, "").await;
     until(&client, PATIENCE, |status| status.ready && status.began > began).await;
     let events = async || {
-        client.events(0).await.map(|all| all.iter().filter(|event| !event.lost.is_empty()).count() == 2)
+        let is_loss = |event: &&RingEvent| event.kind == RingEventKind::Moved && !event.lost.is_empty();
+        client.events(0).await.map(|all| all.iter().filter(is_loss).count() == 2)
     };
     ponos_test_support::until("both losses are reported", events).await?;
     let last = client.events(0).await?.into_iter().rfind(|event| !event.lost.is_empty());

@@ -109,3 +109,11 @@ async fn a_running_peer_takes_a_renewed_certificate_from_its_files() -> Result<(
     assert!(third.status().await?.members.iter().any(|member| member.address == first.address()));
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn peers_of_a_ring_with_an_accent_in_its_name_find_each_other() -> Result<()> {
+    let first = Ring::join("ring://127.0.0.1:0/büro").await?;
+    let second = Ring::join(&format!("ring://127.0.0.1:0/b%C3%BCro?peers={}", first.address())).await?;
+    assert_eq!(second.status().await?.began, first.status().await?.began);
+    Ok(())
+}

@@ -49,6 +49,8 @@ pub struct Case {
     pub rules: Rules,
     /// Whether the processes are pods: a registry knows them, and each has a new name.
     pub has_registry: bool,
+    /// Whether that registry only sees registrations expire, and proves no end.
+    pub has_leases: bool,
     /// Whether some keys have fewer copies than the ring.
     pub has_tiers: bool,
     /// Whether clients also list keys.
@@ -82,6 +84,7 @@ impl Case {
             _ if case.beginning != Beginning::Together => {}
             0 | 1 => case.deploy(Loss::Proven),
             4 | 6 => case.deploy(Loss::Registry),
+            5 => case.rules.max_memory = *Chance::new(seed).pick(&[800, 1_500, 5_000]),
             9 => case.rules.loss = Loss::Silent,
             10 if seed % 32 == 10 => {
                 case.applications = Applications::Planned;
@@ -105,6 +108,7 @@ impl Case {
     fn deploy(&mut self, loss: Loss) {
         let (mut chance, mut at) = (Chance::new(self.seed ^ 0xde_9107), 15_000);
         (self.has_registry, self.keeps, self.rules.loss) = (true, false, loss);
+        self.has_leases = loss == Loss::Registry;
         // A pod does not come back with its memory.
         self.faults.retain(|(_, fault)| !matches!(fault, Fault::Crash(..)));
         // Further apart than a split lasts: its parts do not take turns in reaching the registry.
@@ -166,6 +170,7 @@ impl Case {
             keeps,
             rules,
             has_registry: false,
+            has_leases: false,
             has_tiers: false,
             lists,
             has_siblings,

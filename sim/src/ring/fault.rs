@@ -9,6 +9,8 @@ pub enum Fault {
     Loss(u64, u64),
     /// Messages take up to so many milliseconds.
     Slow(u64, u64),
+    /// The messages of one seat are late by this many milliseconds, both ways.
+    Lag(usize, u64, u64),
     /// Nothing gets from one seat to another; the other way is open.
     OneWay(usize, usize, u64),
     /// A seat hears nobody.
@@ -27,6 +29,10 @@ pub enum Fault {
     Wipe(usize, u64),
     /// A process leaves the ring, and another one comes later.
     Leave(usize, u64),
+    /// A process leaves, and is killed if that takes longer than its grace period. Another one comes a second later.
+    Evict(usize, u64),
+    /// These are evicted with this grace period, one in each second, whatever the others have. It begins when all are well.
+    Rollout(Vec<usize>, u64),
     /// All processes leave and come back, one after the other.
     Roll(u64),
     /// The program of a seat says that the processes of others are lost. No random case has this: it may be wrong.
@@ -54,11 +60,12 @@ impl Fault {
     pub fn of_deployment(chance: &mut Chance, seats: usize) -> Self {
         let time = *chance.pick(&[1_000, 8_000, 20_000, 45_000]);
         let some = (0..seats).filter(|_| chance.percent(50)).collect();
-        match chance.below(8) {
+        match chance.below(10) {
             0 => Self::RegistryDown((0..seats).collect(), time),
             1 => Self::RegistryDown(some, time),
             2 => Self::RegistryEmpty(time),
             3 => Self::RegistryLate(chance.between(0, 8_000)),
+            4 | 5 => Self::Rollout(some.into_iter().take(seats - 1).collect(), *chance.pick(&[20, 150, 400])),
             _ => Self::Kill(some.into_iter().take(seats - 1).collect(), time / 4),
         }
     }
@@ -68,7 +75,7 @@ impl Fault {
         let seat = chance.below(seats as u64) as usize;
         let other = (seat + chance.between(1, seats as u64 - 1) as usize) % seats;
         let time = *chance.pick(&[300, 1_000, 3_000, 8_000, 20_000, 45_000, 90_000]);
-        match chance.below(24) {
+        match chance.below(26) {
             0 | 1 => Self::Loss(*chance.pick(&[5, 20, 50]), time),
             2 => Self::Slow(*chance.pick(&[50, 400, 2_000]), time),
             3 | 4 => Self::OneWay(seat, other, time),
@@ -80,6 +87,7 @@ impl Fault {
             15..=17 => Self::Lose(seat, time),
             18 | 19 => Self::Leave(seat, time),
             20 => Self::Roll(chance.between(500, 3_000)),
+            21 | 22 => Self::Lag(seat, *chance.pick(&[30, 150, 600]), time),
             _ => Self::Clock(seat, chance.between(0, 4_000).cast_signed() - 2_000),
         }
     }

@@ -1,14 +1,15 @@
 //! What the clients of a ring have seen.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use ponos::model::ring::PeerId;
 use ponos::model::ring::layout::Layout;
 use ponos::model::ring::stamp::Version;
 use ponos::model::ring::view::{View, ViewId};
+use ponos::model::ring::{PartitionId, PeerId};
 
 use super::mail::Correspondence;
+use super::outage::{Outage, Stall};
 use super::probes::Probes;
 use super::stateful::{Invocation, Link};
 
@@ -52,6 +53,10 @@ pub const LIFE: u64 = 20_000;
 pub const EPOCH: u64 = 1_700_000_000_000;
 /// How much the clocks of two peers may differ.
 pub const SKEW: u64 = 4_000;
+
+/// How many milliseconds a call may take if enough owners can answer. One message in a hundred is as good as lost, and each such message
+/// costs up to half a second: also the messages of the changes that it waits for.
+pub const BOUND: u64 = 2_500;
 
 /// What the calls for a key ask for. It is the same for all calls of the key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -169,6 +174,16 @@ pub struct Values {
 pub struct History {
     /// The calls, by their numbers, from 1 on.
     pub calls: Vec<Call>,
+    /// Those that have failed, or have taken longer than [`BOUND`].
+    pub stalls: Vec<Stall>,
+    /// What was out of order when.
+    pub outages: Vec<Outage>,
+    /// The partitions that each peer has reported as lost, or that were lost before it came.
+    pub reported: BTreeMap<PeerId, BTreeSet<PartitionId>>,
+    /// The calls that were answered after such a report.
+    pub after_report: BTreeSet<u64>,
+    /// The calls for lost partitions, with the outcomes of only those that were answered before the report.
+    pub before_losses: Vec<Call>,
     /// What some of them have to do with several values.
     pub values: BTreeMap<u64, Values>,
     /// The calls of commands with state, by their numbers.

@@ -14,6 +14,7 @@ pub mod history;
 mod invariants;
 pub mod mail;
 mod net;
+pub mod outage;
 mod player;
 pub mod probes;
 mod registry;

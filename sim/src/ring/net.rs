@@ -10,6 +10,8 @@ pub(super) struct Net {
     blocked: Vec<Vec<u64>>,
     loss: (u64, u64),
     slow: (u64, u64),
+    /// How much later the messages of each seat arrive, both ways, and until when.
+    lags: Vec<(u64, u64)>,
     /// Whether single messages take seconds.
     pub(super) has_stragglers: bool,
 }
@@ -21,6 +23,7 @@ impl Net {
             blocked: vec![vec![0; seats]; seats],
             loss: (0, 0),
             slow: (0, 0),
+            lags: vec![(0, 0); seats],
             has_stragglers: true,
         }
     }
@@ -32,7 +35,9 @@ impl Net {
             return Vec::new();
         }
         let copies = if self.chance.percent(1) { 2 } else { 1 };
-        (0..copies).map(|_| now + self.delay(now)).collect()
+        let lags = [self.lags[from], self.lags[to]].into_iter().filter(|(_, until)| now < *until);
+        let lag: u64 = lags.map(|(lag, _)| lag).sum();
+        (0..copies).map(|_| now + lag + self.delay(now)).collect()
     }
 
     fn delay(&mut self, now: u64) -> u64 {
@@ -59,8 +64,13 @@ impl Net {
         self.slow = (most, until);
     }
 
+    pub(super) fn lag(&mut self, seat: usize, lag: u64, until: u64) {
+        self.lags[seat] = (lag, until);
+    }
+
     /// All is well from now on.
     pub(super) fn heal(&mut self) {
+        self.lags.fill((0, 0));
         self.blocked.iter_mut().flatten().for_each(|until| *until = 0);
         (self.loss, self.slow) = ((0, 0), (0, 0));
     }

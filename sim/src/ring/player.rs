@@ -16,7 +16,8 @@ use ponos::model::ring::siblings::{Edit, Siblings};
 use ponos::model::ring::stamp::{Stamp, Version};
 use ponos_test_support::Chance;
 
-use super::history::{Act, BESIDE, Call, Found, LIFE, Outcome, SCALE, TIERED, Values, Way};
+use super::history::{Act, BESIDE, BOUND, Call, Found, LIFE, Outcome, SCALE, TIERED, Values, Way};
+use super::outage::{Stall, Support};
 use super::probes::Acks;
 use super::world::{Event, World, held};
 
@@ -28,8 +29,8 @@ const LATER: u64 = 500;
 pub(super) struct Players {
     chance: Chance,
     keys: u64,
-    /// Who waits for which call.
-    waits: BTreeMap<u64, usize>,
+    /// Who waits for which call, and the support that it had at its start.
+    waits: BTreeMap<u64, (usize, Option<Support>)>,
     /// The version that somebody has seen last, of each key.
     seen: BTreeMap<u64, Version>,
     /// Those of all values, of keys with several.
@@ -159,7 +160,7 @@ impl World {
         let id = self.history.calls.len() as u64 + 1;
         let (began, outcome) = (self.now, Outcome::Unknown);
         self.history.calls.push(Call { id, client, seat, key, act, began, ended: None, view: 0, outcome });
-        self.players.waits.insert(id, client);
+        self.players.waits.insert(id, (client, self.support(seat, key)));
         let (level, sloppy) = self.level(key, act);
         let options = Options { level, sloppy, patience: PATIENCE };
         self.at(self.now + PATIENCE + LATER, Event::GiveUp(id));
@@ -171,13 +172,35 @@ impl World {
         id
     }
 
+    /// Notes what the invariants need to know of the moment of an answer.
+    fn note_answer(&mut self, call: u64, at_start: Option<Support>, result: &Result<Done, Unmet>) {
+        let Call { seat, key, act, began, .. } = self.history.calls[call as usize - 1];
+        let reported = self.history.reported.get(&self.seats[seat].life);
+        if reported.is_some_and(|lost| lost.contains(&self.rules.sizes.partition(&name(key)))) {
+            self.history.after_report.insert(call);
+        }
+        let why = result.as_ref().err().map(|unmet| unmet.why);
+        if why == Some(Why::NoMemory) {
+            self.reach("full");
+        }
+        let has_failed = !matches!(why, None | Some(Why::NoMemory | Why::Forgotten));
+        // A page needs the owners of other partitions too.
+        if (has_failed || self.now > began + BOUND)
+            && !matches!(act, Act::Look(_))
+            && let Some(support) = at_start.zip(self.support(seat, key))
+        {
+            self.history.stalls.push(Stall { call, level: self.level(key, act).0, support: support.into() });
+        }
+    }
+
     pub(super) fn replied(&mut self, call: u64, result: Result<Done, Unmet>) {
-        let Some(client) = self.players.waits.remove(&call) else {
+        let Some((client, support)) = self.players.waits.remove(&call) else {
             return self
                 .history
                 .wrong
                 .push(format!("call {call} has two answers, or a late one: {result:?}"));
         };
+        self.note_answer(call, support, &result);
         let now = Stamp::at(self.wall(self.history.calls[call as usize - 1].seat));
         let outcome = match result {
             Ok(Done { page: Some(Page { records, next }), .. }) => {
@@ -235,7 +258,7 @@ impl World {
         if self.players.waits.contains_key(&call) && self.now < seat.paused + LATER {
             return self.at(seat.paused + 2 * LATER, Event::GiveUp(call));
         }
-        if let Some(client) = self.players.waits.remove(&call) {
+        if let Some((client, _)) = self.players.waits.remove(&call) {
             self.reach("no answer");
             self.at(self.now, Event::Next(client));
         }

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ponos::model::ring::PeerId;
-use ponos::model::ring::message::Loss;
 use ponos::model::ring::peer::{Doubt, Input, LEASE, Lease, Report};
 
 use super::world::World;
@@ -30,7 +29,8 @@ pub(super) struct Registry {
 impl World {
     /// Every process that runs calls the registry, and is told what it says.
     pub(super) fn report(&mut self) {
-        let (now, has_leases) = (self.now, self.rules.loss == Loss::Registry);
+        let now = self.now;
+        let has_leases = self.has_leases;
         let is_awake = |seat: &usize| self.seats[*seat].peer.is_some() && now >= self.seats[*seat].paused;
         for seat in (0..self.seats.len()).filter(is_awake).collect::<Vec<_>>() {
             let (life, registry) = (self.seats[seat].life, &mut self.registry);

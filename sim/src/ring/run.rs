@@ -3,7 +3,7 @@
 use ponos::model::ring::peer::Peer;
 
 use super::case::{Case, QUIET};
-use super::history::{Act, History, Outcome};
+use super::history::{Act, Call, History, Outcome};
 use super::invariants;
 use super::player::name;
 pub use super::world::Story;
@@ -49,10 +49,9 @@ pub fn run(case: &Case, story: Story) -> Report {
     Report { broken, history: History { calls, ..history } }
 }
 
-/// The invariants do not judge the keys whose loss the ring has reported. So a loss that it has not reported breaks them.
+/// Only one invariant judges the keys whose loss the ring has reported, up to that report. So any other loss breaks them.
 fn excuse_reported_losses(case: &Case, history: &mut History) {
-    let lost: std::collections::BTreeSet<_> =
-        history.views.values().flat_map(|view| view.losses().keys().copied()).collect();
+    let lost: std::collections::BTreeSet<_> = history.reported.values().flatten().copied().collect();
     history.reached.insert("lost partitions", lost.len() as u64);
     if !case.has_registry && !case.has_tiers {
         return;
@@ -60,7 +59,9 @@ fn excuse_reported_losses(case: &Case, history: &mut History) {
     for call in
         history.calls.iter_mut().filter(|call| lost.contains(&case.rules.sizes.partition(&name(call.key))))
     {
-        call.outcome = Outcome::Unknown;
+        let outcome = std::mem::replace(&mut call.outcome, Outcome::Unknown);
+        let outcome = if history.after_report.contains(&call.id) { Outcome::Unknown } else { outcome };
+        history.before_losses.push(Call { outcome, ..call.clone() });
     }
 }
 

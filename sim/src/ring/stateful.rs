@@ -74,6 +74,9 @@ impl World {
     pub(super) fn define_steps(&mut self, seat: usize) {
         let at = self.now + *self.chance.pick(&[0, 0, 3_000, 10_000]);
         for (name, mode) in COMMANDS.into_iter().filter(|_| seat != 4) {
+            if name.ends_with("limit") {
+                self.later(at, seat, Input::Transient(name.into()));
+            }
             self.later(at, seat, Input::Define(name.into(), Some(mode)));
         }
     }
@@ -107,7 +110,7 @@ impl World {
     pub(super) fn run_step(&mut self, seat: usize, Step { key, mut payload, mut state, now, .. }: Step) {
         let call = payload.get_u64();
         let result = if self.history.invocations[call as usize].is_limit {
-            let request = Request { action: Action::Take, cost: 1, lease: 0, limits: [LIMIT][..].into() };
+            let request = Request::new(Action::Take, 1, &[LIMIT]);
             let (grant, next) =
                 request.decide(state.value.as_deref().unwrap_or_default(), Duration::from_millis(now));
             if let Some((value, ttl)) = next {

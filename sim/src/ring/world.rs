@@ -18,6 +18,7 @@ use super::case::{Applications, Beginning, Case};
 use super::fault::Fault;
 use super::history::{EPOCH, History, SKEW, describe};
 use super::net::Net;
+use super::outage::Outage;
 use super::player::{Players, name};
 use super::probes::{EVERY, LATE};
 use super::registry::{CALLS, Registry};
@@ -47,6 +48,8 @@ pub(super) enum Event {
     Fault(Fault),
     /// A process begins in a seat, unless one runs there.
     Begin(usize),
+    /// The grace period of this process has ended.
+    Kill(usize, PeerId),
     /// A client makes its next call, or gives up the one that it waits for.
     Next(usize),
     GiveUp(u64),
@@ -112,6 +115,7 @@ pub(super) struct World {
     pub(super) has_siblings: bool,
     pub(super) has_sloppy_majorities: bool,
     has_registry: bool,
+    pub(super) has_leases: bool,
     pub(super) has_tiers: bool,
     pub(super) registry: Registry,
     pub(super) lives: BTreeMap<PeerId, usize>,
@@ -145,6 +149,7 @@ impl World {
             has_siblings: case.has_siblings,
             has_sloppy_majorities: case.has_sloppy_majorities,
             has_registry: case.has_registry,
+            has_leases: case.has_leases,
             has_tiers: case.has_tiers,
             registry: Registry::default(),
             lives: BTreeMap::new(),
@@ -237,7 +242,11 @@ impl World {
                 let pause = self.chance.below(60);
                 self.at(self.now + pause, Event::Act);
             }
-            Event::Tick(..) | Event::Message(..) | Event::Input(..) | Event::Act => {}
+            Event::Kill(seat, life) if self.seats[seat].life == life && self.seats[seat].peer.is_some() => {
+                self.reach("leave timed out");
+                self.wipe(seat, 1_000);
+            }
+            Event::Tick(..) | Event::Kill(..) | Event::Message(..) | Event::Input(..) | Event::Act => {}
             Event::Fault(fault) => self.suffer(fault),
             Event::Begin(seat) => self.begin(seat),
             Event::Next(client) => self.next_call(client),
@@ -271,6 +280,9 @@ impl World {
             eprintln!("{now:>8} peer {} has {:?}, not {had:?}, by {cause:.100}", place.life, held(peer, key));
         }
         let (life, view) = (place.life, peer.view().cloned());
+        if let Some(view) = view.as_ref().filter(|_| before.is_none()) {
+            self.history.reported.entry(life).or_default().extend(view.losses().keys());
+        }
         if let Some(view) = view.filter(|view| before != Some(view.id()))
             && self.history.turned(life, &view)
         {
@@ -302,6 +314,7 @@ impl World {
             Output::Notice(from, notice) => self.notice(life, from, notice),
             // No client of the simulation has commands without state, or waits for room.
             Output::Results(..) | Output::Run { .. } | Output::Progress => {}
+            Output::Lost(partitions) => self.history.reported.entry(life).or_default().extend(partitions),
             Output::ChangedRings(_) => self.reach("changed rings"),
             Output::Left | Output::Over | Output::ClockWasAhead => {
                 if matches!(output, Output::Left) {
@@ -333,6 +346,7 @@ impl World {
         self.seats[seat].peer = Some(peer);
         self.seats[seat].paused = self.now;
         self.seats[seat].starts += 1;
+        self.note_outage(seat, self.now + 1);
         if self.has_applications {
             self.define_steps(seat);
         }
@@ -348,43 +362,81 @@ impl World {
         self.tell(|| format!("{fault:?}"));
         let (now, all) = (self.now, 0..self.seats.len());
         match fault {
-            Fault::Loss(percent, time) => self.net.lose(percent, now + time),
-            Fault::Slow(most, time) => self.net.slow_down(most, now + time),
-            Fault::OneWay(from, to, time) => self.net.block(from, to, now + time),
-            Fault::Deaf(seat, time) => all.for_each(|other| self.net.block(other, seat, now + time)),
-            Fault::Mute(seat, time) => all.for_each(|other| self.net.block(seat, other, now + time)),
+            Fault::Loss(percent, time) => {
+                self.net.lose(percent, now + time);
+                self.history.outages.push(Outage { from: None, to: None, time: now..now + time });
+            }
+            Fault::Slow(most, time) => {
+                self.net.slow_down(most, now + time);
+                self.history.outages.push(Outage { from: None, to: None, time: now..now + time + most });
+            }
+            Fault::Lag(seat, lag, time) => {
+                self.net.lag(seat, lag, now + time);
+                self.note_outage(seat, now + time + lag);
+            }
+            Fault::OneWay(from, to, time) => self.block(from, to, now + time),
+            Fault::Deaf(seat, time) => all.for_each(|other| self.block(other, seat, now + time)),
+            Fault::Mute(seat, time) => all.for_each(|other| self.block(seat, other, now + time)),
             Fault::Split(ones, time) => {
                 for (one, other) in all.clone().flat_map(|one| all.clone().map(move |other| (one, other))) {
                     if ones.contains(&one) != ones.contains(&other) {
-                        self.net.block(one, other, now + time);
+                        self.block(one, other, now + time);
                     }
                 }
             }
-            Fault::Pause(seat, time) => self.seats[seat].paused = self.seats[seat].paused.max(now + time),
+            Fault::Pause(seat, time) => {
+                self.seats[seat].paused = self.seats[seat].paused.max(now + time);
+                self.note_outage(seat, now + time);
+            }
             Fault::Forsake(seat, others) => {
                 let lost = others.into_iter().map(|other| self.seats[other].life).collect();
                 self.step(seat, Input::Lost(lost));
             }
-            Fault::Clock(seat, ahead) => self.seats[seat].ahead = ahead,
+            Fault::Clock(seat, ahead) => {
+                self.seats[seat].ahead = ahead;
+                if ahead.unsigned_abs() > SKEW {
+                    self.note_outage(seat, u64::MAX);
+                }
+            }
             Fault::Crash(seat, time) => {
                 if let Some(peer) = self.seats[seat].peer.take() {
                     self.seats[seat].saved = Some(peer);
+                    self.note_outage(seat, now + 1);
                     self.at(now + time, Event::Begin(seat));
                 }
             }
             Fault::Wipe(seat, time) => self.wipe(seat, time),
+            Fault::Evict(seat, grace) => {
+                self.leave(seat, 1_000);
+                self.at(now + grace, Event::Kill(seat, self.seats[seat].life));
+            }
             Fault::Roll(rest) => all.for_each(|seat| self.waiting.push_back(Fault::Leave(seat, rest))),
             Fault::RegistryDown(seats, time) => {
                 self.registry.down.extend(seats.into_iter().map(|seat| (seat, now + time)));
             }
             Fault::RegistryEmpty(time) => self.registry.empty = now + time,
             Fault::RegistryLate(delay) => self.registry.delay = delay,
-            Fault::Lose(..) | Fault::Leave(..) | Fault::Kill(..) => self.waiting.push_back(fault),
+            Fault::Lose(..) | Fault::Leave(..) | Fault::Kill(..) | Fault::Rollout(..) => {
+                self.waiting.push_back(fault);
+            }
         }
     }
 
+    fn block(&mut self, from: usize, to: usize, until: u64) {
+        self.net.block(from, to, until);
+        self.history.outages.push(Outage { from: Some(from), to: Some(to), time: self.now..until });
+    }
+
+    fn leave(&mut self, seat: usize, rest: u64) {
+        self.seats[seat].rest = rest;
+        self.seats[seat].leaves = self.seats[seat].peer.is_some() && self.now >= self.seats[seat].paused;
+        self.step(seat, Input::Leave);
+    }
+
     fn wipe(&mut self, seat: usize, time: u64) {
+        self.seats[seat].leaves = false;
         self.reach("lost memory");
+        self.note_outage(seat, self.now + 1);
         self.registry.ended.insert(self.seats[seat].life, self.now);
         self.seats[seat].peer = None;
         self.at(self.now + time, Event::Begin(seat));
@@ -410,10 +462,11 @@ impl World {
         match fault {
             Fault::Lose(seat, time) => self.wipe(seat, time),
             Fault::Kill(seats, time) => seats.into_iter().for_each(|seat| self.wipe(seat, time)),
-            Fault::Leave(seat, time) => {
-                self.seats[seat].rest = time;
-                self.seats[seat].leaves = true;
-                self.step(seat, Input::Leave);
+            Fault::Leave(seat, time) => self.leave(seat, time),
+            Fault::Rollout(seats, grace) => {
+                for (second, seat) in (0..).zip(seats) {
+                    self.at(self.now + 1_000 * second, Event::Fault(Fault::Evict(seat, grace)));
+                }
             }
             _ => {}
         }

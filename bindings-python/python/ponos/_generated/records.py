@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "86ebd86ef21db205"
+SCHEMA = "1def68c1f4f199c6"
 
 
 class Announcement(Data, Generic[V]):
@@ -535,8 +535,8 @@ class MemberInfo(Data):
     leaving: bool = False
     """Whether it is leaving the ring."""
     keys: int = 0
-    """How many keys it keeps. Members tell this figure and those below to clients: a peer knows only its own, and
-    has 0 for others.
+    """How many keys it keeps. Members tell this figure and those below to clients: a peer has 0 for others, except
+    in `incoming`.
     """
     bytes: int = 0
     """About how many bytes of memory they take."""
@@ -693,8 +693,8 @@ class RingEvent(Data):
     reason: str | None
     """Why a member has `left`."""
     lost: list[int]
-    """Of `moved`: the partitions whose keys may be lost, because most of their owners were. `owners` tells the
-    partition of a key.
+    """The partitions whose keys may be lost, because most of their owners were. An event has them before a read can
+    miss such a key, and `moved` has them when the hand-over has ended. `owners` tells the partition of a key.
     """
 
     @classmethod
@@ -741,8 +741,8 @@ class RingStatus(Data):
     use it for a readiness probe.
     """
     problems: list[str]
-    """What is wrong at the moment, in sentences: errors of discovery, peers that can be reached in one direction
-    only, and settings that differ from those of the ring.
+    """What is wrong at the moment, in sentences: what the ring waits for and the cure, errors of discovery, peers
+    that can be reached in one direction only, full peers, and settings that differ from those of the ring.
     """
     evicted: int
     """How many keys this peer has evicted since it joined."""

@@ -9,7 +9,8 @@ use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, Server
 use rustls::crypto::{self, CryptoProvider, WebPkiSupportedAlgorithms};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
-use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
+use rustls::{ClientConfig, DigitallySignedStruct, InconsistentKeys, RootCertStore, SignatureScheme};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
@@ -48,16 +49,20 @@ impl Tls {
             )?));
         let config = match (&files.cert, &files.key) {
             (Some(cert), Some(key)) => {
-                let pem = read_pem(key).map_err(|error| unreadable(key, &error))?;
-                // The parser's error may quote the file.
-                let secret = PrivateKeyDer::from_pem_slice(&pem)
-                    .map_err(|_| unreadable(key, &"it has no private key, or an encrypted one"))?;
-                let shown = config.with_client_auth_cert(certificates(cert)?, secret);
-                shown.map_err(|error| unreadable(cert, &error))?
+                config.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity(cert, key)?)))
             }
             _ => config.with_no_client_auth(),
         };
         Ok(Self { connector: TlsConnector::from(Arc::new(config)), server })
+    }
+
+    /// The same for a server that has to agree on HTTP/2 in the handshake.
+    #[cfg(feature = "ring")]
+    #[must_use]
+    pub fn for_http2(self) -> Self {
+        let mut config = ClientConfig::clone(self.connector.config());
+        config.alpn_protocols = vec![b"h2".to_vec()];
+        Self { connector: TlsConnector::from(Arc::new(config)), ..self }
     }
 
     pub async fn connect(&self, stream: TcpStream) -> std::io::Result<TlsStream<TcpStream>> {
@@ -197,6 +202,25 @@ pub fn read_pem(file: &Path) -> std::io::Result<Vec<u8>> {
         ));
     }
     Ok(pem)
+}
+
+/// The certificate of a client with its key.
+fn identity(cert: &Path, key: &Path) -> Result<CertifiedKey> {
+    let pem = read_pem(key).map_err(|error| unreadable(key, &error))?;
+    // The parser's error may quote the file.
+    let secret = PrivateKeyDer::from_pem_slice(&pem)
+        .map_err(|_| unreadable(key, &"it has no private key, or an encrypted one"))?;
+    let signer = crypto::ring::sign::any_supported_type(&secret).map_err(|_| {
+        unreadable(key, &"its key is none of RSA with 2,048 to 4,096 bits, P-256, P-384 and Ed25519")
+    })?;
+    let identity = CertifiedKey::new(certificates(cert)?, signer);
+    // Only the server has to understand the certificate. rustls cannot read one of X.509 version 1, which `openssl x509 -req` makes.
+    match identity.keys_match() {
+        Err(error @ rustls::Error::InconsistentKeys(InconsistentKeys::KeyMismatch)) => {
+            Err(unreadable(cert, &error))
+        }
+        _ => Ok(identity),
+    }
 }
 
 fn certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>> {

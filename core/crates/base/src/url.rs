@@ -25,7 +25,7 @@ pub use redis::Sentinels;
 pub use ring::RingUrl;
 #[cfg(feature = "ring")]
 pub use {
-    address::{entries_in, host_of, is_address},
+    address::{bracketed, entries_in, host_of, is_address, with_brackets},
     registry::{Place, Registry, is_registry},
     ring::{Lost, PeerUrl, Role},
 };
@@ -191,7 +191,7 @@ impl Settings {
         let settings = Self {
             engine,
             timeout: parameters.duration("timeout")?.unwrap_or(Duration::from_secs(5)),
-            max_value: parameters.number("max_value", 1, MAX_VALUE_LIMIT as u64)?.unwrap_or(1 << 20) as usize,
+            max_value: parameters.max_value()?,
             log_len: parameters.number("log_len", 100, 10_000_000)?.unwrap_or(10_000),
             test_clock: test_clock.is_some(),
             callers: Callers::default(),
@@ -299,6 +299,17 @@ impl<'a> Parameters<'a> {
         })
     }
 
+    fn max_value(&self) -> Result<usize> {
+        let Some(text) = self.text("max_value") else { return Ok(1 << 20) };
+        let bytes = bytes_in(text).and_then(|bytes| usize::try_from(bytes).ok());
+        bytes.filter(|bytes| (1..=MAX_VALUE_LIMIT).contains(bytes)).ok_or_else(|| {
+            Error::invalid(format!(
+                "max_value={} must be a whole number from 1 to {MAX_VALUE_LIMIT}, or a size such as 2MiB",
+                shown(text)
+            ))
+        })
+    }
+
     fn duration(&self, name: &str) -> Result<Option<Duration>> {
         let Some(text) = self.text(name) else { return Ok(None) };
         let (digits, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
@@ -306,6 +317,7 @@ impl<'a> Parameters<'a> {
             "ms" => Some(1),
             "s" => Some(1_000),
             "m" => Some(60_000),
+            "h" => Some(3_600_000),
             _ => None,
         };
         let ms =
@@ -354,6 +366,22 @@ impl fmt::Debug for Settings {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "Settings({}, timeout {:?})", self.engine, self.timeout)
     }
+}
+
+/// A number of bytes, with or without a unit: `2000000`, `64MB`, `1.5 GiB`, or `512Mi` as Kubernetes writes it.
+fn bytes_in(text: &str) -> Option<u64> {
+    let (number, unit) =
+        text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len()));
+    let unit = unit.trim().to_ascii_lowercase();
+    let unit = unit.strip_suffix('b').unwrap_or(&unit);
+    let (prefix, base) = unit.strip_suffix('i').map_or((unit, 1_000_f64), |prefix| (prefix, 1_024_f64));
+    let power = ["", "k", "m", "g", "t"].iter().position(|known| *known == prefix)?;
+    #[allow(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "it has no sign, and the cast saturates"
+    )]
+    Some((number.parse::<f64>().ok()? * base.powi(i32::try_from(power).ok()?)) as u64)
 }
 
 #[cfg(test)]

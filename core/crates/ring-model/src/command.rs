@@ -1,7 +1,7 @@
 //! One command, on the peer whose program calls for it: which owners of its key are asked to run it, and what the program is told.
 //!
 //! Guarantees: as many owners run it as have to answer, at least once each. It may run more than once: an owner whose answer was lost is
-//! asked again, and when one dies, another one is asked. Owners without a handler for it are passed over.
+//! asked again, and when one dies or stalls, another one is asked. Owners without a handler for it are passed over.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -122,6 +122,12 @@ impl Held {
         self.without_value(|record| record.gone_since(now))
     }
 
+    /// See [`Record::has_lapsed`].
+    #[must_use]
+    pub fn has_lapsed(&self, now: Stamp) -> bool {
+        self.without_value(|record| record.has_lapsed(now))
+    }
+
     /// See [`Record::next_expiry`].
     #[must_use]
     pub fn expires(&self) -> Option<u64> {

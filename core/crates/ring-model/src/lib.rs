@@ -36,7 +36,7 @@
 //! - **Members say to all others that they are there** ([`company`]), and which layout they have synced. Above some 100 peers SWIM costs
 //!   less; it would only replace what `company` knows.
 //! - **Reads ask as few owners as are enough**, and the others only when one of them is late ([`quorum::Owners::few`]). While partitions move,
-//!   those that own a key in both layouts are asked first: so a call costs hardly more than before.
+//!   those that own a key in both layouts are asked first: so a call costs hardly more than before. Slow ones ([`delay`]) come last.
 
 pub mod agreement;
 pub mod bulletin;
@@ -44,13 +44,13 @@ pub mod change;
 pub mod command;
 pub mod company;
 pub mod counter;
+pub mod delay;
 pub mod held;
 pub mod layout;
 pub mod ledger;
 pub mod listing;
 pub mod mail;
 pub mod message;
-pub mod pace;
 pub mod page;
 pub mod peer;
 pub mod placement;

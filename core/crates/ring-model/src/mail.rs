@@ -52,6 +52,8 @@ impl Packet {
     /// Takes over the messages of the next packet, if they follow and there is room.
     pub fn absorb(&mut self, next: &mut Self) -> bool {
         let follows = self.epoch == next.epoch && self.first + self.payloads.len() as u64 == next.first;
+        // An empty packet is answered at once, and any other a moment later.
+        let follows = follows && !next.payloads.is_empty() && !self.payloads.is_empty();
         let absorbs = follows && self.bytes < PACKET && self.channel == next.channel;
         if absorbs {
             self.payloads.append(&mut next.payloads);
@@ -72,6 +74,17 @@ pub struct Ack {
     pub next: u64,
     /// The `first` of the packet. If it is above `next`, messages before it were lost.
     pub seen: u64,
+}
+
+/// How far some messages are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Progress {
+    /// Their receiver has acknowledged them.
+    Arrived,
+    /// It is about to.
+    UnderWay,
+    /// It has stalled, or is gone.
+    Stalled,
 }
 
 /// The messages for one peer and channel that are not acknowledged yet.
@@ -108,7 +121,21 @@ impl Outbox {
         self.bytes < WINDOW || now >= self.progressed + STALLED
     }
 
-    fn end(&self) -> u64 {
+    /// How far the messages before this number are.
+    #[must_use]
+    pub const fn progress(&self, end: u64, now: u64) -> Progress {
+        if self.floor >= end {
+            Progress::Arrived
+        } else if now >= self.progressed + STALLED {
+            Progress::Stalled
+        } else {
+            Progress::UnderWay
+        }
+    }
+
+    /// The number of the next message.
+    #[must_use]
+    pub fn end(&self) -> u64 {
         self.floor + self.unacked.len() as u64
     }
 
@@ -139,8 +166,14 @@ impl Outbox {
     pub fn probe(&mut self, now: u64) -> Option<Packet> {
         (!self.is_empty() && now >= self.progressed.max(self.probed) + AGAIN).then(|| {
             self.probed = now;
-            self.packet(self.end(), Payloads::new())
+            self.question()
         })
+    }
+
+    /// The packet that asks the receiver how far it is.
+    #[must_use]
+    pub fn question(&self) -> Packet {
+        self.packet(self.end(), Payloads::new())
     }
 
     /// Takes in an acknowledgement, and returns the packets to send again.

@@ -18,7 +18,10 @@ use super::vote::{Agreed, Ballot};
 
 /// The version of the protocol that this peer speaks. It also speaks all earlier ones, and uses what a version adds only when
 /// [all members](super::peer::Peer::protocol) have that version.
-pub const PROTOCOL: u32 = 4;
+pub const PROTOCOL: u32 = 5;
+
+/// The first version with transient keys.
+pub const TRANSIENT_KEYS: u32 = 5;
 
 /// The oldest version that it speaks. Heartbeats of that version do not name it.
 pub const FIRST_PROTOCOL: u32 = 3;
@@ -64,7 +67,8 @@ pub enum Body {
     Announcements(Update),
     /// The sender has this version of the receiver's announcements.
     Noted(u64),
-    /// Asks an owner of a partition for nothing but its clock, which every message has: a write needs it for its version.
+    /// Asks an owner of a partition for nothing but its clock, which every message has: a write needs it for its version. It is also
+    /// the [probe](super::delay) of a delay.
     Hear(Round, PartitionId),
     /// Asks for the record of a key.
     Read(Round, Key),
@@ -156,13 +160,13 @@ pub struct Beat {
     pub horizon: Option<Stamp>,
     /// When it gives up other members.
     pub loss: Loss,
-    /// Its figures, in heartbeats to clients only.
+    /// Its figures. Members get only `incoming`.
     pub load: Load,
     /// The version of its announcements.
     pub announced: u64,
 }
 
-/// What a member tells clients of its data. No decision of the protocol depends on it.
+/// What a member tells of its data. No decision of the protocol depends on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Load {
     /// How many records it holds.
@@ -255,6 +259,4 @@ pub struct Page {
     pub records: Vec<(Key, Record)>,
     /// The time of the one who answers, at the first question.
     pub since: u64,
-    /// Whether the one who answers serves calls. A new owner may get none itself, and has to leave time for them all the same.
-    pub busy: bool,
 }

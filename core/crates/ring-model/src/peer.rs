@@ -12,10 +12,12 @@ mod copy;
 mod council;
 mod evict;
 mod forget;
+mod leave;
 mod list;
 mod loss;
 mod meet;
 mod members;
+mod owners;
 mod post;
 mod progress;
 mod repair;
@@ -24,6 +26,7 @@ mod runner;
 mod serve;
 mod skew;
 mod tiers;
+mod transient;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -34,6 +37,7 @@ use self::apply::Applying;
 pub use self::copy::FLUSH;
 pub use self::council::UNREACHABLE;
 use self::evict::Eviction;
+use self::leave::Departure;
 use self::list::OpenListing;
 use self::loss::Evidence;
 pub use self::loss::{Doubt, LEASE, Lease, Report};
@@ -44,9 +48,11 @@ pub use self::roster::{Notice, Presence};
 use self::runner::Runner;
 pub use self::skew::Skew;
 use self::skew::Verdict;
+use self::transient::Transient;
 use super::bulletin::Entry;
 use super::command::{Command, Order, Outcome, Reach, Results};
 use super::company::{BEAT, Company};
+use super::delay::Delays;
 use super::layout::{Member, Sizes, Tiers};
 use super::message::{Beat, Body, Loss, Message};
 use super::receipts::Receipts;
@@ -140,6 +146,8 @@ pub enum Input {
     Ran(PeerId, u64, Option<Outcome>),
     /// The program can run the step of this command from now on; without a mode, no more.
     Define(Bytes, Option<Mode>),
+    /// The keys that begin like this need no tombstones: only commands write them, and none shortens their life.
+    Transient(Bytes),
     /// The program calls a command with state. It gives the number, the command, the key, the payload and the patience.
     Apply(Apply),
     /// The program has run the [step](Output::Step) for this key.
@@ -148,6 +156,8 @@ pub enum Input {
     Flush,
     /// The program sends a message to a peer: the channel and the payload.
     Mail(PeerId, Bytes, Bytes),
+    /// The program waits until a peer has its messages on a channel.
+    AskForAck(PeerId, Bytes),
     /// The program makes or withdraws an announcement. Its name is not empty.
     Announce(Entry),
     /// The program says that these members are gone for good, with all that they had.
@@ -192,6 +202,8 @@ pub enum Output {
     Notice(PeerId, Notice),
     /// Wake the callers that wait for [room](Peer::has_room), or for [announcements](Peer::is_announced).
     Progress,
+    /// Tell the program that these partitions may lack acknowledged writes. It comes before any answer that could show that.
+    Lost(Vec<PartitionId>),
     /// The peer has given up its ring, in which it had so many keys, for another one of the same name.
     ChangedRings(usize),
     /// The peer has left: nothing depends on it any more.
@@ -228,6 +240,7 @@ pub struct Peer {
     turned: u64,
     contact: u64,
     company: Company,
+    delays: Delays,
     /// The next times to say that it is there, and to offer others what it has.
     beat: u64,
     offer: u64,
@@ -249,6 +262,7 @@ pub struct Peer {
     round: u64,
     evidence: Evidence,
     eviction: Eviction,
+    transient: Transient,
     /// The tiers that it has keys for.
     tiers: Tiers,
     /// Until when a peer that was removed may come back with hints.
@@ -277,6 +291,7 @@ pub struct Peer {
     /// The number of the last request.
     last: u64,
     leaves: bool,
+    departure: Departure,
     is_closing: bool,
     is_over: bool,
     own: VecDeque<Message>,
@@ -299,6 +314,7 @@ impl Peer {
             turned: 0,
             contact: 0,
             company: Company::default(),
+            delays: Delays::default(),
             beat: 0,
             offer: 0,
             mixes: None,
@@ -314,6 +330,7 @@ impl Peer {
             round: 0,
             evidence: Evidence::default(),
             eviction: Eviction::default(),
+            transient: Transient::default(),
             tiers: Tiers::default(),
             calm: 0,
             wanted: None,
@@ -332,6 +349,7 @@ impl Peer {
             lines: BTreeMap::new(),
             last: 0,
             leaves: false,
+            departure: Departure::default(),
             is_closing: false,
             is_over: false,
             own: VecDeque::new(),
@@ -352,6 +370,7 @@ impl Peer {
         self.proposal = None;
         self.sync.stop();
         self.company = Company::default();
+        self.delays = Delays::default();
         self.awake = None;
         self.evidence.report = Report::default();
         self.wanted = None;
@@ -381,17 +400,16 @@ impl Peer {
             Input::Execute(call, order, reach, patience) => self.execute(call, order, reach, patience),
             Input::Ran(from, call, outcome) => self.ran(from, call, outcome),
             Input::Define(command, mode) => self.define(command, mode),
+            Input::Transient(prefix) => self.add_transient(prefix),
             Input::Apply(apply) => self.apply(apply),
             Input::Stepped(key, stepped) => self.stepped(&key, stepped),
             Input::Flush => self.flush(),
             Input::Mail(to, channel, payload) => self.mail(to, channel, payload),
+            Input::AskForAck(to, channel) => self.ask_for_ack(to, &channel),
             Input::Announce(entry) => self.announce(entry),
             Input::Lost(peers) => self.evidence.declared.extend(peers),
             Input::Report(report) => self.evidence.report = report,
-            Input::Leave => {
-                self.leaves = true;
-                self.go();
-            }
+            Input::Leave => self.leave(),
         }
         loop {
             if let Some(message) = self.own.pop_front() {
@@ -506,13 +524,18 @@ impl Peer {
 
     /// What it has for a key.
     fn held(&self, key: &Key) -> Option<Record> {
-        self.partitions.get(&self.partition_of(key))?.get(key).filter(|record| !self.is_evicted(record))
+        let record = self.partitions.get(&self.partition_of(key))?.get(key)?;
+        (!self.is_evicted(&record) && !self.has_lapsed(key, &record)).then_some(record)
     }
 
     /// Keeps a record, in a partition that may be its own or that of others. Whether it was new.
     fn keep(&mut self, partition: PartitionId, key: &Key, record: Record) -> bool {
         if self.rules.evicts && !self.admits_record(partition, key, &record) {
             return false;
+        }
+        // A proposal to create the key ranks below any record.
+        if record.ballot().is_some() {
+            self.drop_lapsed(partition, key);
         }
         if let Some(view) = &self.view {
             self.tiers = self.tiers.with(view.oldest().sizes().tier(partition));

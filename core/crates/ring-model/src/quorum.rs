@@ -142,15 +142,19 @@ impl Owners {
         self.sets.iter().all(|set| set.count(answered) + others >= set.wanted(level))
     }
 
-    /// Owners that are enough to reach `level` in every layout, if all of them answer. Those that are in more layouts come first, and
-    /// then those with the lowest `rank`.
+    /// Owners that are enough to reach `level` in every layout, if all of them answer. `rank` gives the delay of an owner, and its
+    /// place among those with the same delay. Quick owners come first, and among them those that are in more layouts.
     #[must_use]
-    pub fn few<R: Ord>(&self, level: Level, rank: impl Fn(PeerId) -> R) -> Peers {
+    pub fn few<D: Ord, P: Ord>(&self, level: Level, rank: impl Fn(PeerId) -> (D, P)) -> Peers {
         let layouts = |peer: PeerId| self.sets.iter().filter(|set| set.left.contains(&peer)).count();
-        let mut owners = self.all.0.clone();
-        owners.sort_by_key(|peer| (std::cmp::Reverse(layouts(*peer)), rank(*peer)));
+        let ranked = |peer| {
+            let (delay, place) = rank(peer);
+            (delay, std::cmp::Reverse(layouts(peer)), place, peer)
+        };
+        let mut owners: SmallVec<[_; 4]> = self.all().map(ranked).collect();
+        owners.sort_unstable();
         let mut few = Peers::default();
-        for owner in owners {
+        for (.., owner) in owners {
             let lacks = |set: &Set| set.left.contains(&owner) && set.count(&few) < set.wanted(level);
             if self.sets.iter().any(lacks) {
                 few.insert(owner);

@@ -9,6 +9,9 @@ use super::stamp::{Stamp, Version};
 /// How many changes a record names that it comes from. Who asks later whether a change was done may not find out.
 const PAST: usize = 8;
 
+/// For how many milliseconds a transient key stays after it has expired. So the runner of a busy key keeps its record between two calls.
+pub const LINGER: u64 = 1_000;
+
 /// A key: any bytes.
 pub type Key = Bytes;
 
@@ -140,6 +143,12 @@ impl Record {
             (None, end) => Some(self.version.stamp.ms().max(end.unwrap_or(0))),
             (Some(_), end) => end.filter(|end| *end <= now.ms()),
         }
+    }
+
+    /// Whether nothing has to stay of it if its key is transient.
+    #[must_use]
+    pub fn has_lapsed(&self, now: Stamp) -> bool {
+        self.ballot().is_none() && self.gone_since(now).is_some_and(|since| since + LINGER <= now.ms())
     }
 }
 

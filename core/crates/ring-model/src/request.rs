@@ -142,7 +142,7 @@ pub enum Next {
     Wait,
     /// A new round begins: those in [`Request::asks`] are to be asked.
     Ask,
-    /// The caller gets this answer. The request goes on until all owners have the record.
+    /// The caller gets this answer. A read goes on until it knows which owners lack the record.
     Tell(Done),
     /// The request has failed.
     Fail(Unmet),
@@ -268,7 +268,7 @@ impl Request {
     }
 
     /// Has it read from no more owners than it needs, those with the lowest `rank`. The others are asked once one of them is late.
-    pub fn narrow<R: Ord>(&mut self, rank: impl Fn(PeerId) -> R) {
+    pub fn narrow<D: Ord, P: Ord>(&mut self, rank: impl Fn(PeerId) -> (D, P)) {
         let level = if self.op == Op::Get { self.options.level } else { Level::Quorum };
         self.few = Some(self.owners.few(level, rank));
     }
@@ -293,18 +293,25 @@ impl Request {
         }
     }
 
-    /// An owner has promised the key to a higher ballot. If the others are no majority, the request has to claim it again.
-    pub fn outbid(&mut self, from: PeerId, round: Round) -> Next {
+    /// An owner has promised the key to a higher ballot. Unless the others are a majority without the `stragglers`, the request
+    /// claims it again.
+    pub fn outbid(&mut self, from: PeerId, round: Round, stragglers: &Peers) -> Next {
         if round.round != self.round || self.told || matches!(self.phase, Phase::Write(_)) {
             return Next::Wait;
         }
         self.refused.insert(from);
-        let others = self.owners.all().filter(|owner| !self.refused.contains(owner)).collect();
+        let may_agree = |owner: &PeerId| !self.refused.contains(owner) && !stragglers.contains(owner);
+        let others = self.owners.all().filter(may_agree).collect();
         if self.owners.reach(Level::Quorum, &others, 0) {
             return Next::Wait;
         }
         self.claims = true;
         Next::Ask
+    }
+
+    /// Owners are late. If one has outbid the request, it does not wait for the others any longer.
+    pub fn stop_waiting(&mut self) {
+        self.claims |= !self.refused.is_empty();
     }
 
     /// What owners are told when the caller of a change has been told: others may have the key then. Records that they are to keep say
@@ -537,7 +544,7 @@ impl Request {
         self.told
     }
 
-    /// Whether there is nothing left to do: all owners have the record, or all that were asked have the same one.
+    /// Whether there is nothing left to do: the record is on its way to all owners, or all that were asked have the same one.
     #[must_use]
     pub fn is_over(&self) -> bool {
         let has_read = || {
@@ -545,7 +552,8 @@ impl Request {
             few.is_some_and(|few| few.iter().all(|peer| self.answered.contains(peer)))
         };
         let is_read = matches!(self.phase, Phase::Read(_)) && self.changing.is_some();
-        self.told && (is_read || has_read() || self.owners.are(&self.holders))
+        let is_sent = matches!(self.phase, Phase::Write(_));
+        self.told && (is_read || is_sent || has_read() || self.owners.are(&self.holders))
     }
 
     /// What the caller is told when there is no more time; nothing if it has its answer.
@@ -561,6 +569,12 @@ impl Request {
         let heard = if matches!(self.phase, Phase::Write(_)) { &self.holders } else { &self.answered };
         let (acks, wanted) = self.owners.progress(self.options.level, heard);
         (!self.told).then_some(Unmet { acks, wanted, why: Why::Late, maybe_applied })
+    }
+
+    /// The owners of its key.
+    #[must_use]
+    pub const fn owners(&self) -> &Owners {
+        &self.owners
     }
 
     /// The partition of its key.

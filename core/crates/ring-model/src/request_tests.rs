@@ -72,16 +72,14 @@ fn a_write_hears_a_majority_before_it_takes_its_version() {
             page: None
         })
     );
-    assert!(!request.is_over());
-    assert_eq!(request.written(2, round(2)), Next::Wait);
-    assert!(request.is_over(), "all owners have it");
+    assert!(request.is_over(), "it would stay for its whole time beside a dead owner");
 }
 
 #[test]
 fn only_a_write_that_has_just_heard_enough_owners_can_spare_the_others() {
     let spare = |op: Op, level| {
         let mut request = request(op, Options { level, ..QUORUM }, &view(3));
-        request.narrow(|peer| peer);
+        request.narrow(|peer| (0, peer));
         assert!(!request.can_spare(3), "nobody was heard yet");
         request.found(1, round(1), Some(record(40)), || version(50));
         request.found(2, round(1), None, || version(50));
@@ -99,7 +97,7 @@ fn a_sloppy_write_goes_on_without_a_majority_once_all_owners_were_asked_and_is_n
     let owners: Vec<PeerId> = view.newest().owners(0).collect();
     let late = |sloppy, times| {
         let mut request = request(put(), Options { sloppy, ..QUORUM }, &view);
-        request.narrow(|peer| peer);
+        request.narrow(|peer| (0, peer));
         (0..times).for_each(|_| request.stop_hearing(|| version(50)));
         request
     };

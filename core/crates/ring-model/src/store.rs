@@ -6,7 +6,7 @@
 //! A write changes one of [`LEAVES`] sums, and costs two hashes. Sums and not XOR: there, what is in twice is not in at all.
 
 use super::held::Held;
-use super::record::{Key, Rank, Record};
+use super::record::{Key, LINGER, Rank, Record};
 use super::stamp::Stamp;
 use super::table::Table;
 use ponos_model::hash::{mix, stable};
@@ -168,11 +168,22 @@ impl Partition {
     }
 
     /// Frees the values that have expired. The record of a single value stays as that of a deleted key, with the same rank: so no sum
-    /// changes. One of several values counts as replaced.
-    pub fn drop_expired(&mut self, now: Stamp) {
+    /// changes. One of several values counts as replaced. Of a key that `is_transient`, nothing stays once it has lapsed.
+    pub fn drop_expired(&mut self, now: Stamp, is_transient: impl Fn(&[u8]) -> bool) {
         self.expires = u64::MAX;
+        let mut has_lapsed = false;
         let (mut rests, changed) = (Vec::new(), self.changed);
         for held in self.records.iter_mut() {
+            if is_transient(held.key())
+                && let Some(since) = held.gone_since(now)
+            {
+                if held.has_lapsed(now) {
+                    has_lapsed = true;
+                } else {
+                    self.expires = self.expires.min(since + LINGER);
+                }
+                continue;
+            }
             let Some(end) = held.expires() else { continue };
             if end > now.ms() {
                 self.expires = self.expires.min(end);
@@ -190,7 +201,22 @@ impl Partition {
         for (key, siblings, since) in rests {
             self.put(&key, Record::beside(siblings), since);
         }
+        if has_lapsed {
+            self.retain(|held| !(is_transient(held.key()) && held.has_lapsed(now)));
+        }
         self.changed = changed;
+    }
+
+    /// Forgets the record of a key if it `is_spent`.
+    pub fn remove_if(&mut self, key: &Key, is_spent: impl Fn(&Held) -> bool) {
+        let hash = stable(key);
+        if self.records.get(hash, key).is_some_and(is_spent)
+            && let Some(held) = self.records.remove(hash, key)
+        {
+            let sum = &mut self.leaves[leaf(hash)];
+            *sum = sum.wrapping_sub(term(hash, held.rank()));
+            self.bytes -= Self::size_of(&held);
+        }
     }
 
     /// Forgets the records that do not stay.

@@ -89,7 +89,7 @@ fn an_expired_value_is_freed_and_does_not_come_back() {
     let (root, bytes) = (partition.root(), partition.bytes());
     for (now, freed) in [(99, 0), (100, 5_000), (199, 5_000), (200, 10_000)] {
         if partition.has_expired(Stamp::at(now)) {
-            partition.drop_expired(Stamp::at(now));
+            partition.drop_expired(Stamp::at(now), |_| false);
         }
         assert_eq!((partition.root(), bytes - partition.bytes()), (root, freed), "at {now}");
     }

@@ -9,13 +9,18 @@ use std::ops::Bound;
 
 use super::layout::Layout;
 use super::message::{Page, Pull};
-use super::pace::{PAGE, Pace, work};
+use super::record::{Key, Record};
 use super::store::{LEAVES, Partition, leaf};
 use super::view::{FIRST, View, enough};
 use super::{PartitionId, PeerId};
 
-/// How many pulls may be under way at once.
+/// How many pulls may be under way at once. Each asks for its next page when the last one has come, so only the network and the
+/// processors limit a hand-over.
 const PULLS: usize = 8;
+/// The [work] that a page is, unless its last record is large: a call that comes behind one waits for a fraction of a millisecond.
+const PAGE: usize = 128;
+/// How many bytes are as much work as a record without any.
+const BYTES: usize = 256;
 /// When a question is asked again, and when somebody else is asked, in milliseconds.
 const PATIENCE: u64 = 300;
 const GIVE_UP: u64 = 1_500;
@@ -63,7 +68,6 @@ pub struct Sync {
     turn: (PartitionId, PeerId),
     /// Up to when others have what is here, by the clock here.
     given: BTreeMap<(PartitionId, PeerId), u64>,
-    pace: Pace,
     /// Until when pages may be late because large values are ahead of them. To ask again would only make that worse.
     loaded: u64,
 }
@@ -74,17 +78,7 @@ impl Sync {
     pub fn new(me: PeerId) -> Self {
         let (synced, got, pulls, given) =
             (BTreeMap::new(), BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self {
-            me,
-            synced,
-            got,
-            pulls,
-            wanted: BTreeSet::new(),
-            turn: (0, 0),
-            given,
-            pace: Pace::default(),
-            loaded: 0,
-        }
+        Self { me, synced, got, pulls, wanted: BTreeSet::new(), turn: (0, 0), given, loaded: 0 }
     }
 
     /// A peer gets its first view. If it has owned a partition since the ring began, it has what there was then: nothing.
@@ -200,27 +194,12 @@ impl Sync {
         }
     }
 
-    /// Somebody calls: pulls leave time for that.
-    pub const fn call(&mut self, now: u64) {
-        self.pace.call(now);
-    }
-
-    /// Whether somebody has called lately.
-    #[must_use]
-    pub fn is_busy(&self, now: u64) -> bool {
-        self.pace.is_busy(now)
-    }
-
     /// The questions that are to be asked now.
     pub fn asks(&mut self, now: u64, leaves: impl Fn(PartitionId) -> [u64; LEAVES]) -> Vec<(PeerId, Pull)> {
         let mut asks = Vec::new();
         for (&(partition, peer), cursor) in
             self.pulls.iter_mut().filter(|(_, cursor)| cursor.is_due(now, self.loaded))
         {
-            if !self.pace.is_free(now) {
-                break;
-            }
-            self.pace.spend(PAGE as i64);
             cursor.asked = Some((now, cursor.asked.map_or(now, |(_, first)| first)));
             let leaves = Box::new(leaves(partition));
             asks.push((peer, Pull { partition, from: cursor.from, leaves, since: cursor.since }));
@@ -238,8 +217,6 @@ impl Sync {
         if cursor.from != page.from || cursor.since.is_some_and(|since| since != page.since) {
             return false;
         }
-        let done: u64 = page.records.iter().map(|(key, record)| work(key, record)).sum();
-        self.pace.spend(done as i64 - PAGE as i64);
         if let Some(next) = page.next {
             *cursor = Cursor::at(next, Some(page.since));
             return false;
@@ -275,18 +252,17 @@ impl Sync {
     }
 }
 
+/// The work that it is to bring a record from one peer to another.
+fn work(key: &Key, record: &Record) -> usize {
+    1 + (key.len() + record.size()) / BYTES
+}
+
 /// The answer to a pull: what is in the parts that are different, until the page is full.
 #[must_use]
 pub fn answer(pull: &Pull, partition: Option<&Partition>, now: u64) -> Page {
     let since = pull.since.unwrap_or(now);
-    let mut page = Page {
-        partition: pull.partition,
-        from: pull.from,
-        next: None,
-        records: Vec::new(),
-        since,
-        busy: false,
-    };
+    let mut page =
+        Page { partition: pull.partition, from: pull.from, next: None, records: Vec::new(), since };
     let Some(partition) = partition else { return page };
     let parts = (leaf(pull.from)..LEAVES).filter(|part| partition.leaves()[*part] != pull.leaves[*part]);
     let mut done = 0;

@@ -16,7 +16,7 @@ fn view(copies: usize) -> View {
 
 /// Takes the last page of a pull, of the only partition.
 fn take(sync: &mut Sync, from: PeerId) -> bool {
-    let page = Page { partition: 0, from: 0, next: None, records: Vec::new(), since: 7, busy: false };
+    let page = Page { partition: 0, from: 0, next: None, records: Vec::new(), since: 7 };
     sync.took(from, &page, 0)
 }
 
@@ -116,7 +116,7 @@ fn a_pull_waits_while_large_pages_of_others_arrive_but_not_for_ever() {
     let (view, mut sync) = (view(3), Sync::new(9));
     let large = Record::plain(Version::default(), Some(vec![0; LARGE].into()), None);
     let records = vec![("key".into(), large)];
-    let other = Page { partition: 1, from: 0, next: None, records, since: 7, busy: false };
+    let other = Page { partition: 1, from: 0, next: None, records, since: 7 };
     let asked = |now: &u64| {
         sync.took(2, &other, *now);
         sync.go_on(&view, *now, |_| true, |_, _| false);

@@ -33,6 +33,17 @@ impl Table {
         }
     }
 
+    /// Removes the record of a key with this hash.
+    pub fn remove(&mut self, hash: u64, key: &[u8]) -> Option<Held> {
+        let same_hash = self.records.get_mut(&hash)?;
+        let removed = same_hash.remove(same_hash.iter().position(|held| held.key() == key)?);
+        if same_hash.is_empty() {
+            self.records.remove(&hash);
+        }
+        self.len -= 1;
+        Some(removed)
+    }
+
     /// All records.
     pub fn iter(&self) -> impl Iterator<Item = &Held> {
         self.records.values().flatten()

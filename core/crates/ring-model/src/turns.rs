@@ -78,6 +78,17 @@ impl Turns {
         let Some(mut turn) = self.turns.remove(&hash) else {
             return vec![self.grant(hash, claim, BTreeMap::new(), now)];
         };
+        // A repeated question makes a turn no longer: its sender may get no answers, and ask for ever.
+        if turn.of == claim {
+            self.turns.insert(hash, turn);
+            return vec![Answer::Granted(claim)];
+        }
+        // Its holder begins again. An older request has waited only for that attempt, and may have the turn at other owners.
+        if turn.of.from == claim.from && turn.waiting.values().any(|other| other.age() < claim.age()) {
+            turn.waiting.insert(claim.from, claim);
+            self.turns.insert(hash, turn);
+            return self.go_on(hash, now);
+        }
         if turn.of.from != claim.from && now < turn.until {
             if turn.is_agreed || turn.of.age() < claim.age() {
                 turn.waiting.insert(claim.from, claim);

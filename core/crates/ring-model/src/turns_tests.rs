@@ -11,7 +11,8 @@ fn claim(from: PeerId, since: u64, ms: u64) -> Claim {
 
 #[test]
 fn a_promise_binds_until_a_higher_ballot_gets_its_turn() {
-    let (mut turns, key) = (Turns::default(), Key::from("key"));
+    let mut turns = Turns::default();
+    let key = Key::from("key");
     let (first, second) = (claim(1, 5, 5), claim(2, 6, 6));
     assert_eq!(turns.claim(first.clone(), 0), [Answer::Granted(first.clone())]);
     assert_eq!(turns.claim(first.clone(), 0), [Answer::Granted(first.clone())], "a question may come twice");
@@ -24,7 +25,8 @@ fn a_promise_binds_until_a_higher_ballot_gets_its_turn() {
 
 #[test]
 fn an_older_request_takes_the_turn_of_a_younger_one_that_has_no_agreement() {
-    let (mut turns, key) = (Turns::default(), Key::from("key"));
+    let mut turns = Turns::default();
+    let key = Key::from("key");
     turns.claim(claim(1, 5, 5), 0);
     assert_eq!(
         turns.claim(claim(2, 4, 6), 0),
@@ -36,7 +38,8 @@ fn an_older_request_takes_the_turn_of_a_younger_one_that_has_no_agreement() {
 
 #[test]
 fn who_waits_gets_its_turn_when_the_one_before_takes_too_long() {
-    let (mut turns, key) = (Turns::default(), Key::from("key"));
+    let mut turns = Turns::default();
+    let key = Key::from("key");
     for (from, ms) in [(1, 5), (3, 9), (2, 7)] {
         turns.claim(claim(from, ms, ms), 0);
     }
@@ -59,4 +62,24 @@ fn what_is_forgotten_still_binds() {
     assert!(turns.promised.len() <= PROMISES);
     assert!(!turns.agree(&first.key, first.ballot), "it has to claim the key again");
     assert_eq!(turns.claim(of(0, 99), 0), [Answer::Outbid(of(0, 99))]);
+}
+
+#[test]
+fn a_repeated_claim_makes_its_turn_no_longer() {
+    let mut turns = Turns::default();
+    turns.claim(claim(1, 5, 5), 0);
+    turns.claim(claim(2, 6, 6), 0);
+    turns.claim(claim(1, 5, 5), TURN - 1);
+    assert_eq!(turns.tick(TURN), [Answer::Granted(claim(2, 6, 6))]);
+}
+
+#[test]
+fn a_request_that_begins_again_lets_an_older_one_go_first() {
+    let mut turns = Turns::default();
+    let key = Key::from("key");
+    turns.claim(claim(1, 5, 5), 0);
+    assert!(turns.agree(&key, claim(1, 5, 5).ballot));
+    assert_eq!(turns.claim(claim(2, 4, 6), 0), []);
+    assert_eq!(turns.claim(claim(1, 5, 7), 0), [Answer::Granted(claim(2, 4, 6))]);
+    assert_eq!(turns.end(&key, 2, 0), [Answer::Granted(claim(1, 5, 7))]);
 }

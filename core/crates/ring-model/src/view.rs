@@ -162,11 +162,27 @@ impl View {
         }
     }
 
-    /// The next view, in which the older layout has ended. These partitions may have `lost` writes on the way.
+    /// The partitions that may lose acknowledged writes in this hand-over: it goes on without most of their owners.
+    fn losing(&self) -> impl Iterator<Item = PartitionId> {
+        let misses = |layout: &Layout, partition| {
+            let skipped = layout.owners(partition).filter(|owner| self.skips(partition, *owner));
+            skipped.count() >= majority(layout.owners(partition).count())
+        };
+        self.old.partitions().filter(move |partition| self.layouts().any(|layout| misses(layout, *partition)))
+    }
+
+    /// The partitions that may lack writes which the layout of this number had.
     #[must_use]
-    pub fn settled(&self, lost: impl Iterator<Item = PartitionId>) -> Self {
+    pub fn lost_since(&self, layout: u64) -> BTreeSet<PartitionId> {
+        let later = self.losses.iter().filter(|(_, first)| **first > layout);
+        later.map(|(partition, _)| *partition).chain(self.losing()).collect()
+    }
+
+    /// The next view, in which the older layout has ended.
+    #[must_use]
+    pub fn settled(&self) -> Self {
         let (old, mut losses) = (self.newest().clone(), self.losses.clone());
-        losses.extend(lost.map(|partition| (partition, old.number())));
+        losses.extend(self.losing().map(|partition| (partition, old.number())));
         Self { id: self.after(1), lost: BTreeSet::new(), old, new: None, losses, absent: BTreeSet::new() }
     }
 

@@ -10,8 +10,12 @@ use super::{Breaks, Seen};
 const LATE: u64 = 100_000;
 
 pub(super) fn check(seen: &Seen<'_>) -> Breaks {
+    of_calls(&seen.history.calls)
+}
+
+pub(super) fn of_calls(calls: &[Call]) -> Breaks {
     let mut keys = BTreeMap::<u64, Vec<&Call>>::new();
-    for call in seen.history.calls.iter().filter(|call| Way::of(call.key) == Way::Strict) {
+    for call in calls.iter().filter(|call| Way::of(call.key) == Way::Strict) {
         keys.entry(call.key).or_default().push(call);
     }
     keys.values().flat_map(|calls| of_key(calls).into_iter().chain(done_twice(calls))).collect()

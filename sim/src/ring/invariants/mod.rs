@@ -3,6 +3,7 @@
 mod acks_are_distinct;
 mod calls_are_in_order;
 mod calls_end;
+mod calls_succeed;
 mod changes_are_done_once;
 mod changes_are_exact;
 mod clock_skew_is_bounded;
@@ -12,6 +13,7 @@ mod hints_are_dropped;
 mod lent_values_expire;
 mod limits_hold;
 mod losses_are_gaps;
+mod losses_are_reported_first;
 mod peers_agree;
 mod siblings_are_kept;
 mod splits_heal;
@@ -51,7 +53,7 @@ impl Seen<'_> {
             keys.entry(&call.key).or_default().push(call);
         }
         let is_lost =
-            |partition| self.history.views.values().any(|view| view.losses().contains_key(&partition));
+            |partition| self.history.reported.values().any(|reported| reported.contains(&partition));
         keys.retain(|key, _| !self.case.has_registry || !is_lost(self.case.rules.sizes.partition(key)));
         keys
     }
@@ -76,6 +78,8 @@ const ALWAYS: &[Invariant] = &[
 /// What is true as long as there is one ring.
 const IN_ONE_RING: &[Invariant] = &[
     ("calls are in order", calls_are_in_order::check),
+    ("calls succeed", calls_succeed::check),
+    ("losses are reported first", losses_are_reported_first::check),
     ("changes are exact", changes_are_exact::check),
     ("changes are done once", changes_are_done_once::check),
     ("commands count once", commands_count_once::check),

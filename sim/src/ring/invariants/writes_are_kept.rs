@@ -25,10 +25,8 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     // What expires may be gone, and a change may belong to a value that does.
     let newest = newest.into_iter().filter(|(_, (_, act))| matches!(act, Act::Set | Act::Delete));
     let lost = newest.filter(|(key, (written, _))| match last[key].outcome {
-        // Of two deletions any will do.
-        Outcome::Done(Some(last)) => {
-            last.version < written.version && (last.value.is_some() || written.value.is_some())
-        }
+        // Of two deletions any will do. A changed value gets a lower version when its ring meets an older one, and is still the write.
+        Outcome::Done(Some(last)) => last.version < written.version && last.value != written.value,
         _ => true,
     });
     lost.map(|(key, (written, _))| format!("key {key} had {written:?}, and has {:?}", last[&key])).collect()

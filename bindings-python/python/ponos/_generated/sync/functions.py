@@ -113,6 +113,7 @@ def join_ring(
     advertise: str | None = None,
     old_secret: str | None = None,
     registry_password: str | None = None,
+    start_when_down: bool = False,
 ) -> Ring:
     """Makes this process a peer of a ring. "ring://127.0.0.1:7400/name" says where the peer listens, and the name of
     the ring. Give all peers the same list of `peers`: the ring begins when more than half of them are there. Use
@@ -146,6 +147,8 @@ def join_ring(
     - `advertise`: Where others reach this peer, if it listens at "0.0.0.0".
     - `old_secret`: The secret that some peers still have, while the ring changes to `secret`.
     - `registry_password`: The password of "registry_user" in etcd or ZooKeeper.
+    - `start_when_down`: A client starts although it finds no ring within two seconds. It keeps looking, and until
+      then its calls fail, or limiters answer as their "when_down" says.
 
     Errors: `InvalidError` for a bad URL or file of peers, or if the address is in use; `UnavailableError` if the
     peer is not in a ring after 30 seconds: the message says who was not there, or why it has refused.
@@ -159,7 +162,9 @@ def join_ring(
         assert users.get("ann") == "admin"
         ring.leave()
     """
-    return joined("join_ring", url, [peers, secret, advertise, old_secret, registry_password])
+    return joined(
+        "join_ring", url, [peers, secret, advertise, old_secret, registry_password, start_when_down]
+    )
 
 
 def connect_ring(
@@ -170,6 +175,7 @@ def connect_ring(
     advertise: str | None = None,
     old_secret: str | None = None,
     registry_password: str | None = None,
+    start_when_down: bool = False,
 ) -> Ring:
     """Connects to a ring as a client, which holds no data and does not listen. It is no member: nothing moves when
     it comes or goes. "ring://10.0.0.5:7400/name" names any member and the ring; `peers` may name more, or take
@@ -181,12 +187,17 @@ def connect_ring(
     - `advertise`: Where others reach this peer, if it listens at "0.0.0.0".
     - `old_secret`: The secret that some peers still have, while the ring changes to `secret`.
     - `registry_password`: The password of "registry_user" in etcd or ZooKeeper.
+    - `start_when_down`: A client starts although it finds no ring within two seconds. It keeps looking, and until
+      then its calls fail, or limiters answer as their "when_down" says.
 
-    Errors: `InvalidError` for a bad URL; `UnavailableError` if no ring is found within 30 seconds.
+    Errors: `InvalidError` for a bad URL; `UnavailableError` if no ring is found within 30 seconds, unless it has
+    `start_when_down`.
     Consistency: its calls are as those of a peer.
     Cost: a connection to each member.
     """
-    return joined("connect_ring", url, [peers, secret, advertise, old_secret, registry_password])
+    return joined(
+        "connect_ring", url, [peers, secret, advertise, old_secret, registry_password, start_when_down]
+    )
 
 
 @overload

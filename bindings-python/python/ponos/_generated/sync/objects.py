@@ -2953,8 +2953,8 @@ class Ring(Held[Any]):
         ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes
         fail, and it waits for those in flight.
 
-        Errors: `ClosedError` if it has left already; `TimeoutError` after "leave_timeout" of the URL (default 25
-        seconds): the peer has ended then, as if it had died.
+        Errors: `ClosedError` if it has left already; `TimeoutError` after 25 seconds without progress, or after
+        "leave_timeout" of the URL: the peer has ended then, as if it had died.
         Cost: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that the ring
         can do without.
         """
@@ -3025,9 +3025,9 @@ class Ring(Held[Any]):
         if it is left out.
 
         Errors: `InvalidError` without parts; those of a limiter's `take`.
-        Consistency: after a refusal the other parts are refunded, so concurrent calls may miss those tokens for a
-        moment. They stay taken if this call is cancelled.
-        Cost: that of one `take`, or of two with a refund.
+        Consistency: it looks at all parts first, so a call that one of them refuses takes nothing from the others. If
+        another caller gets the last token in between, they are refunded.
+        Cost: that of one `take` for a refusal, and else of three.
 
             ring = ponos.sync.join_ring("ring://127.0.0.1:0")
             users, site = ring.limiter("users", 10, per=60), ring.limiter("site", 1_000, per=1)
@@ -3686,8 +3686,9 @@ class Limiter(Held[Any]):
         - `timeout`, in seconds: How long it may wait. Default: until it has the tokens.
 
         Errors: as `take`.
-        Consistency: callers that wait are not served in order.
-        Cost: one `take` for each try.
+        Consistency: callers of one process are served in order, and processes take turns. Cancelling it gives its
+        tokens back.
+        Cost: one to three calls, and one in each second for the first caller of a key.
         """
         return Decision._of(do(self._ask, "limiter.wait", key, [cost, timeout]))
 
@@ -3723,7 +3724,8 @@ class PubSub(Held[V]):
         Errors: `InvalidError` for a bad topic, or a payload over "max_value"; `TimeoutError`; `ClosedError`. A dead
         peer is no error.
         Consistency: at most once, and in order for each publishing peer.
-        Cost: one copy for each peer with a subscriber, and no round trip.
+        Cost: one copy for each peer with a subscriber. Only the first message of this process for a subscription
+        waits for a round trip, and the first 100 of a client.
         """
         return Sent(*do(self._ask, "pubsub.publish", topic, self._encode(payload)))
 

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::address::is_address;
+use super::address::{bracketed, is_address, port_of};
 use super::{Parameters, TlsFiles};
 use crate::error::{Error, Result};
 
@@ -12,6 +12,8 @@ pub struct Registry {
     pub place: Place,
     /// The addresses of its servers. None for the API server of the cluster that this pod is in.
     pub servers: Vec<String>,
+    /// The path in `registry`, below which a proxy has the API of Kubernetes. It is empty, or begins with a slash.
+    pub path: String,
     /// Whether connections are encrypted, and with which files (`registry_ca`, `registry_cert`, `registry_key`).
     pub tls: Option<TlsFiles>,
     /// A file with a bearer token (`registry_token`).
@@ -47,19 +49,37 @@ pub fn is_registry(entry: &str) -> bool {
     ["k8s:", "etcd:", "zk:"].iter().any(|way| entry.starts_with(way)) && !is_address(entry)
 }
 
+fn standard_port(way: &str) -> u16 {
+    if way == "zk" { 2181 } else { 2379 }
+}
+
+/// The entry for a word that follows a server of etcd or ZooKeeper, if that word is one more server: their own clients take lists like
+/// `a:2379,b:2379`. It is a peer if it has the port of this peer, or a port that has nothing to do with the standard one before it.
+pub(super) fn next_server(before: &str, word: &str, own_port: Option<u16>) -> Option<String> {
+    let (way, rest) = before.split_once(':').filter(|(way, _)| *way != "k8s" && is_registry(before))?;
+    let standard = standard_port(way);
+    let follows_standard = port_of(&Server::read(rest, standard).ok()?.address) == Some(standard);
+    // Servers on one machine have ports such as 2182 and 22379.
+    let is_related = |port: u16| port.abs_diff(standard) < 100 || port % 10_000 == standard;
+    let is_peer = |port| Some(port) == own_port || (follows_standard && !is_related(port));
+    let is_peer = is_address(&bracketed(word)) && port_of(word).is_some_and(is_peer);
+    (!is_peer).then(|| format!("{way}:{word}"))
+}
+
 impl Registry {
     /// The registry that the entries of `peers` name, if they name one.
     pub(super) fn read(peers: &[String], parameters: &Parameters<'_>) -> Result<Option<Self>> {
         let (mut place, mut servers, mut is_encrypted) = (None, Vec::new(), false);
+        let mut is_plain = false;
         for (way, rest) in
             peers.iter().filter(|entry| is_registry(entry)).filter_map(|entry| entry.split_once(':'))
         {
             let next = if way == "k8s" {
                 pods(rest)?
             } else {
-                let Server { address, folder, has_tls } =
-                    Server::read(rest, if way == "zk" { 2181 } else { 2379 })?;
+                let Server { address, folder, has_tls } = Server::read(rest, standard_port(way))?;
                 is_encrypted |= has_tls;
+                is_plain |= rest.starts_with("http://");
                 servers.push(address);
                 if way == "zk" { Place::ZooKeeper(folder) } else { Place::Etcd(folder) }
             };
@@ -67,6 +87,11 @@ impl Registry {
                 None => next,
                 Some(before) => Place::merged(before, next)?,
             });
+        }
+        if is_encrypted && is_plain {
+            return Err(Error::invalid(
+                "peers names servers with http:// and with https://: give all the same",
+            ));
         }
         let given = |name: &&&str| parameters.text(name).is_some();
         let Some(place) = place else {
@@ -82,10 +107,13 @@ impl Registry {
                 "{name} is not for this registry: Kubernetes takes registry and registry_token; etcd and ZooKeeper take registry_user and registry_password"
             )));
         }
+        let mut path = String::new();
         match parameters.text("registry") {
             Some(url) => {
-                let Server { address, .. } = Server::read(url, 443)?;
-                (servers, is_encrypted) = (vec![address], !url.starts_with("http://"));
+                is_encrypted = !url.starts_with("http://");
+                let Server { address, folder, .. } = Server::read(url, if is_encrypted { 443 } else { 80 })?;
+                servers = vec![address];
+                path = if folder.is_empty() { folder } else { format!("/{folder}") };
             }
             None => is_encrypted |= is_cluster,
         }
@@ -100,7 +128,7 @@ impl Registry {
         }
         let login = user.zip(password).map(|(user, password)| (user.to_owned(), password.to_owned()));
         let tls = (is_encrypted || tls != TlsFiles::default()).then_some(tls);
-        Ok(Some(Self { place, servers, tls, token: file("registry_token"), login }))
+        Ok(Some(Self { place, servers, path, tls, token: file("registry_token"), login }))
     }
 }
 
@@ -155,16 +183,16 @@ impl Server {
         let rest =
             ["https://", "http://", "//"].iter().find_map(|start| text.strip_prefix(start)).unwrap_or(text);
         let (host, folder) = rest.split_once('/').unwrap_or((rest, ""));
-        let address =
-            [host.to_owned(), format!("{host}:{port}")].into_iter().find(|address| is_address(address));
-        match address.filter(|_| !rest.contains('@')) {
+        let forms = [bracketed(host), bracketed(&format!("{host}:{port}"))];
+        let address = forms.into_iter().find(|address| is_address(address));
+        match address.filter(|_| !rest.contains(['@', '?'])) {
             Some(address) => Ok(Self {
                 address,
                 folder: folder.trim_matches('/').to_owned(),
                 has_tls: text.starts_with("https://"),
             }),
             None => Err(Error::invalid(format!(
-                "a registry is named by a host and a port, such as 10.0.0.9:{port}; a login goes into registry_user and registry_password"
+                "a registry is named by a host and a port, such as 10.0.0.9:{port} or [fd00::9]:{port}, and may have a path; a login goes into registry_user and registry_password"
             ))),
         }
     }
@@ -208,10 +236,37 @@ mod tests {
     }
 
     #[test]
+    fn a_list_of_servers_needs_its_prefix_once() {
+        for (peers, servers, others) in [
+            ("etcd:a:2379,b:2379,c", "a:2379 b:2379 c:2379", ""),
+            ("etcd:https://a:2379,https://b:22379", "a:2379 b:22379", ""),
+            ("etcd:a:41000,a:35000", "a:41000 a:35000", ""),
+            ("zk:a:2181,a:2182,fd00::9:2181/rings", "a:2181 a:2182 [fd00::9]:2181", ""),
+            ("etcd:a:2379,b:7400,c:2379", "a:2379", "b:7400 c:2379"),
+            ("etcd:a:41000,b:1", "a:41000", "b:1"),
+            ("etcd:a:41000,ring://b:7400", "a:41000", "b:7400"),
+        ] {
+            let url = PeerUrl::parse(&format!("ring://127.0.0.1:1?peers={peers}")).expect(peers);
+            let addresses: Vec<_> = url.ring.peers.into_iter().filter(|entry| !is_registry(entry)).collect();
+            let found = [url.registry.expect(peers).servers.join(" "), addresses.join(" ")];
+            assert_eq!(found, [servers, others], "{peers}");
+        }
+    }
+
+    #[test]
+    fn the_path_of_an_api_server_is_kept() {
+        let rancher = read("peers=k8s:app=shop&registry=https://rancher/k8s/clusters/c-1/").expect("right");
+        assert_eq!((&*rancher.servers[0], &*rancher.path), ("rancher:443", "/k8s/clusters/c-1"));
+    }
+
+    #[test]
     fn mistakes_are_refused_and_no_password_is_quoted() {
         for (query, advice) in [
             ("peers=etcd:root:hunter2@a:2379", "registry_password"),
             ("peers=etcd:a:1,zk:b:2", "a ring has one"),
+            ("peers=etcd:http://a:1,https://b:2", "give all the same"),
+            ("peers=etcd:unix:///run/etcd.sock", "a host and a port"),
+            ("peers=zk:a:2181/one,b:2181/other", "a ring has one"),
             ("peers=k8s:", "label selector"),
             ("peers=k8s:app=shop:port", "label selector"),
             ("peers=a:1&registry_password=hunter2", "needs a registry"),

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use super::address::{entries_of_parameter, is_address};
+use super::address::{bracketed, entries_of_parameter, is_address, port_of, with_brackets};
 use super::registry::{Registry, is_registry};
 use super::{Parameters, TlsFiles, decode};
 use crate::error::{Error, Result};
@@ -25,6 +25,7 @@ const KNOWN: &[&str] = &[
     "timeout",
     "join_timeout",
     "leave_timeout",
+    "start_when_down",
     "max_value",
     "max_memory",
     "ca",
@@ -88,8 +89,10 @@ pub struct RingUrl {
 /// All that a `ring://` URL says. Programs may list the fields of [`RingUrl`], so later parameters stand here.
 pub struct PeerUrl {
     pub ring: RingUrl,
-    /// How long a leave may take (`leave_timeout`). The default fits into the 30 seconds that Kubernetes gives a pod to stop.
-    pub leave_timeout: Duration,
+    /// How long a leave may take (`leave_timeout`). Without it, a leave goes on while it makes progress.
+    pub leave_timeout: Option<Duration>,
+    /// Whether a client starts although it finds no ring (`start_when_down`).
+    pub starts_when_down: bool,
     /// The secret that some peers still have, while the ring changes to another one (`old_secret`). An empty one is none.
     pub old_secret: Option<String>,
     /// The registry among its `peers`.
@@ -130,7 +133,7 @@ impl PeerUrl {
 
     pub fn parse_as(role: Role, text: &str) -> Result<Self> {
         let example = "write one like ring://127.0.0.1:7400?peers=127.0.0.1:7401,127.0.0.1:7402";
-        let url = url::Url::parse(text);
+        let url = url::Url::parse(&with_brackets(text));
         let url =
             url.map_err(|error| Error::invalid(format!("the url cannot be read: {error}; {example}")))?;
         if url.scheme() != "ring" {
@@ -140,6 +143,11 @@ impl PeerUrl {
         // It would cut a secret short, and drop all parameters behind it.
         if url.fragment().is_some() {
             return Err(Error::invalid("a url has no #fragment; write # inside a secret as %23"));
+        }
+        if !url.username().is_empty() || url.password().is_some() {
+            return Err(Error::invalid(
+                "a ring has no users: remove the part before @, and give a secret as secret=…",
+            ));
         }
         let parameters = Parameters::read(&url, KNOWN)?;
         let listen = match (url.host_str(), url.port()) {
@@ -183,9 +191,14 @@ impl PeerUrl {
         if tls_name.is_some() && ring.tls.is_none() {
             return Err(Error::invalid("tls_name needs ca, cert and key"));
         }
+        let starts_when_down = choice(parameters, "start_when_down", &[("false", false), ("true", true)])?;
+        if starts_when_down && role == Role::Peer {
+            return Err(Error::invalid("start_when_down is for clients: a peer waits until it is a member"));
+        }
         Ok(Self {
             ring,
-            leave_timeout: parameters.duration("leave_timeout")?.unwrap_or(Duration::from_secs(25)),
+            starts_when_down,
+            leave_timeout: parameters.duration("leave_timeout")?,
             old_secret: parameters.text("old_secret").filter(|secret| !secret.is_empty()).map(str::to_owned),
             registry,
             lost,
@@ -208,24 +221,8 @@ fn choice<T: Copy>(parameters: &Parameters<'_>, name: &str, choices: &[(&str, T)
     })
 }
 
-/// A number of bytes, with or without a unit: `2000000`, `64MB`, `1.5 GiB`, or `512Mi` as Kubernetes writes it.
-fn bytes_in(text: &str) -> Option<u64> {
-    let (number, unit) =
-        text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len()));
-    let unit = unit.trim().to_ascii_lowercase();
-    let unit = unit.strip_suffix('b').unwrap_or(&unit);
-    let (prefix, base) = unit.strip_suffix('i').map_or((unit, 1_000_f64), |prefix| (prefix, 1_024_f64));
-    let power = ["", "k", "m", "g", "t"].iter().position(|known| *known == prefix)?;
-    #[allow(
-        clippy::cast_possible_truncation,
-        clippy::cast_sign_loss,
-        reason = "it has no sign, and the cast saturates"
-    )]
-    Some((number.parse::<f64>().ok()? * base.powi(i32::try_from(power).ok()?)) as u64)
-}
-
 fn max_memory(text: &str) -> Result<usize> {
-    let bytes = bytes_in(text).filter(|bytes| *bytes >= 1 << 20);
+    let bytes = super::bytes_in(text).filter(|bytes| *bytes >= 1 << 20);
     bytes.map(|bytes| usize::try_from(bytes).unwrap_or(usize::MAX)).ok_or_else(|| {
         Error::invalid(format!(
             "max_memory={text:?} must be a size from 1048576 bytes, such as 512MB or 2GiB"
@@ -249,14 +246,14 @@ impl RingUrl {
         if !partitions.is_power_of_two() {
             return Err(Error::invalid(format!("partitions={partitions} must be a power of two")));
         }
-        let peers = entries_of_parameter(&text("peers"));
+        let peers = entries_of_parameter(&text("peers"), port_of(&listen));
         let file = |name: &str| parameters.text(name).map(PathBuf::from);
         let tls = TlsFiles { ca: file("ca"), cert: file("cert"), key: file("key") };
         let min_members = parameters.number("min_members", 1, 1_000)?.map(|least| least as usize);
         let ring = Self {
             listen,
             name: decode(path.trim_matches('/'))?,
-            advertise: parameters.text("advertise").map(str::to_owned),
+            advertise: parameters.text("advertise").map(bracketed),
             peers,
             min_members,
             secret: text("secret"),
@@ -267,8 +264,7 @@ impl RingUrl {
             partitions: partitions as u16,
             timeout: parameters.duration("timeout")?.unwrap_or(Duration::from_secs(5)),
             join_timeout: parameters.duration("join_timeout")?.unwrap_or(Duration::from_secs(30)),
-            max_value: parameters.number("max_value", 1, super::MAX_VALUE_LIMIT as u64)?.unwrap_or(1 << 20)
-                as usize,
+            max_value: parameters.max_value()?,
             max_memory: parameters.text("max_memory").map_or(Ok(usize::MAX), max_memory)?,
             tls: (tls != TlsFiles::default()).then_some(tls),
         };
@@ -329,12 +325,15 @@ mod tests {
         assert!(refused("ring://localhost").contains("has a host and a port"));
         assert!(refused("ring://localhost:1?partitions=100").contains("a power of two"));
         assert!(refused("ring://localhost:1?timeout=3m").contains("at most 150s"));
+        let spelled = RingUrl::parse("ring://localhost:1?max_value=2MiB&lost_after=1h").unwrap();
+        assert_eq!(spelled.max_value, 2 << 20);
         assert!(refused("ring://localhost:1?max_memory=1").contains("from 1048576"));
         assert!(refused("ring://localhost:1?peer=a").contains("known are peers, advertise"));
         assert!(refused("ring://localhost:1?peers=a").contains("such as 10.0.0.5:7400"));
         assert!(refused("ring://localhost:1?peers=dns:a:1").contains("min_members=… says how many"));
         assert!(refused("ring://localhost:1?peers=dns:a&min_members=2").contains("\"a\" must be an address"));
         assert!(refused("ring://localhost:1?max_memory=2 apples").contains("such as 512MB"));
+        assert!(refused("ring://ann:hunter2@localhost:1").ends_with("give a secret as secret=…"));
         let cut = refused("ring://localhost:1?secret=ab#7Kq9&ca=none.pem");
         assert!(cut.contains("%23") && !cut.contains("7Kq9"), "{cut}");
     }
@@ -345,11 +344,19 @@ mod tests {
             let url = RingUrl::parse(&format!("ring://localhost:1?peers={peers}")).expect(peers);
             assert_eq!(url.peers, ["a:1", "b:2"]);
         }
-        for wrong in ["peers=http://a:1", "peers=::1:7400", "peers=kube:app=shop", "advertise=$(POD_IP):7400"]
+        for wrong in ["peers=http://a:1", "peers=fd00::5", "peers=kube:app=shop", "advertise=$(POD_IP):7400"]
         {
             let refused = RingUrl::parse(&format!("ring://localhost:1?{wrong}")).expect_err(wrong);
             assert!(refused.message().contains("must be an address"), "{refused}");
         }
+    }
+
+    #[test]
+    fn an_ipv6_address_needs_no_brackets() {
+        let url = "ring://fd00::5:7400/shop?advertise=FD00:0::5:7400&peers=::1:7401,[::0001]:7402";
+        let ring = RingUrl::parse(url).expect("right");
+        assert_eq!([Some(&*ring.listen), ring.advertise.as_deref()], [Some("[fd00::5]:7400"); 2]);
+        assert_eq!(ring.peers, ["[::1]:7401", "[::1]:7402"]);
     }
 
     #[test]
@@ -360,6 +367,7 @@ mod tests {
             ("evict=lru&max_memory=1GB", "one of none, oldest"),
             ("evict=oldest", "needs max_memory"),
             ("tls_name=ring", "needs ca"),
+            ("start_when_down=true", "is for clients"),
         ] {
             let refused = RingUrl::parse(&format!("ring://localhost:1?{query}")).expect_err(query);
             assert!(refused.message().contains(advice), "{refused}");

@@ -1,5 +1,6 @@
 //! Moments of commands and channels that are too short for random faults to hit.
 
+use super::super::message::{Echo, PROTOCOL};
 use super::super::placement::Seat;
 use super::super::quorum::Level;
 use super::super::stateful::{Failure, State};
@@ -197,4 +198,62 @@ fn an_overloaded_key_refuses_the_excess_and_serves_the_rest() {
         refused.len() > 150
             && refused.iter().all(|answer| answer.ending == Err(Failure::Busy) && answer.is_final)
     );
+}
+
+/// Writes a record that expires in a second, and returns how many records the peers have three seconds after that.
+fn left_after_expiry(key: &'static str, protocol_of_third: u32) -> usize {
+    let mut trio = Trio::new();
+    (0..3).for_each(|id| trio.step(id, Input::Transient("transient".into())));
+    trio.pass(TICK);
+    if protocol_of_third < PROTOCOL {
+        let old = Beat { protocol: protocol_of_third, ..*trio.peers[0].last_beat(2).unwrap() };
+        trio.paused = Some(2);
+        for peer in &mut trio.peers[..2] {
+            peer.company.beat(old, Echo::default(), peer.view_id(), trio.now);
+        }
+    }
+    let put = Op::Put(Some("v".into()), Some(1_000_000 + trio.now + 1_000));
+    let options = Options { level: Level::Quorum, sloppy: false, patience: 1_000 };
+    trio.step(0, Input::Call(1, key.into(), put, options));
+    trio.pass(4_000);
+    trio.peers.iter().flat_map(|peer| peer.partitions().values()).map(Partition::len).sum()
+}
+
+#[test]
+fn only_a_transient_key_leaves_nothing_and_only_when_all_members_know_such_keys() {
+    assert_eq!(left_after_expiry("transient key", 5), 0);
+    assert_eq!(left_after_expiry("other key", 5), 3);
+    assert_eq!(left_after_expiry("transient key", 4), 2);
+}
+
+#[test]
+fn a_transient_key_that_is_created_again_is_newer_than_the_record_that_one_owner_has_kept() {
+    let mut trio = Trio::new();
+    let [first, second, third] = trio.owners()[..] else { unreachable!() };
+    for id in [first, second] {
+        trio.step(id, Input::Define("append".into(), Some(Mode::Exact)));
+        trio.step(id, Input::Transient(KEY));
+    }
+    let put = Op::Put(Some("old".into()), Some(1_000_000 + trio.now + 100));
+    trio.step(first, Input::Call(1, KEY, put, Options { level: Level::All, sloppy: false, patience: 1_000 }));
+    trio.pass(3_000);
+    assert_eq!([first, third].map(|id| trio.peers[id as usize].held(&KEY).is_some()), [false, true]);
+    trio.paused = Some(third);
+    assert_eq!(trio.append(first).0, 1);
+    trio.paused = None;
+    trio.pass(20_000);
+    assert_eq!(trio.append(first).0, 2, "repair has not covered it with the old tombstone");
+}
+
+#[test]
+fn neither_old_heartbeats_nor_a_new_view_are_contact_with_the_ring() {
+    let mut trio = Trio::new();
+    let before = trio.peers[0].contact;
+    let view = trio.peers[0].view.clone().unwrap();
+    trio.now += 600_000;
+    trio.loses = |_| true;
+    trio.step(0, Input::Tick);
+    assert_eq!(trio.peers[0].contact, before, "the others were heard before the pause");
+    trio.peers[0].turn(Arc::new(view.moving(view.oldest().members()[..2].to_vec())));
+    assert_eq!(trio.peers[0].contact, before, "the ring may be many views further");
 }

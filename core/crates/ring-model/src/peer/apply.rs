@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::company::BEAT;
 use super::super::message::Body;
-use super::super::quorum::Peers;
+use super::super::quorum::{Owners, Peers};
 use super::super::stamp::AHEAD;
 use super::super::stateful::{Applied, Apply, Ending, Failure};
 use super::super::{AGAIN, PeerId};
@@ -43,14 +43,26 @@ impl Peer {
         let (number, hash, end) = (apply.call, stable(&apply.key), self.now.here + apply.patience);
         apply.until = self.clock.now(self.now.wall).ms() + apply.patience + AHEAD;
         self.applying.by_key.insert((hash, number));
+        if let Some(owners) = self.exact_owners(&apply) {
+            self.probe(&owners, self.partition_of(&apply.key));
+        }
         let call = Call { apply, hash, end, asked: None, passed: Peers::default() };
         self.applying.calls.insert(number, Box::new(call));
         self.send_apply(number);
     }
 
-    /// Whether a peer has missed no heartbeat. Callers pass over a runner sooner than the ring suspects it, because they wait for it.
-    pub(super) fn is_responsive(&self, peer: PeerId) -> bool {
-        peer == self.me.id || self.company.heard(peer).is_some_and(|at| self.now.here <= at + 2 * BEAT)
+    /// The owners of the key of a command that is known to be exact. Any of them may run it, while a fast one needs the same runner for all
+    /// its callers.
+    fn exact_owners(&self, apply: &Apply) -> Option<Owners> {
+        let view = self.view.as_ref().filter(|_| self.runner.is_exact(&apply.command))?;
+        Some(Owners::of(view, self.partition_of(&apply.key)))
+    }
+
+    /// A caller that has just met the ring gives each member time for its first heartbeat. Otherwise it would choose another runner than
+    /// all other callers.
+    fn may_run(&self, peer: PeerId) -> bool {
+        let is_expected = self.company.heard(peer).is_none() && self.silence(peer) <= 2 * BEAT;
+        self.is_responsive(peer) || is_expected
     }
 
     fn runner_for(&self, call: &Call) -> Result<PeerId, Failure> {
@@ -59,10 +71,13 @@ impl Peer {
             return Err(Failure::OldMember);
         }
         let partition = self.partition_of(&call.apply.key);
+        let owners = self.exact_owners(&call.apply);
+        let stragglers = owners.map(|owners| self.stragglers(&owners, AGAIN)).unwrap_or_default();
         let ranked =
             view.layouts().flat_map(|layout| layout.owners(partition).chain(layout.others(partition)));
-        let mut left = ranked.filter(|peer| !view.lost().contains(peer)).chain([self.me.id]);
-        left.find(|peer| self.is_responsive(*peer) && !call.passed.contains(peer)).ok_or_else(|| {
+        let prompt = ranked.filter(|peer| !view.lost().contains(peer) && !stragglers.contains(peer));
+        let mut left = prompt.chain(stragglers.iter().copied()).chain([self.me.id]);
+        left.find(|peer| self.may_run(*peer) && !call.passed.contains(peer)).ok_or_else(|| {
             let is_any_member_asked = call.passed.iter().any(|peer| view.has(*peer));
             if is_any_member_asked { Failure::Undefined } else { Failure::NoMajority }
         })

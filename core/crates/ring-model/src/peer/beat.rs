@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::super::PeerId;
 use super::super::company::BEAT;
-use super::super::message::{Beat, Body, Echo};
+use super::super::message::{Beat, Body, Echo, Load};
 use super::super::view::ViewId;
 use super::{Output, Peer};
 
@@ -50,7 +50,9 @@ impl Peer {
             self.company.forget(&peers, now);
         }
         peers.extend(self.company.callers(now).map(|beat| beat.member.id).chain([self.me.id]));
-        peers.into_iter().for_each(|peer| self.beat_to(peer, hello));
+        // A member that leaves sees by this that the hand-over makes progress.
+        let load = Load { incoming: self.incoming() as u32, ..Load::UNKNOWN };
+        peers.into_iter().for_each(|peer| self.beat_to(peer, Beat { load, ..hello }));
     }
 
     fn beat_to(&mut self, peer: PeerId, mut hello: Beat) {

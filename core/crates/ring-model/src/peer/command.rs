@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use super::super::PeerId;
 use super::super::command::{Command, Missed, Order, Outcome, Reach};
 use super::super::message::Body;
+use super::super::quorum::Owners;
+use super::super::{AGAIN, PeerId};
 use super::{Output, Peer};
 
 /// How many commands of others may be here: those that run, and those that wait for that.
@@ -25,10 +26,15 @@ impl Peer {
             return self.out.push(Output::Results(call, Err(Missed::NoRing)));
         };
         // Those that have the key for sure.
-        let owners: Vec<PeerId> = view.oldest().owners(self.partition_of(&command.order().key)).collect();
+        let partition = self.partition_of(&command.order().key);
+        let mut owners: Vec<PeerId> = view.oldest().owners(partition).collect();
         if let Some(results) = command.results(&owners, now) {
             return self.out.push(Output::Results(call, results));
         }
+        let all = Owners::of(&view, partition);
+        self.probe(&all, partition);
+        let stragglers = self.stragglers(&all, AGAIN);
+        owners.sort_by_key(|owner| stragglers.contains(owner));
         for owner in command.asks(&owners, now, |owner| self.hears(owner)) {
             self.send(owner, Body::Execute(call, command.order().clone(), command.patience(now)));
         }

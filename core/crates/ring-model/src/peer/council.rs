@@ -55,7 +55,9 @@ impl Peer {
         if self.view.is_none() {
             self.sync.begin(view.oldest());
         }
+        self.report_losses(&view);
         let members = view.members();
+        self.delays.retain(|peer| members.contains(&peer));
         self.evidence.declared.retain(|peer| members.contains(peer));
         self.company.forget(&members, now);
         self.sync.turn();
@@ -78,6 +80,9 @@ impl Peer {
         if let Some(mine) = self.view.as_ref().filter(is_of_another_ring)
             && (view.id() > mine.id() || self.reach(mine) == 0)
         {
+            if view.id() < mine.id() {
+                self.out.push(Output::Lost(mine.oldest().partitions().collect()));
+            }
             self.give_up_changes();
             self.view = None;
         }

@@ -44,7 +44,7 @@ impl Peer {
             // A created key may have an older version than an evicted record. And a proposal must not outlast its evicted result.
             let is_spent = self.is_evicted(&stored) || (is_evicted && stored.version < record.version);
             if let Some(held) = self.partitions.get_mut(&partition).filter(|_| is_spent) {
-                held.retain(|held| held.key() != key);
+                held.remove_if(key, |_| true);
             }
         }
         !is_evicted

@@ -16,7 +16,7 @@ use super::super::PeerId;
 use super::super::company::THERE;
 use super::super::message::Loss;
 use super::super::view::{View, majority};
-use super::Peer;
+use super::{Output, Peer};
 
 /// How long a renewed registration lets a peer answer, in milliseconds. The registry has to keep it at least as long.
 pub const LEASE: u64 = 3_000;
@@ -118,6 +118,31 @@ impl Peer {
         if peer == self.me.id { 0 } else { self.now.here.saturating_sub(heard) }
     }
 
+    /// For how many milliseconds a member may be silent before a majority replaces it. That loses nothing, so an expired registration is
+    /// reason enough to do it early.
+    pub(super) fn patience_with(&self, member: PeerId) -> u64 {
+        let is_expired = self.evidence.report.expired.contains(&member);
+        if is_expired && self.rules.loss != Loss::Registry { LEASE } else { self.rules.remove_after }
+    }
+
+    /// Tells the program what may be lost in the next view, before any call is answered in it.
+    pub(super) fn report_losses(&mut self, next: &View) {
+        let layout = self.view.as_deref().unwrap_or(next).oldest().number();
+        let known = self.view.as_ref().map(|view| view.lost_since(layout)).unwrap_or_default();
+        let lost: Vec<_> = next.lost_since(layout).difference(&known).copied().collect();
+        if !lost.is_empty() {
+            self.out.push(Output::Lost(lost));
+        }
+    }
+
+    /// Whether the ring could go on without members that have ended, but for a listed process that this peer does not hear, or a list that
+    /// is not to be trusted.
+    #[must_use]
+    pub fn is_held_back(&self) -> bool {
+        let Some(view) = self.view.as_ref().filter(|_| !self.rules.is_client) else { return false };
+        self.is_in_doubt(view, &self.proofs(view))
+    }
+
     /// The members that are lost, and that the view does not have as lost yet.
     pub(super) fn given_up(&self, view: &View) -> BTreeSet<PeerId> {
         let mut lost = self.evidence.declared.clone();
@@ -133,8 +158,17 @@ impl Peer {
 
     /// The members that discovery allows to give up.
     fn proven_lost(&self, view: &View) -> BTreeSet<PeerId> {
-        let (Report { ended, expired, doubt, is_unlisted, lease }, now) =
-            (&self.evidence.report, self.now.here);
+        let mut proven = self.proofs(view);
+        if self.is_in_doubt(view, &proven) {
+            proven.clear();
+        }
+        proven
+    }
+
+    /// The silent members that have ended by the word of discovery.
+    fn proofs(&self, view: &View) -> BTreeSet<PeerId> {
+        let Report { ended, expired, lease, .. } = &self.evidence.report;
+        let now = self.now.here;
         let (mut proven, silence) = if self.rules.loss == Loss::Registry {
             // After an outage of the registry, the others need time to register again.
             let is_steady = |lease: Lease| now < lease.renewed + LEASE && now >= lease.since + LEASE;
@@ -143,14 +177,18 @@ impl Peer {
             (ended.clone(), THERE)
         };
         let called = |id| self.company.called(id).max(self.awake).unwrap_or(now);
-        proven.retain(|id| *id != self.me.id && now >= called(*id) + silence);
-        if !proven.is_empty() && (*doubt != Doubt::None || *is_unlisted) {
-            let voters = view.oldest().members();
-            let left = voters.iter().filter(|voter| !proven.contains(&voter.id) && !view.is_lost(voter.id));
-            if left.count() < majority(voters.len()) {
-                proven.clear();
-            }
-        }
+        proven.retain(|id| *id != self.me.id && view.has(*id) && now >= called(*id) + silence);
         proven
+    }
+
+    /// Whether a minority is left without these members, and a process that it does not hear may be in a later view.
+    fn is_in_doubt(&self, view: &View, proven: &BTreeSet<PeerId>) -> bool {
+        let Report { doubt, is_unlisted, .. } = self.evidence.report;
+        if proven.is_subset(view.lost()) || (doubt == Doubt::None && !is_unlisted) {
+            return false;
+        }
+        let voters = view.oldest().members();
+        let left = voters.iter().filter(|voter| !proven.contains(&voter.id) && !view.is_lost(voter.id));
+        left.count() < majority(voters.len())
     }
 }

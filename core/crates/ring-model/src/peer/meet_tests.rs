@@ -62,3 +62,11 @@ fn it_brings_its_keys_along_and_is_not_ready_before_others_have_them() {
     peer.mix(&view);
     assert_eq!(peer.mixes, None);
 }
+
+#[test]
+fn a_founder_goes_over_to_the_ring_whose_beginning_it_has_missed() {
+    let mut peer = peer(5, &[]);
+    let without_it = ring(4, &[3, 5]).moving(vec![member(3)]);
+    peer.turn(Arc::new(without_it.clone()));
+    assert_eq!(peer.view_id(), Some(without_it.id()), "the hand-over waits for it");
+}

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use super::super::PeerId;
 use super::super::company::THERE;
-use super::super::layout::{Layout, Member, Tiers};
+use super::super::layout::{Member, Tiers};
 use super::super::message::{Beat, FIRST_PROTOCOL};
-use super::super::view::{View, enough, majority};
+use super::super::view::{View, enough};
 use super::Peer;
 
 /// The step to the next view. It has no layout yet: placing a large ring takes milliseconds, and only one peer has to.
@@ -65,16 +65,7 @@ impl Peer {
     pub(super) fn after(&self, view: &View, step: Step) -> View {
         match step {
             Step::Move(tiers, members) => view.moving_with(tiers, members).skipping(self.newly_absent(view)),
-            Step::Settle => {
-                let misses = |layout: &Layout, partition| {
-                    let skipped = layout.owners(partition).filter(|owner| view.skips(partition, *owner));
-                    skipped.count() >= majority(layout.owners(partition).count())
-                };
-                let partitions = view.oldest().partitions();
-                view.settled(
-                    partitions.filter(|partition| view.layouts().any(|layout| misses(layout, *partition))),
-                )
-            }
+            Step::Settle => view.settled(),
         }
     }
 
@@ -128,7 +119,7 @@ impl Peer {
     fn is_gone(&self, member: &Member) -> bool {
         let now = self.now.here;
         // A peer that has come back to a later view needs a moment to hear its members.
-        (self.silence(member.id) >= self.rules.remove_after && now >= self.turned + 2 * THERE)
+        (self.silence(member.id) >= self.patience_with(member.id) && now >= self.turned + 2 * THERE)
             || self.company.there(now).any(|beat| beat.member.follows(member))
             || self.has_gone_over(member.id)
     }

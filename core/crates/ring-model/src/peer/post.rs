@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use super::super::PeerId;
-use super::super::mail::{Ack, Outbox, Packet, Position};
+use super::super::mail::{Ack, Outbox, Packet, Position, Progress};
 use super::super::message::Body;
 use super::roster::Notice;
 use super::{Output, Peer};
@@ -29,8 +29,34 @@ impl Peer {
     /// Whether a message can be sent to a peer without waiting.
     #[must_use]
     pub fn has_room(&self, to: PeerId, channel: &[u8]) -> bool {
-        let outbox = self.post.outboxes.get(&to).and_then(|outboxes| outboxes.get(channel));
-        outbox.is_none_or(|outbox| outbox.has_room(self.now.here))
+        self.outbox(to, channel).is_none_or(|outbox| outbox.has_room(self.now.here))
+    }
+
+    fn outbox(&self, to: PeerId, channel: &[u8]) -> Option<&Outbox> {
+        self.post.outboxes.get(&to)?.get(channel)
+    }
+
+    /// How many messages were sent to a peer.
+    #[must_use]
+    pub fn sent(&self, to: PeerId, channel: &[u8]) -> u64 {
+        self.outbox(to, channel).map_or(0, Outbox::end)
+    }
+
+    /// How far the first `count` of them are.
+    #[must_use]
+    pub fn delivery(&self, to: PeerId, channel: &[u8], count: u64) -> Progress {
+        match self.outbox(to, channel).map(|outbox| outbox.progress(count, self.now.here)) {
+            Some(Progress::UnderWay) if !self.hears(to) => Progress::Stalled,
+            Some(progress) => progress,
+            None if count == 0 => Progress::Arrived,
+            None => Progress::Stalled,
+        }
+    }
+
+    pub(super) fn ask_for_ack(&mut self, to: PeerId, channel: &[u8]) {
+        if let Some(outbox) = self.outbox(to, channel).filter(|outbox| !outbox.is_empty() && self.hears(to)) {
+            self.send(to, Body::Mail(outbox.question()));
+        }
     }
 
     /// Whether all peers that it reaches have its messages.
@@ -56,6 +82,7 @@ impl Peer {
         if !self.roster.has(from) {
             return;
         }
+        let is_question = packet.payloads.is_empty();
         let position = self.post.positions.entry((from, packet.channel.clone())).or_default();
         let Some((ack, delivery)) = position.take(packet, self.now.here) else { return };
         if delivery.lost != Some(0) || !delivery.payloads.is_empty() {
@@ -64,7 +91,8 @@ impl Peer {
         if from == self.me.id {
             return self.take_ack(from, &ack);
         }
-        self.out.push(Output::SendSoon(from, self.message(Body::Delivered(ack))));
+        let answer = self.message(Body::Delivered(ack));
+        self.out.push(if is_question { Output::Send(from, answer) } else { Output::SendSoon(from, answer) });
     }
 
     pub(super) fn take_ack(&mut self, from: PeerId, ack: &Ack) {

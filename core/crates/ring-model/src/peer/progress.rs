@@ -47,6 +47,12 @@ impl Peer {
     /// The members that have long been silent, and without which there can be no next view, or no hand-over of some partition.
     #[must_use]
     pub fn awaited(&self) -> BTreeSet<PeerId> {
+        self.awaited_for(self.rules.remove_after)
+    }
+
+    /// The same for a silence of this many milliseconds.
+    #[must_use]
+    pub fn awaited_for(&self, silence: u64) -> BTreeSet<PeerId> {
         let Some(view) = &self.view else { return BTreeSet::new() };
         let (old, now) = (view.oldest(), self.now.here);
         let voters = || old.members().iter().map(|member| member.id);
@@ -54,7 +60,7 @@ impl Peer {
         let is_told = self.rules.is_client && self.callers().any(|beat| beat.load.is_waiting);
         let is_silent = |id: &PeerId| {
             let heard = self.company.heard(*id).or(self.awake).unwrap_or(now);
-            let is_long = now >= heard + self.rules.remove_after || (is_told && !self.hears(*id));
+            let is_long = now >= heard + silence || (is_told && !self.hears(*id));
             *id != self.me.id && is_long && !view.is_lost(*id)
         };
         let silent: BTreeSet<PeerId> = voters().filter(is_silent).collect();

@@ -6,9 +6,11 @@ use super::super::super::layout::{Member, Sizes};
 use super::super::super::message::{Body, Page, Round};
 use super::super::super::placement::Seat;
 use super::super::super::record::{Key, Record};
-use super::super::super::stamp::Version;
+use super::super::super::seen::Written;
+use super::super::super::siblings::Edit;
+use super::super::super::stamp::{Stamp, Version};
 use super::super::super::view::View;
-use super::super::{Output, Rules};
+use super::super::{Input, Moment, Output, Rules};
 use super::*;
 
 fn member(id: u64) -> Member {
@@ -32,14 +34,7 @@ fn record() -> Record {
 }
 
 fn page() -> Body {
-    Body::Records(Page {
-        partition: 0,
-        from: 0,
-        next: None,
-        records: vec![("k".into(), record())],
-        since: 0,
-        busy: false,
-    })
+    Body::Records(Page { partition: 0, from: 0, next: None, records: vec![("k".into(), record())], since: 0 })
 }
 
 #[test]
@@ -70,4 +65,24 @@ fn a_peer_at_its_memory_limit_neither_keeps_nor_acknowledges_a_hint() {
     }
     let acks = other.out.iter().filter(|output| matches!(output, Output::Send(3, _))).count();
     assert_eq!((other.hints(), acks), (1, 1));
+}
+
+#[test]
+fn a_peer_that_wakes_up_first_drops_the_values_of_hints_that_have_become_too_old() {
+    let mut other = Peer::new(member(2), Rules::default());
+    other.turn(Arc::new(first()));
+    let key = Key::from("k");
+    let oldest = other.rules.max_delay();
+    let at = |time| Moment { here: time, wall: 1_000_000 + time };
+    for (by, time) in [(3, 10), (4, oldest)] {
+        other.step(at(time), Input::Flush);
+        let own = Written::default().write(1, Version { stamp: Stamp::at(at(time).wall), by, change: 0 });
+        let edit = Edit { value: Some("v".into()), expires: None, replaces: Vec::new(), own };
+        let round = Round { request: 1, round: 1 };
+        other.serve(by, Body::Write(round, key.clone(), Record::beside(edit.siblings())));
+    }
+    other.step(at(oldest + 1_000), Input::Flush);
+    let held = other.held(&key).unwrap();
+    let writers: Vec<u64> = held.siblings().unwrap().values().iter().map(|value| value.version.by).collect();
+    assert_eq!(writers, [4]);
 }

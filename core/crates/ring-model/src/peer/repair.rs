@@ -90,7 +90,6 @@ impl Peer {
             }
             Body::Pull(pull) if self.may_give(pull.partition) => {
                 let page = answer(&pull, self.partitions.get(&pull.partition), self.now.here);
-                let page = Page { busy: self.sync.is_busy(self.now.here), ..page };
                 self.send(from, Body::Records(page));
             }
             Body::Records(page) => self.take(from, page),
@@ -106,9 +105,6 @@ impl Peer {
     }
 
     fn take(&mut self, from: PeerId, page: Page) {
-        if page.busy {
-            self.sync.call(self.now.here);
-        }
         let is_last = self.sync.took(from, &page, self.now.here);
         let now = self.clock.now(self.now.wall);
         // What all have forgotten, or are about to forget, does not come back. In a new view somebody may still have an older value.
@@ -117,6 +113,7 @@ impl Peer {
         for (key, record) in page.records {
             let gone = record.gone_since(now);
             let is_old = forgets && gone.is_some_and(|since| since + self.rules.remember < now.ms());
+            let is_old = is_old || self.has_lapsed(&key, &record);
             let held = self.partitions.get(&page.partition);
             if !is_old || held.is_some_and(|held| held.get(&key).is_some()) {
                 new += u64::from(self.keep(page.partition, &key, record));

@@ -34,7 +34,7 @@ fn what_all_are_about_to_forget_is_taken_only_while_somebody_may_have_an_older_v
     let takes = |turned, at| {
         let mut peer = peer(now, turned);
         let records = vec![deleted("k", at)];
-        peer.take(2, Page { partition: 0, from: 0, next: None, records, since: 0, busy: false });
+        peer.take(2, Page { partition: 0, from: 0, next: None, records, since: 0 });
         peer.partitions().get(&0).is_some_and(|held| held.get(&b"k".to_vec().into()).is_some())
     };
     assert!(takes(0, now - remember / 2), "it was deleted just now");
@@ -58,15 +58,6 @@ fn others_are_offered_the_next_partition_at_once_and_not_what_they_have_again_an
     };
     assert_eq!(offers_after(1_001), 1_100, "it is new that the other has it");
     assert_eq!(offers_after(1_002), 9_000);
-}
-
-#[test]
-fn a_peer_that_gets_no_calls_slows_down_if_its_source_is_busy() {
-    for busy in [false, true] {
-        let mut peer = peer(1_000, 0);
-        peer.take(2, Page { partition: 0, from: 0, next: Some(1), records: Vec::new(), since: 0, busy });
-        assert_eq!(peer.sync.is_busy(1_000), busy);
-    }
 }
 
 #[test]

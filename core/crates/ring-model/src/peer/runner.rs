@@ -98,6 +98,11 @@ struct Batch {
 }
 
 impl Runner {
+    /// Whether this peer has defined a command, and as exact.
+    pub(super) fn is_exact(&self, command: &Bytes) -> bool {
+        self.steps.get(command).is_some_and(|(mode, _)| *mode == Mode::Exact)
+    }
+
     /// Forgets the calls under way. The steps stay defined.
     pub(super) fn restart(&mut self) {
         *self = Self { steps: std::mem::take(&mut self.steps), last: self.last, ..Self::default() };
@@ -134,7 +139,6 @@ impl Peer {
     }
 
     pub(super) fn take_apply(&mut self, from: PeerId, apply: Apply) {
-        self.sync.call(self.now.here);
         match self.runner.replies.entry(from).or_default().admit(&apply, self.now.here) {
             Admission::Run => {}
             Admission::Answer(answer) => return self.send(from, Body::Applied(answer)),
@@ -182,6 +186,7 @@ impl Peer {
             && let Some(call) = queue.waiting.pop_front()
         {
             if queue.batch.done.is_empty() {
+                self.drop_lapsed(queue.partition, &queue.key);
                 let record = self.newest(&queue);
                 let (base, ledger) = (version_of(record.as_ref()), Ledger::of(record.as_ref()));
                 queue.batch =
@@ -278,23 +283,16 @@ impl Peer {
 
     fn request(&mut self, queue: Box<Queue>, op: Op) {
         self.runner.last += 1;
-        let (number, key, is_hopeless) =
-            (OWN + self.runner.last, queue.key.clone(), self.is_cut_off(queue.partition));
+        let number = OWN + self.runner.last;
+        let key = queue.key.clone();
+        let owners = self.view.as_ref().map(|view| Owners::of(view, queue.partition));
+        let is_hopeless = owners.is_none_or(|owners| self.is_cut_off(&owners));
         self.runner.requests.insert(number, key.clone());
         self.runner.queues.insert(key.clone(), queue);
         if is_hopeless {
             return self.runner.ended.push_back((number, Err(Unmet::OUTSIDE)));
         }
         self.call(number, key, op, Options { level: Level::Quorum, sloppy: false, patience: THERE });
-    }
-
-    /// Whether most owners have been silent for so long that callers should not wait for them.
-    fn is_cut_off(&self, partition: PartitionId) -> bool {
-        self.view.as_ref().is_none_or(|view| {
-            let owners = Owners::of(view, partition);
-            let heard = owners.all().filter(|id| self.hears(*id) || self.silence(*id) < 2 * THERE).collect();
-            !owners.reach(Level::Quorum, &heard, 0)
-        })
     }
 
     /// A read or a commit has ended.

@@ -3,27 +3,27 @@
 use std::sync::Arc;
 
 use super::super::agreement::{Attempt, Ballot};
+use super::super::delay::PROBE;
 use super::super::layout::Layout;
-use super::super::message::{Beat, Body, PROTOCOL, Round};
+use super::super::message::{Beat, Body, FIRST_PROTOCOL, Round};
 use super::super::quorum::{Level, Peers};
 use super::super::record::{Key, Record};
 use super::super::request::{Done, Next, Op, Options, Request, Unmet, Why};
 use super::super::seen::Span;
 use super::super::siblings::Edit;
-use super::super::stamp::Version;
 use super::super::turns::{Answer, Claim};
 use super::super::view::View;
 use super::super::{AGAIN, PartitionId, PeerId};
+use super::owners::JITTER;
 use super::runner::OWN;
 use super::{Open, Output, Peer};
-use ponos_model::hash::{mix, stable};
+use ponos_model::hash::stable;
 
 impl Peer {
     pub(super) fn call(&mut self, call: u64, key: Key, mut op: Op, options: Options) {
         let Some(view) = self.view.clone() else {
             return self.tell(call, Err(Unmet::OUTSIDE));
         };
-        self.sync.call(self.now.here);
         let partition = self.partition_of(&key);
         if !view.newest().uses(partition) {
             if self.has_old_member(&view) {
@@ -50,14 +50,17 @@ impl Peer {
             edit.own = self.written.write(stable(&key), version());
         }
         let mut request = Request::new(self.last, place, (op, options), &view, version);
-        let lacks_memory = |peer| self.company.last(peer).is_some_and(|beat| beat.lacks_memory);
-        if let Some(unmet) = request.impossible(lacks_memory) {
+        if let Some(unmet) = request.impossible(|owner| self.is_full(owner)) {
             return self.tell(call, Err(unmet));
         }
+        self.probe(request.owners(), partition);
         let end = self.now.here + request.patience().min(self.rules.remember / 4);
         if request.changes().is_some() {
             self.lines.entry(key).or_default().push_back(self.last);
-        } else if request.may_check() && self.is_calm(&view) {
+        } else if request.may_check()
+            && self.is_calm(&view)
+            && self.stragglers(request.owners(), JITTER).is_empty()
+        {
             request.check();
         } else if let Some(owner) =
             request.single_owner().filter(|owner| *owner != self.me.id && self.hears(*owner))
@@ -74,7 +77,7 @@ impl Peer {
     /// Whether the owners have all writes that were acknowledged: every member is there and has no hints, and no peer that may still
     /// have some was removed lately.
     fn is_calm(&self, view: &View) -> bool {
-        let is_calm = |beat: &Beat| beat.protocol >= PROTOCOL && !beat.has_hints;
+        let is_calm = |beat: &Beat| beat.protocol > FIRST_PROTOCOL && !beat.has_hints;
         let is_sound = |id| self.hears(id) && self.company.last(id).is_some_and(is_calm);
         let mut members = view.oldest().members().iter();
         !view.is_moving() && self.now.here >= self.calm && members.all(|member| is_sound(member.id))
@@ -88,32 +91,38 @@ impl Peer {
         view.layouts().all(is_enough) && self.may_answer(partition)
     }
 
-    /// Owners with a lower distance are asked first: this peer itself, then live ones, a different one for each request.
-    fn distance(&self, peer: PeerId, request: u64) -> (bool, u64) {
-        if peer == self.me.id { (false, 0) } else { (!self.is_responsive(peer), mix(peer ^ mix(request))) }
+    /// Whether a request has to wait before it asks anybody.
+    fn is_held_up(&self, id: u64, request: &Request) -> bool {
+        // It begins with the view that has its tier.
+        let lacks_tier = self.view.as_ref().is_some_and(|view| !view.newest().uses(request.partition()));
+        let Some(key) = request.changes() else { return lacks_tier };
+        let is_in_line = self.lines.get(key).is_some_and(|line| line.front() != Some(&id));
+        // Without a majority it would only take turns from those that have one.
+        lacks_tier || is_in_line || self.is_cut_off(request.owners())
+    }
+
+    /// Begins the next attempt of a change, if it needs one.
+    fn claim(&mut self, id: u64) {
+        let request = self.open.get(&id).map(|open| &open.request).filter(|request| request.claims());
+        let (Some(key), Some(view)) = (request.and_then(Request::changes), &self.view) else { return };
+        let stamp = self.clock.next(self.now.wall);
+        let ballot = Ballot { view: view.number(), stamp, by: self.me.id };
+        let attempt = Attempt { ballot, since: stamp, first: self.first_version(key, stamp) };
+        self.open.entry(id).and_modify(|open| open.request.claim(attempt));
     }
 
     /// Asks those whose answers a request lacks.
     fn ask(&mut self, id: u64, late: bool) {
         let now = self.now;
-        let Some(open) = self.open.get_mut(&id).filter(|open| now.here < open.end) else { return };
-        let line = open.request.changes().and_then(|key| self.lines.get(key));
-        if line.is_some_and(|line| line.front() != Some(&id)) {
-            return; // it begins when those before it have ended
+        let Some(open) = self.open.get(&id) else { return };
+        if now.here >= open.end || self.is_held_up(id, &open.request) {
+            return;
         }
+        if open.request.changes().is_some() {
+            self.claim(id);
+        }
+        let Some(open) = self.open.get_mut(&id) else { return };
         open.asked = now.here;
-        if self.view.as_ref().is_some_and(|view| !view.newest().uses(open.request.partition())) {
-            return; // it begins with the view that has its tier
-        }
-        if open.request.claims()
-            && let Some(view) = &self.view
-        {
-            let (stamp, by) = (self.clock.next(now.wall), self.me.id);
-            let ballot = Ballot { view: view.number(), stamp, by };
-            let old = stamp.minus(self.rules.max_delay());
-            let first = Version { stamp: old, by, change: Version::CREATED };
-            open.request.claim(Attempt { ballot, since: stamp, first });
-        }
         if late {
             open.request.stop_checking();
             open.request.stop_hearing(|| self.clock.version(now.wall, self.me.id));
@@ -144,6 +153,7 @@ impl Peer {
         let silent =
             self.open.iter().filter(|(_, open)| now >= open.asked + AGAIN && !open.request.is_told());
         for id in silent.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.open.entry(id).and_modify(|open| open.request.stop_waiting());
             self.ask(id, true);
         }
     }
@@ -158,7 +168,6 @@ impl Peer {
     }
 
     pub(super) fn serve(&mut self, from: PeerId, body: Body) {
-        self.sync.call(self.now.here);
         match body {
             _ if self.is_fenced() && !body.is_answer() => {}
             Body::Hear(round, partition) if self.may_answer(partition) => {
@@ -196,11 +205,8 @@ impl Peer {
                 }
                 self.send(from, if holds { Body::Written(round) } else { Body::Outbid(round) });
             }
-            Body::Outbid(round) => {
-                let Some(open) = self.open.get_mut(&round.request) else { return };
-                let next = open.request.outbid(from, round);
-                self.go_on(round.request, next);
-            }
+            Body::Outbid(round) => self.take_outbid(from, round),
+            Body::Found(round, _) if round.request == PROBE => self.delays.answer(from, round, self.now.here),
             Body::Found(round, record) => {
                 let record = record.filter(|record| !self.is_evicted(record));
                 let Some(open) = self.open.get_mut(&round.request) else { return };
@@ -220,6 +226,14 @@ impl Peer {
             }
             _ => {}
         }
+    }
+
+    fn take_outbid(&mut self, from: PeerId, round: Round) {
+        let Some(open) = self.open.get(&round.request) else { return };
+        let stragglers = self.stragglers(open.request.owners(), JITTER);
+        let Some(open) = self.open.get_mut(&round.request) else { return };
+        let next = open.request.outbid(from, round, &stragglers);
+        self.go_on(round.request, next);
     }
 
     /// Keeps a direct write if it is newer than all that was acknowledged. Only a single owner can know that.
@@ -261,7 +275,8 @@ impl Peer {
 
     /// Whether it has what it owns of a partition. An owner in the newer layout alone may have nothing yet: those in the older one
     /// are asked as well.
-    pub(super) fn may_answer(&self, partition: PartitionId) -> bool {
+    #[must_use]
+    pub fn may_answer(&self, partition: PartitionId) -> bool {
         self.view.as_ref().filter(|_| !self.is_fenced()).is_some_and(|view| {
             !view.oldest().owns(self.me.id, partition) || self.sync.is_synced(view.oldest(), partition)
         })

@@ -2,7 +2,7 @@
 
 use super::super::super::layout::{Member, Sizes};
 use super::super::super::placement::Seat;
-use super::super::super::stamp::Stamp;
+use super::super::super::stamp::{Stamp, Version};
 use super::super::Rules;
 use super::*;
 

@@ -16,10 +16,19 @@ impl Peer {
     /// The version of the protocol that all members speak. A member that was never heard counts as one of the first version.
     #[must_use]
     pub fn protocol(&self) -> u32 {
+        self.protocols().map(|protocol| protocol.unwrap_or(FIRST_PROTOCOL)).fold(PROTOCOL, u32::min)
+    }
+
+    /// The same of the members that were heard. An operator would take the first version for a sign of an old member.
+    #[must_use]
+    pub fn known_protocol(&self) -> u32 {
+        self.protocols().flatten().fold(PROTOCOL, u32::min)
+    }
+
+    fn protocols(&self) -> impl Iterator<Item = Option<u32>> {
         let members = self.view.iter().flat_map(|view| view.layouts()).flat_map(|layout| layout.members());
-        let protocol = |id| self.company.last(id).map_or(FIRST_PROTOCOL, |beat| beat.protocol);
         let others = members.filter(|member| member.id != self.me.id);
-        others.map(|member| protocol(member.id)).fold(PROTOCOL, u32::min)
+        others.map(|member| self.company.last(member.id).map(|beat| beat.protocol))
     }
 
     /// Whether a member is known to speak only the first version of the protocol, which has no tiers.

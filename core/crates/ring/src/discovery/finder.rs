@@ -6,9 +6,11 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 
+use super::kubernetes::Pods;
 use super::named::Named;
-use super::{Discovery, Fate};
+use super::{Authority, Discovery, Fate, Pod};
 use crate::error::{Error, ErrorKind, Result};
+use crate::model::ring::PeerId;
 use crate::rt::Tasks;
 use crate::time::{self, Instant};
 use crate::url::is_registry;
@@ -32,8 +34,18 @@ pub(crate) struct Found {
     fate_error: Option<Error>,
     /// Whether this process is said to have ended.
     pub(crate) has_ended: bool,
-    /// What has become of the silent members, by their entries.
-    pub(crate) fates: BTreeMap<String, Fate>,
+    /// What has become of the silent members.
+    pub(crate) fates: BTreeMap<PeerId, Fate>,
+}
+
+/// A member that is not heard.
+#[derive(Clone, Debug)]
+pub(crate) struct Silent {
+    pub(crate) id: PeerId,
+    /// What names its process in the registry.
+    pub(crate) entry: String,
+    /// When it started, in milliseconds since 1970 by its own clock.
+    pub(crate) started: u64,
 }
 
 /// What one source has given last, and why that is not newer.
@@ -81,9 +93,9 @@ impl Found {
 /// Asks all sources of a peer. Each has a task of its own, so that one that fails or hangs does not hide the others.
 pub(crate) struct Finder {
     found: watch::Receiver<Found>,
-    silent: watch::Sender<Vec<String>>,
+    silent: watch::Sender<Vec<Silent>>,
     /// The source that knows processes, which is the first one.
-    authority: Option<Arc<dyn Discovery>>,
+    authority: Option<Authority>,
     is_registry: bool,
 }
 
@@ -91,14 +103,15 @@ impl Finder {
     /// Begins to ask the `authority`, which is the registry among `peers` or the program's own, and the other entries. A client has no
     /// `address` to register.
     pub(crate) fn start(
-        authority: Option<Arc<dyn Discovery>>,
+        authority: Option<Authority>,
         peers: &[String],
         address: &str,
         tasks: &Tasks,
     ) -> Self {
         let named = peers.iter().filter(|entry| !is_registry(entry));
         let named = named.map(|entry| Arc::new(Named(entry.clone())) as Arc<dyn Discovery>);
-        let sources: Vec<Arc<dyn Discovery>> = authority.clone().into_iter().chain(named).collect();
+        let first = authority.iter().map(|authority| authority.discovery.clone());
+        let sources: Vec<Arc<dyn Discovery>> = first.chain(named).collect();
         let empty =
             Found { sources: sources.iter().map(|_| Source::default()).collect(), ..Found::default() };
         let ((sender, found), (silent, entries)) = (watch::channel(empty), watch::channel(Vec::new()));
@@ -115,7 +128,7 @@ impl Finder {
             });
         }
         if let Some(authority) = authority.as_ref().filter(|_| !address.is_empty()) {
-            tasks.spawn(keep_registered(authority.clone(), address.to_owned(), sender.clone()));
+            tasks.spawn(keep_registered(authority.discovery.clone(), address.to_owned(), sender.clone()));
             tasks.spawn(ask_for_fates(authority.clone(), entries, sender));
         }
         Self { found, silent, authority, is_registry }
@@ -141,9 +154,29 @@ impl Finder {
         error.filter(|_| self.is_registry && found.sources.len() == 1).map(Error::again)
     }
 
-    /// Says which members are silent, by their entries.
-    pub(crate) fn ask_about(&self, entries: Vec<String>) {
-        self.silent.send_replace(entries);
+    /// Says which members are silent.
+    pub(crate) fn ask_about(&self, members: Vec<Silent>) {
+        self.silent.send_replace(members);
+    }
+
+    fn pods(&self) -> Option<&Pods> {
+        self.authority.as_ref()?.pods.as_deref()
+    }
+
+    /// What names this process in its registry. A pod has that before it is registered.
+    pub(crate) fn own_entry(&self) -> Option<String> {
+        let registered = self.found().registration.as_ref().map(|own| own.entry.clone());
+        registered.or_else(|| self.pods()?.own_entry().map(str::to_owned))
+    }
+
+    /// The pods that have an address.
+    pub(crate) fn pods_at(&self, address: &str) -> Vec<Pod> {
+        self.pods().map(|pods| pods.at(address)).unwrap_or_default()
+    }
+
+    /// The pod of an entry.
+    pub(crate) fn pod_of(&self, entry: &str) -> Option<Pod> {
+        self.pods()?.of(entry)
     }
 
     /// Ends the registration. If that fails, it expires.
@@ -152,7 +185,7 @@ impl Finder {
         async move {
             let Some(authority) = authority else { return };
             if let Err(error) =
-                time::within(time::now() + PATIENCE, "the withdrawal", authority.withdraw()).await
+                time::within(time::now() + PATIENCE, "the withdrawal", authority.discovery.withdraw()).await
             {
                 tracing::debug!(target: "ponos::ring", %error, "the registration stays until it expires");
             }
@@ -170,7 +203,7 @@ async fn keep_registered(authority: Arc<dyn Discovery>, address: String, found: 
                 own.clone_from(entry);
                 false
             }
-            (Err(_), Some(entry)) => matches!(fate(&*authority, entry).await, Ok(Fate::Ended)),
+            (Err(_), Some(entry)) => matches!(in_time(authority.fate(entry)).await, Ok(Fate::Ended)),
             (Err(_), None) => false,
         };
         found.send_modify(|found| {
@@ -184,15 +217,17 @@ async fn keep_registered(authority: Arc<dyn Discovery>, address: String, found: 
 }
 
 async fn ask_for_fates(
-    authority: Arc<dyn Discovery>,
-    silent: watch::Receiver<Vec<String>>,
+    authority: Authority,
+    silent: watch::Receiver<Vec<Silent>>,
     found: watch::Sender<Found>,
 ) {
     loop {
-        let (entries, mut fates, mut error) = (silent.borrow().clone(), BTreeMap::new(), None);
-        for entry in entries {
-            match fate(&*authority, &entry).await {
-                Ok(fate) => _ = fates.insert(entry, fate),
+        let members = silent.borrow().clone();
+        let mut fates = BTreeMap::new();
+        let mut error = None;
+        for member in members {
+            match in_time(authority.fate(&member)).await {
+                Ok(fate) => _ = fates.insert(member.id, fate),
                 Err(failed) => error = Some(failed),
             }
         }
@@ -201,6 +236,6 @@ async fn ask_for_fates(
     }
 }
 
-async fn fate(authority: &dyn Discovery, entry: &str) -> Result<Fate> {
-    time::within(time::now() + PATIENCE, "the question whether a peer has ended", authority.fate(entry)).await
+async fn in_time(fate: impl Future<Output = Result<Fate>>) -> Result<Fate> {
+    time::within(time::now() + PATIENCE, "the question whether a peer has ended", fate).await
 }

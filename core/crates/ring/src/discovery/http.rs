@@ -1,23 +1,22 @@
-//! HTTP/1.1 to a registry. A connection has no task of its own: it runs while its caller waits for it.
+//! HTTP/1.1 to the API server of Kubernetes. A connection has no task of its own: it runs while its caller waits for it.
 
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use http_body_util::{BodyExt, Full};
+use http_body_util::{BodyExt, Empty};
 use hyper::body::Incoming;
 use hyper::client::conn::http1::{self, SendRequest};
-use hyper::header::{AUTHORIZATION, HOST, HeaderValue};
-use hyper::{Method, Request, StatusCode};
+use hyper::header::{self, HeaderValue};
+use hyper::{Request, StatusCode};
 use hyper_util::rt::TokioIo;
 use parking_lot::Mutex;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC};
 use serde::de::DeserializeOwned;
 
-use super::dial::Dialer;
+use super::dial::{Dialer, USER_AGENT};
 use crate::error::Result;
-use crate::time;
 
 /// What is escaped in a part of a path, or of a query.
 pub(super) const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
@@ -31,7 +30,7 @@ pub(super) struct Http {
 }
 
 struct Connection {
-    sender: SendRequest<Full<Bytes>>,
+    sender: SendRequest<Empty<Bytes>>,
     /// Reads and writes the socket. It never completes: requests fail when the socket is closed.
     driver: BoxFuture<'static, ()>,
 }
@@ -39,6 +38,8 @@ struct Connection {
 /// An answer whose body is still coming.
 pub(super) struct Reply<'a> {
     pub(super) status: StatusCode,
+    /// How long the server wants no further request.
+    pub(super) retry_after: Option<Duration>,
     body: Incoming,
     unread: Vec<u8>,
     connection: Connection,
@@ -59,41 +60,22 @@ impl Http {
         Self { dialer, idle: Mutex::default() }
     }
 
-    /// Makes a request, and reads its whole answer within a time. With a body it is a POST.
-    pub(super) async fn call(
-        &self,
-        path: &str,
-        login: Option<&str>,
-        body: Option<String>,
-        limit: Duration,
-    ) -> Result<(StatusCode, Vec<u8>)> {
-        let call = async { Ok(async { self.send(path, login, body).await?.whole().await }.await) };
-        time::within(time::now() + limit, "", call)
-            .await
-            .map_err(|_| self.dialer.failed(format!("no answer within {limit:?}")))?
-    }
-
-    /// Makes a request. `login` is its header `Authorization`.
-    pub(super) async fn send(
-        &self,
-        path: &str,
-        login: Option<&str>,
-        body: Option<String>,
-    ) -> Result<Reply<'_>> {
-        let (method, body) = body.map_or((Method::GET, Bytes::new()), |body| (Method::POST, body.into()));
+    /// Makes a GET request. `login` is its header `Authorization`.
+    pub(super) async fn get(&self, path: &str, login: Option<&str>) -> Result<Reply<'_>> {
         let login = login.map(HeaderValue::from_str).transpose();
         let login = login.map_err(|_| self.dialer.refused("the token has characters that no token has"))?;
         loop {
             let idle = self.idle.lock().pop();
             let is_new = idle.is_none();
             let mut connection = if let Some(idle) = idle { idle } else { self.connect().await? };
-            let mut request =
-                Request::builder().method(method.clone()).uri(path).header(HOST, self.dialer.server());
+            let mut request = Request::get(path)
+                .header(header::HOST, self.dialer.server())
+                .header(header::USER_AGENT, USER_AGENT)
+                .header(header::ACCEPT, "application/json");
             if let Some(login) = &login {
-                request = request.header(AUTHORIZATION, login);
+                request = request.header(header::AUTHORIZATION, login);
             }
-            let request =
-                request.body(Full::new(body.clone())).map_err(|error| self.dialer.refused(error))?;
+            let request = request.body(Empty::new()).map_err(|error| self.dialer.refused(error))?;
             let Connection { sender, driver } = &mut connection;
             let sent = async {
                 sender.ready().await?;
@@ -101,14 +83,20 @@ impl Http {
             };
             match Connection::run(driver, sent).await {
                 Ok(answer) => {
+                    let seconds = answer.headers().get(header::RETRY_AFTER);
+                    let seconds = seconds.and_then(|text| text.to_str().ok()?.trim().parse::<u16>().ok());
+                    let retry_after = seconds.map(|seconds| Duration::from_secs(seconds.into()));
                     let (status, body) = (answer.status(), answer.into_body());
-                    return Ok(Reply { status, body, unread: Vec::new(), connection, http: self });
+                    return Ok(Reply {
+                        status,
+                        retry_after,
+                        body,
+                        unread: Vec::new(),
+                        connection,
+                        http: self,
+                    });
                 }
-                Err(error) if is_new => {
-                    return Err(self
-                        .dialer
-                        .failed(format!("{error}; check its address, and whether it uses TLS")));
-                }
+                Err(error) if is_new => return Err(self.dialer.broken(&error)),
                 Err(_) => {} // the server has closed an idle connection
             }
         }
@@ -132,7 +120,7 @@ impl Reply<'_> {
         let Some(frame) = Connection::run(&mut self.connection.driver, self.body.frame()).await else {
             return Ok(false);
         };
-        let frame = frame.map_err(|error| self.http.dialer.failed(error))?;
+        let frame = frame.map_err(|error| self.http.dialer.broken(&error))?;
         self.unread.extend_from_slice(frame.data_ref().map_or(&[], |data| data));
         if self.unread.len() > LARGEST {
             return Err(self.http.dialer.failed("its answer is too large"));
@@ -152,12 +140,12 @@ impl Reply<'_> {
         }
     }
 
-    pub(super) async fn whole(mut self) -> Result<(StatusCode, Vec<u8>)> {
+    pub(super) async fn whole(mut self) -> Result<Vec<u8>> {
         while self.read().await? {}
         // After an error of a server, the next one gets its turn.
         if !self.status.is_server_error() {
             self.http.idle.lock().push(self.connection);
         }
-        Ok((self.status, self.unread))
+        Ok(self.unread)
     }
 }

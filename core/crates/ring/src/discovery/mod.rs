@@ -13,7 +13,9 @@ use std::future::{Future, ready};
 use std::pin::Pin;
 use std::sync::Arc;
 
-pub(crate) use self::finder::Finder;
+pub(crate) use self::finder::{Finder, Silent};
+pub(crate) use self::kubernetes::Pod;
+use self::kubernetes::{Pods, Ports};
 use self::leased::Leased;
 pub(crate) use self::named::{check_files, lookup};
 use crate::error::Result;
@@ -57,34 +59,58 @@ pub trait Discovery: Send + Sync + 'static {
 pub enum Fate {
     /// It may still run.
     Unknown,
-    /// Its registration has expired: it has ended, or it is cut off. The ring gives it up only with `lost=registry`.
+    /// Its registration has expired: it has ended, or it is cut off. A majority replaces it soon, and a minority only with
+    /// `lost=registry`.
     Expired,
     /// It has ended for sure. The ring gives it up at once.
     Ended,
 }
 
-/// The discovery for a registry. `port` is that of pods which name none.
-///
-/// # Errors
-/// `Invalid` if its settings or files are wrong.
-pub(crate) fn of_registry(
-    registry: &Registry,
-    ring: &str,
-    port: Option<u16>,
-    tasks: &Tasks,
-) -> Result<Arc<dyn Discovery>> {
-    // No name of a ring is a prefix of another one, or a path.
-    let name = percent_encoding::utf8_percent_encode(ring, http::ESCAPED);
-    let folder = |given: &str| format!("/{}/ring-{name}", if given.is_empty() { "ponos" } else { given });
-    Ok(match &registry.place {
-        Place::Pods { selector, port: given, namespace } => Arc::new(kubernetes::Pods::watch(
-            registry,
-            selector,
-            (*given, port),
-            namespace.as_deref(),
-            tasks,
-        )?),
-        Place::Etcd(given) => Arc::new(Leased::new(etcd::Etcd::new(registry, &folder(given))?)),
-        Place::ZooKeeper(given) => Arc::new(Leased::new(zookeeper::ZooKeeper::new(registry, folder(given))?)),
-    })
+/// The source that knows processes: a registry, or the discovery of the program.
+#[derive(Clone)]
+pub(crate) struct Authority {
+    discovery: Arc<dyn Discovery>,
+    /// The same source, if it is Kubernetes, which also knows containers.
+    pods: Option<Arc<Pods>>,
+}
+
+impl Authority {
+    pub(crate) fn new(discovery: Arc<dyn Discovery>) -> Self {
+        Self { discovery, pods: None }
+    }
+
+    /// That of a registry. `port` is that of pods which name none.
+    ///
+    /// # Errors
+    /// `Invalid` if its settings or files are wrong.
+    pub(crate) fn of_registry(
+        registry: &Registry,
+        ring: &str,
+        port: Option<u16>,
+        tasks: &Arc<Tasks>,
+    ) -> Result<Self> {
+        // No name of a ring is a prefix of another one, or a path.
+        let name = percent_encoding::utf8_percent_encode(ring, http::ESCAPED);
+        let folder = |given: &str| format!("/{}/ring-{name}", if given.is_empty() { "ponos" } else { given });
+        Ok(match &registry.place {
+            Place::Pods { selector, port: given, namespace } => {
+                let ports = Ports { given: *given, own: port };
+                let pods = Arc::new(Pods::watch(registry, selector, ports, namespace.as_deref(), tasks)?);
+                Self { discovery: pods.clone(), pods: Some(pods) }
+            }
+            Place::Etcd(given) => {
+                Self::new(Arc::new(Leased::new(etcd::Etcd::new(registry, &folder(given), tasks.clone())?)))
+            }
+            Place::ZooKeeper(given) => {
+                Self::new(Arc::new(Leased::new(zookeeper::ZooKeeper::new(registry, folder(given))?)))
+            }
+        })
+    }
+
+    async fn fate(&self, member: &Silent) -> Result<Fate> {
+        match &self.pods {
+            Some(pods) => pods.fate_of(&member.entry, member.started).await,
+            None => self.discovery.fate(&member.entry).await,
+        }
+    }
 }

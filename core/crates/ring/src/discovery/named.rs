@@ -70,8 +70,13 @@ fn resolver(server: Option<&str>) -> Result<hickory_resolver::TokioResolver, Box
     use hickory_resolver::config::{NameServerConfig, ResolverConfig};
     use hickory_resolver::net::runtime::TokioRuntimeProvider;
 
+    use crate::url::bracketed;
+
     let Some(server) = server else { return Ok(hickory_resolver::TokioResolver::builder_tokio()?.build()?) };
-    let server: SocketAddr = server.parse()?;
+    let forms = [bracketed(server), bracketed(&format!("{server}:53"))];
+    let server: SocketAddr = forms[0].parse().or_else(|_| forms[1].parse()).map_err(
+        |_| "a name server is given by its IP address, and may have a port: srv:NAME@10.0.0.1:8600",
+    )?;
     let mut named = NameServerConfig::udp_and_tcp(server.ip());
     named.connections.iter_mut().for_each(|connection| connection.port = server.port());
     let config = ResolverConfig::from_parts(None, Vec::new(), vec![named]);

@@ -14,7 +14,7 @@ use super::dial::{Dialer, Socket};
 use super::leased::Folder;
 use crate::error::Result;
 use crate::model::ring::peer::LEASE;
-use crate::time;
+use crate::time::{self, Instant};
 use crate::url::Registry;
 
 /// How long a call may take. With a dead server, the next one is reached within the session.
@@ -56,6 +56,11 @@ struct Session {
     /// With these two, another server goes on with the session.
     id: i64,
     password: Bytes,
+    /// The newest change that a server has shown. One that is behind it refuses the connection.
+    zxid: i64,
+    /// When the session has expired for sure, unless a server answers before.
+    ends: Option<Instant>,
+    timeout: Duration,
 }
 
 /// A request, in ZooKeeper's encoding: numbers are big-endian, and bytes follow their length.
@@ -99,9 +104,11 @@ impl Request {
     }
 
     /// The same for an answer with a header: its error, or 0, and the rest.
-    async fn ask(&self, socket: &mut Box<dyn Socket>) -> io::Result<(i32, Bytes)> {
+    async fn ask(&self, socket: &mut Box<dyn Socket>, session: &mut Session) -> io::Result<(i32, Bytes)> {
         let mut answer = self.exchange(socket).await?;
-        let (_xid, _zxid) = (answer.try_get_i32()?, answer.try_get_i64()?);
+        let _xid = answer.try_get_i32()?;
+        session.zxid = session.zxid.max(answer.try_get_i64()?);
+        session.ends = Some(time::now() + session.timeout * 2);
         Ok((answer.try_get_i32()?, answer))
     }
 }
@@ -118,10 +125,12 @@ fn take_bytes(answer: &mut Bytes) -> io::Result<Bytes> {
 impl Session {
     /// Goes on with the session on a new connection. Returns its timeout, which is 0 if it has expired.
     async fn resume(&mut self, socket: &mut Box<dyn Socket>) -> io::Result<i32> {
-        let request = Request::default().int(0).long(0).int(SESSION).long(self.id).bytes(&self.password).no();
+        let request =
+            Request::default().int(0).long(self.zxid).int(SESSION).long(self.id).bytes(&self.password).no();
         let mut answer = request.exchange(socket).await?;
         let (_version, timeout) = (answer.try_get_i32()?, answer.try_get_i32()?);
         (self.id, self.password) = (answer.try_get_i64()?, take_bytes(&mut answer)?);
+        self.timeout = Duration::from_millis(timeout.max(0).unsigned_abs().into());
         Ok(timeout)
     }
 }
@@ -133,7 +142,7 @@ impl ZooKeeper {
         Ok(Self { dialer, folder, login, session: Mutex::default() })
     }
 
-    /// Returns the answer to a request; none if its node is missing, or is there already.
+    /// Returns the answer to a request; none if its node is missing, or the parent of a node that it creates.
     #[boxed]
     async fn call(&self, request: Request) -> Result<Option<Bytes>> {
         let mut session = self.session.lock().await;
@@ -143,18 +152,15 @@ impl ZooKeeper {
             } else {
                 self.connect(&mut session).await?
             };
-            let answer = request.ask(&mut socket).await.map_err(|error| self.dialer.failed(error))?;
+            let answer =
+                request.ask(&mut socket, &mut session).await.map_err(|error| self.dialer.broken(&error))?;
             session.socket = Some(socket);
             Ok(answer)
         };
-        let late = |_| self.dialer.failed(format!("no answer within {PATIENCE:?}"));
-        let (error, answer) = time::within(time::now() + PATIENCE, "", async { Ok(call.await) })
-            .await
-            .map_err(late)
-            .and_then(|answer: Result<_>| answer)?;
+        let (error, answer) = self.dialer.within(time::now() + PATIENCE, call).await?;
         match error {
-            0 => Ok(Some(answer)),
-            NO_NODE | NODE_EXISTS => Ok(None),
+            0 | NODE_EXISTS => Ok(Some(answer)),
+            NO_NODE => Ok(None),
             NO_AUTH | AUTH_FAILED => Err(self.dialer.refused(format!(
                 "access to {} is denied; give the registry_user and registry_password that the other peers have",
                 self.folder
@@ -164,8 +170,11 @@ impl ZooKeeper {
     }
 
     async fn connect(&self, session: &mut Session) -> Result<Box<dyn Socket>> {
-        let failed =
-            |error| self.dialer.failed(format!("{error}; check its address, and whether it uses TLS"));
+        let failed = |error: io::Error| self.dialer.broken(&error);
+        // Servers that were set up again would be behind its last change for ever.
+        if session.ends.is_some_and(|end| time::now() >= end) {
+            *session = Session::default();
+        }
         let mut socket = self.dialer.dial().await?;
         let mut timeout = session.resume(&mut socket).await.map_err(failed)?;
         if timeout <= 0 {
@@ -180,7 +189,7 @@ impl ZooKeeper {
         }
         if let Some(login) = &self.login {
             let request = Request::default().int(AUTH_XID).int(AUTH).int(0).bytes("digest").bytes(login);
-            if request.ask(&mut socket).await.map_err(failed)?.0 != 0 {
+            if request.ask(&mut socket, session).await.map_err(failed)?.0 != 0 {
                 return Err(self
                     .dialer
                     .refused("the login is refused; check registry_user and registry_password"));
@@ -189,17 +198,26 @@ impl ZooKeeper {
         Ok(socket)
     }
 
-    /// Creates a node, unless it is there. With a login, only that user has access to the ring's nodes.
-    async fn create(&self, path: &str) -> Result<()> {
+    /// Creates a node and those above it that are missing. It does not look at the others: this user may have no rights there.
+    async fn create_with_parents(&self, path: &str) -> Result<()> {
+        let mut missing = vec![path];
+        while let Some(path) = missing.pop() {
+            if !self.create(path).await? {
+                let parent =
+                    path.rsplit_once('/').map(|(parent, _)| parent).filter(|parent| !parent.is_empty());
+                missing.extend([path, parent.ok_or_else(|| self.dialer.failed(malformed()))?]);
+            }
+        }
+        Ok(())
+    }
+
+    /// Creates a node, unless it is there. Returns whether its parent is. With a login, only that user has access to the ring's nodes.
+    async fn create(&self, path: &str) -> Result<bool> {
         let is_private = self.login.is_some() && path.len() >= self.folder.len();
         let (scheme, who) = if is_private { ("auth", "") } else { ("world", "anyone") };
         let is_ephemeral = path.len() > self.folder.len();
         let request = Request::new(CREATE, path).bytes("").int(1).int(ALL_RIGHTS).bytes(scheme).bytes(who);
-        self.call(request.int(is_ephemeral.into())).await.map(drop)
-    }
-
-    async fn children(&self, path: &str) -> Result<Option<Bytes>> {
-        self.call(Request::new(GET_CHILDREN, path).no()).await
+        Ok(self.call(request.int(is_ephemeral.into())).await?.is_some())
     }
 }
 
@@ -210,12 +228,7 @@ impl Folder for ZooKeeper {
         if self.call(Request::new(SET_DATA, &path).bytes("").int(ANY_VERSION)).await?.is_some() {
             return Ok(true);
         }
-        for (end, _) in path.match_indices('/').skip(1) {
-            if self.children(&path[..end]).await?.is_none() {
-                self.create(&path[..end]).await?;
-            }
-        }
-        self.create(&path).await.map(|()| false)
+        self.create_with_parents(&path).await.map(|()| false)
     }
 
     async fn remove(&self, entry: &str) -> Result<()> {
@@ -223,7 +236,8 @@ impl Folder for ZooKeeper {
     }
 
     async fn entries(&self) -> Result<Vec<String>> {
-        let Some(mut answer) = self.children(&self.folder).await? else { return Ok(Vec::new()) };
+        let children = self.call(Request::new(GET_CHILDREN, &self.folder).no()).await?;
+        let Some(mut answer) = children else { return Ok(Vec::new()) };
         let mut names = || -> io::Result<Vec<String>> {
             let count = answer.try_get_i32()?;
             (0..count).map(|_| Ok(String::from_utf8_lossy(&take_bytes(&mut answer)?).into_owned())).collect()

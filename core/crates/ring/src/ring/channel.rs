@@ -13,6 +13,7 @@ use super::process::{ChannelPeer, Handle, Process, current};
 use crate::error::{Error, Result, quoted};
 use crate::limits::check_wrapped;
 use crate::model::name;
+use crate::model::ring::mail::Progress;
 use crate::time;
 
 /// The largest value of an announcement, in bytes.
@@ -182,6 +183,25 @@ impl Channel {
             Ok(peers.iter().all(|peer| process.model().has_room(peer.0, &self.name)))
         })
         .await
+    }
+
+    /// Waits until these peers have the messages that were sent to them so far. A peer that has acknowledged nothing for half a second holds
+    /// nobody up. Returns whether all have them.
+    ///
+    /// *Errors*: `Timeout`; `Closed`. *Cost*: a round trip.
+    #[boxed]
+    pub async fn flush(&self, peers: &[PeerId]) -> Result<bool> {
+        const NAME: &str = "channel.flush";
+        let marks: Vec<_> = self.with(NAME, |process| {
+            Ok(peers.iter().map(|peer| (peer.0, process.ask_for_ack(*peer, &self.name))).collect())
+        })?;
+        let mut is_whole = true;
+        let has_ended = |process: &mut Process| {
+            let states = marks.iter().map(|(peer, mark)| process.model().delivery(*peer, &self.name, *mark));
+            is_whole = states.clone().all(|state| state == Progress::Arrived);
+            Ok(states.clone().all(|state| state != Progress::UnderWay))
+        };
+        self.until(NAME, has_ended).await.map(|()| is_whole)
     }
 
     /// Announces a small value under a name, or changes it. It lasts until it is withdrawn, or this peer has left or was given up.

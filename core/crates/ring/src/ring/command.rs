@@ -236,7 +236,7 @@ impl Store {
         let order = Order { name: name.to_owned(), key: self.key(key), payload };
         let results = self.ring().peer(|peer| peer.execute(order, Reach { fanout, answers }, patience))?;
         let results = results.await.map_err(|_| super::closed().with_maybe_applied(true))?;
-        results.map_err(|missed| explain(name, missed))
+        results.map_err(|missed| self.ring().explain(explain(name, missed)))
     }
 }
 

@@ -13,7 +13,7 @@ use super::multistore::{EditOptions, Multistore};
 use super::store::ReadOptions;
 use crate::error::Result;
 use crate::model::ring::counter::{self, Parts, Uncounted};
-use crate::model::ring::message::PROTOCOL;
+use crate::model::ring::message::FIRST_PROTOCOL;
 use crate::model::ring::quorum::Level;
 use crate::model::ring::record::Key;
 use crate::model::ring::request::{Op, Options};
@@ -109,7 +109,7 @@ impl Multistore {
     /// Folds the old parts of a counter into one. A peer of the first protocol replaces its parts at any age, so it must not be a member.
     async fn fold(&self, key: &str) -> Result<()> {
         let store = self.store();
-        if store.ring().peer(|peer| peer.protocol())? < PROTOCOL
+        if store.ring().peer(|peer| peer.protocol())? == FIRST_PROTOCOL
             || store.owners(key, true)? != store.owners(key, false)?
         {
             return Ok(());

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use tokio::sync::watch;
 
-use crate::model::ring::PeerId;
 use crate::model::ring::layout::{Layout, Member};
 use crate::model::ring::peer::{Peer, Report};
 use crate::model::ring::view::{View, ViewId};
+use crate::model::ring::{PartitionId, PeerId};
 
 /// How many events a peer remembers.
 const KEPT: usize = 1_000;
@@ -25,7 +25,8 @@ pub struct RingEvent {
     pub address: Option<String>,
     /// Why a member has `left`.
     pub reason: Option<String>,
-    /// Of `moved`: the partitions whose keys may be lost, because most of their owners were. `owners` tells the partition of a key.
+    /// The partitions whose keys may be lost, because most of their owners were. An event has them before a read can miss such a key, and
+    /// `moved` has them when the hand-over has ended. `owners` tells the partition of a key.
     pub lost: Vec<usize>,
 }
 
@@ -64,6 +65,37 @@ pub(super) struct Events {
 impl Events {
     pub(super) fn subscribe(&self) -> watch::Receiver<VecDeque<RingEvent>> {
         self.latest.subscribe()
+    }
+
+    /// Reports a loss at once. During a hand-over, the event is about a member that the ring has stopped waiting for.
+    pub(super) fn report_loss(
+        &mut self,
+        partitions: &[PartitionId],
+        peer: &Peer,
+        found: &Report,
+        address_of: impl Fn(PeerId) -> Option<String>,
+    ) {
+        tracing::warn!(
+            target: "ponos::ring", partitions = partitions.len(),
+            "keys may be lost: most owners of their partitions are gone; stores with fewer copies have partitions of their own, which are lost first"
+        );
+        let Some(view) = peer.view() else { return };
+        let is_skipped = |member: &&Member| view.is_lost(member.id) || view.absent().contains(&member.id);
+        if let Some(member) = view.oldest().members().iter().find(is_skipped) {
+            let has_left = !view.newest().has(member.id);
+            if has_left {
+                self.members.remove(&member.id);
+            }
+            let event = RingEvent {
+                number: 0,
+                kind: if has_left { RingEventKind::Left } else { RingEventKind::Suspected },
+                address: address_of(member.id),
+                reason: has_left.then(|| why_left(member, peer, view, found).to_owned()),
+                lost: partitions.iter().copied().map(Into::into).collect(),
+            };
+            self.latest.send_modify(|latest| append(latest, event));
+        }
+        self.observe(peer, found, address_of);
     }
 
     /// Reports what has changed since the last call.
@@ -107,7 +139,7 @@ fn why_left(member: &Member, peer: &Peer, view: &View, found: &Report) -> &'stat
         "it was restarted"
     } else if found.ended.contains(&member.id) {
         "discovery says that it has ended"
-    } else if view.lost().contains(&member.id) && found.expired.contains(&member.id) {
+    } else if found.expired.contains(&member.id) {
         "its registration has expired"
     } else if peer.leaves(member.id) {
         "it leaves"
@@ -133,14 +165,8 @@ fn lost_since(before: ViewId, had: &Layout, view: &View) -> Vec<usize> {
 }
 
 fn append(latest: &mut VecDeque<RingEvent>, event: RingEvent) {
-    let RingEvent { kind, address, reason, lost, .. } = &event;
+    let RingEvent { kind, address, reason, .. } = &event;
     tracing::info!(target: "ponos::ring", ?kind, address, reason, "the ring has changed");
-    if !lost.is_empty() {
-        tracing::warn!(
-            target: "ponos::ring", partitions = lost.len(),
-            "keys may be lost: most owners of their partitions are gone; stores with fewer copies have partitions of their own, which are lost first"
-        );
-    }
     let number = latest.back().map_or(1, |last| last.number + 1);
     if latest.len() == KEPT {
         latest.pop_front();

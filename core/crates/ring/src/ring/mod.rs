@@ -28,6 +28,7 @@ mod inbox;
 mod invocation;
 mod key_state;
 mod lag;
+mod leave;
 mod metrics;
 mod multistore;
 mod options;
@@ -70,7 +71,7 @@ pub use crate::url::RingUrl;
 use self::counting::Counting;
 use self::process::{Handle, Process};
 use self::store::Kind;
-use crate::error::{Error, ErrorKind, Result};
+use crate::error::{Error, Result};
 use crate::metrics::Calls;
 use crate::rt::Tasks;
 use crate::time;
@@ -78,6 +79,9 @@ use crate::url::{PeerUrl, Role};
 
 /// How often it is looked whether the ring is as it should be.
 const AGAIN: Duration = Duration::from_millis(20);
+
+/// How long a client with `start_when_down` looks for its ring before it starts without.
+const BRIEFLY: Duration = Duration::from_secs(2);
 
 /// This process as a peer of a ring. It is cheap to clone; when the last handle and the last store are dropped, the peer ends as
 /// [`Ring::close`] ends it.
@@ -88,7 +92,8 @@ pub struct Ring {
 
 struct Shared {
     url: RingUrl,
-    leave_timeout: Duration,
+    leave_timeout: Option<Duration>,
+    evicts: bool,
     address: String,
     peer: Handle,
     tasks: Arc<Tasks>,
@@ -137,8 +142,8 @@ pub struct RingStatus {
     /// Whether this peer serves calls: it hears most members, and has not left. It stays true during hand-overs, so use it for a
     /// readiness probe.
     pub serving: bool,
-    /// What is wrong at the moment, in sentences: errors of discovery, peers that can be reached in one direction only, and settings that
-    /// differ from those of the ring.
+    /// What is wrong at the moment, in sentences: what the ring waits for and the cure, errors of discovery, peers that can be reached in
+    /// one direction only, full peers, and settings that differ from those of the ring.
     pub problems: Vec<String>,
     /// How many keys this peer has evicted since it joined.
     pub evicted: u64,
@@ -160,7 +165,7 @@ pub struct MemberInfo {
     pub partitions: usize,
     /// Whether it is leaving the ring.
     pub leaving: bool,
-    /// How many keys it keeps. Members tell this figure and those below to clients: a peer knows only its own, and has 0 for others.
+    /// How many keys it keeps. Members tell this figure and those below to clients: a peer has 0 for others, except in `incoming`.
     pub keys: usize,
     /// About how many bytes of memory they take.
     pub bytes: usize,
@@ -229,7 +234,7 @@ impl Ring {
     /// Connects to a ring as a client, which holds no data and does not listen. It is no member: nothing moves when it comes or goes.
     /// `ring://10.0.0.5:7400/name` names any member; `peers` may name more, or take its place: `ring:///name?peers=k8s:app=shop`.
     ///
-    /// *Errors*: `Invalid` for a bad URL; `Unavailable` if no ring is found within `join_timeout`. *Consistency*: its calls are as those of
+    /// *Errors*: `Invalid` for a bad URL; `Unavailable` if no ring is found within `join_timeout`, unless it has `start_when_down`. *Consistency*: its calls are as those of
     /// a peer. *Cost*: a connection to each member.
     pub async fn connect(url: &str) -> Result<Self> {
         Self::connect_with(url, JoinOptions::default()).await
@@ -254,6 +259,7 @@ impl Ring {
             shared: Arc::new(Shared {
                 url,
                 leave_timeout,
+                evicts: all.evicts,
                 address,
                 peer,
                 tasks,
@@ -262,8 +268,14 @@ impl Ring {
                 extensions: Mutex::default(),
             }),
         };
+        let began = time::now();
         let late = time::now() + all.ring.join_timeout;
         while !ring.peer(|peer| peer.has_joined())? {
+            if all.starts_when_down && time::since(began) >= BRIEFLY.min(all.ring.join_timeout) {
+                let why = ring.peer(|peer| peer.missing())?;
+                tracing::warn!(target: "ponos::ring", "this client starts without its ring, and keeps looking: {why}");
+                break;
+            }
             let missing = |peer: &Process| (time::now() >= late).then(|| Error::unavailable(peer.missing()));
             if let Some(error) = ring.peer(|peer| peer.finder.refusal().or_else(|| missing(peer)))? {
                 ring.close().await;
@@ -282,6 +294,11 @@ impl Ring {
     /// Has the peer do something.
     fn peer<T>(&self, act: impl FnOnce(&mut Process) -> T) -> Result<T> {
         self.shared.peer.with(act).ok_or_else(closed)
+    }
+
+    /// Adds to the error of a call what the ring waits for, if it does.
+    fn explain(&self, error: Error) -> Error {
+        self.peer(|peer| peer.explain(error.again())).unwrap_or(error)
     }
 
     /// Opens a store of this name: a part of the ring's keys with names of its own. *Cost*: none.
@@ -381,40 +398,16 @@ impl Ring {
         &self.shared.address
     }
 
-    /// Leaves the ring: first, other peers get all that only this one has. So nothing is lost, also with one copy of each key. The last
-    /// peer of a ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes fail with
-    /// `Closed`, and it waits for those in flight.
-    ///
-    /// *Errors*: `Closed` if it has left already; `Timeout` after `leave_timeout` of the URL (default 25 seconds): the peer has ended then,
-    /// as after [`Ring::close`]. *Cost*: as long as the others need to copy this peer's keys. It does not wait for a dead peer that the ring
-    /// can do without.
-    #[boxed]
-    pub async fn leave(&self) -> Result<()> {
-        let limit = self.shared.leave_timeout;
-        let left = async {
-            tokio::select! {
-                left = self.peer(Process::leave)? => left.map_err(|_| closed()),
-                () = time::sleep(limit) => Err(Error::timeout(format!(
-                    "the others have not taken this peer's keys within {limit:?}, and it has ended: what only it had is lost; raise leave_timeout if the hand-over needs longer"
-                ))),
-            }
-        };
-        let left = left.await;
-        if let Ok(withdrawn) = self.peer(|peer| peer.finder.withdraw()) {
-            withdrawn.await;
-        }
-        self.close().await;
-        left.map_err(|error| error.at("ring.leave", ""))
+    /// What its URL says.
+    #[must_use]
+    pub fn url(&self) -> &RingUrl {
+        &self.shared.url
     }
 
-    /// Leaves the ring as [`Ring::leave`] does, unless this peer has ended. It never fails: a leave that runs out of time is logged.
-    #[boxed]
-    pub async fn quit(&self) {
-        if let Err(error) = self.leave().await
-            && error.kind() != ErrorKind::Closed
-        {
-            tracing::warn!(target: "ponos::ring", %error, "the peer has ended without handing over");
-        }
+    /// Whether this peer drops its oldest writes at `max_memory` (`evict=oldest`).
+    #[must_use]
+    pub fn evicts(&self) -> bool {
+        self.shared.evicts
     }
 
     /// Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A second call does nothing.

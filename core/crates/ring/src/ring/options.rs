@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::discovery::Discovery;
 use crate::error::{Error, Result};
-use crate::url::{Lost, PeerUrl, Place, RingUrl, Role, add};
+use crate::url::{Lost, PeerUrl, Place, RingUrl, Role, add, with_brackets};
 
 /// Options for joining a ring. Each has the same meaning as the parameter of the URL with its name, and may not be given in both.
 #[derive(Clone, Default)]
@@ -20,6 +20,8 @@ pub struct JoinOptions {
     pub advertise: Option<String>,
     /// The password of `registry_user` in etcd or ZooKeeper.
     pub registry_password: Option<String>,
+    /// Whether a client starts although it finds no ring within two seconds. It keeps looking, and its calls fail until then.
+    pub start_when_down: bool,
     /// Another way to find the other peers, in place of `peers`. The URL has to have `min_members` then.
     pub discovery: Option<Arc<dyn Discovery>>,
 }
@@ -34,8 +36,9 @@ impl JoinOptions {
             ("old_secret", self.old_secret),
             ("advertise", self.advertise),
             ("registry_password", self.registry_password),
+            ("start_when_down", self.start_when_down.then(|| "true".to_owned())),
         ];
-        let url = match url::Url::parse(text) {
+        let url = match url::Url::parse(&with_brackets(text)) {
             Ok(mut url) => {
                 add(&mut url, parameters)?;
                 PeerUrl::parse_as(role, url.as_str())?

@@ -4,6 +4,8 @@
 //! connection. No step waits for anything.
 
 mod channels;
+mod obstacle;
+mod problems;
 mod report;
 mod start;
 mod status;
@@ -21,7 +23,7 @@ use tokio::sync::{Notify, mpsc, oneshot};
 
 pub use self::channels::ChannelPeer;
 pub(super) use self::channels::current;
-use self::status::Warnings;
+use self::problems::Warnings;
 pub(super) use self::steps::{Definition, Function};
 use super::command::{Handlers, Ran};
 use super::events::Events;
@@ -34,14 +36,14 @@ use crate::model::ring::command::{Order, Outcome, Reach, Results};
 use crate::model::ring::layout::Member;
 use crate::model::ring::message::{Body, Message};
 use crate::model::ring::page::Place;
-use crate::model::ring::peer::{FLUSH, Input, Moment, Output, Peer, Rules, TICK};
+use crate::model::ring::peer::{FLUSH, Input, Moment, Output, Peer, Report, Rules, TICK};
 use crate::model::ring::placement::Seat;
 use crate::model::ring::record::Key;
 use crate::model::ring::request::{Done, Op, Options, Unmet, Why};
 use crate::model::ring::stateful::Applied;
 use crate::rt::{Tasks, free};
 use crate::time::{self, Instant};
-use crate::url::PeerUrl;
+use crate::url::{PeerUrl, bracketed};
 use crate::wire::{Arrival, Standing, Trust, Urgency, Wire};
 
 /// How many of the low bits of a peer's id are random. The others are the time at which it began.
@@ -123,6 +125,8 @@ pub(super) struct Process {
     pub(super) finder: Finder,
     pub(super) handlers: Handlers,
     pub(super) events: Events,
+    /// What discovery has said last.
+    report: Report,
     tasks: Arc<Tasks>,
     calls: HashMap<u64, oneshot::Sender<Answer>>,
     commands: HashMap<u64, oneshot::Sender<Results>>,
@@ -198,7 +202,7 @@ impl Process {
         let members = self.peer.view().map(|view| view.members()).unwrap_or_default();
         let mut lost = BTreeSet::new();
         for address in addresses {
-            let of_address = |id: &PeerId| self.wire.address_of(*id).as_deref() == Some(address.trim());
+            let of_address = |id: &PeerId| self.wire.address_of(*id) == Some(bracketed(address.trim()));
             let found: Vec<PeerId> = members.iter().copied().filter(of_address).collect();
             if found.is_empty() {
                 return Err(Error::invalid(format!("{address} is no member of the ring; see its status")));
@@ -219,10 +223,10 @@ impl Process {
 
     fn tick(&mut self) {
         self.lag.tick(self.now().here);
-        let report = self.report();
-        self.step(Input::Report(report.clone()));
+        self.report = self.next_report();
+        self.step(Input::Report(self.report.clone()));
         self.step(Input::Tick);
-        self.events.observe(&self.peer, &report, |id| self.wire.address_of(id));
+        self.events.observe(&self.peer, &self.report, |id| self.wire.address_of(id));
         self.progress.notify_waiters();
         self.warn();
         self.forget();
@@ -308,6 +312,9 @@ impl Process {
             Output::FlushSoon => self.flush.notify_one(),
             Output::Notice(from, notice) => self.notice(inbox::PeerId(from), notice),
             Output::Progress => self.progress.notify_waiters(),
+            Output::Lost(partitions) => {
+                self.events.report_loss(&partitions, &self.peer, &self.report, |id| self.wire.address_of(id));
+            }
             Output::ChangedRings(keys) => {
                 let ring = self.wire.ring();
                 tracing::warn!(
@@ -356,8 +363,9 @@ impl Process {
         let old = std::mem::replace(&mut self.peer, begin(&self.wire, self.seat, self.rules));
         let steps = self.steps.iter().map(|(command, step)| Input::Define(command.clone(), Some(step.mode)));
         let announced = old.bulletin().entries().clone().into_iter().filter(|(name, _)| !name.is_empty());
-        self.follow_ups =
-            steps.chain(announced.map(|(name, value)| Input::Announce((name, Some(value))))).collect();
+        let announced = announced.map(|(name, value)| Input::Announce((name, Some(value))));
+        let transient = old.transient_prefixes().iter().cloned().map(Input::Transient);
+        self.follow_ups = steps.chain(announced).chain(transient).collect();
         self.inboxes.values_mut().for_each(Inbox::reset);
         self.applies.clear();
         self.calls.clear();

@@ -10,6 +10,7 @@ use tracing::Instrument;
 use super::Store;
 use super::key_state::KeyState;
 use super::process::{Definition, Function};
+use super::store::no_memory;
 use crate::error::{Error, ErrorKind, Result, excerpt};
 use crate::limits::{check_key, check_timeout, check_wrapped};
 use crate::model::name;
@@ -47,6 +48,17 @@ impl Store {
         };
         self.add_step(name, mode, Function::Inline(Arc::new(step)))
             .map_err(|error| error.at("store.define", self.name()))
+    }
+
+    /// Frees a key of this store about a second after it has expired. Otherwise its name takes memory for ten minutes more.
+    ///
+    /// Call it on all peers, and only for a store whose keys are written by commands that never delete them or shorten their life. If they
+    /// do, an older value may come back. It has no effect while a member runs Ponos 0.2 or older.
+    ///
+    /// *Errors*: `Closed`. *Cost*: none.
+    pub fn drop_expired_keys(&self) -> Result<()> {
+        let declared = self.ring().peer(|peer| peer.add_transient(self.key("")));
+        declared.map_err(|error| error.at("store.drop_expired_keys", self.name()))
     }
 
     pub(super) fn add_step(&self, name: &str, mode: Mode, function: Function) -> Result<()> {
@@ -106,7 +118,8 @@ impl Store {
                 .peer(|peer| peer.apply(Apply { command, key, payload, patience, ..Apply::default() }))??;
             let Applied { ending, is_final, .. } =
                 answer.await.map_err(|_| super::closed().with_maybe_applied(true))?;
-            ending.map_err(|failure| explain(name, failure).with_maybe_applied(!is_final))
+            ending
+                .map_err(|failure| self.ring().explain(explain(name, failure).with_maybe_applied(!is_final)))
         };
         let began = shared.calls.begin();
         let result = applied.instrument(span(NAME, self.name())).await;
@@ -127,11 +140,7 @@ fn explain(name: &str, failure: Failure) -> Error {
             ErrorKind::Limited,
             "too many commands wait on the peer that runs the key: try again later".into(),
         ),
-        Failure::NoMemory => (
-            ErrorKind::Limited,
-            "a peer that would keep the key has reached its max_memory: delete keys, or let more peers join"
-                .into(),
-        ),
+        Failure::NoMemory => return no_memory(),
         Failure::NoMajority => (
             ErrorKind::Quorum,
             "most of the peers that keep the key are silent; see the status of the ring".into(),

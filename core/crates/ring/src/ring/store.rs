@@ -167,10 +167,13 @@ impl Store {
     pub(super) fn new(ring: Ring, name: &str, kind: Kind, options: StoreOptions) -> Result<Self> {
         name::check(name)?;
         let tier = options.copies.map(|copies| match ring.peer(|peer| peer.copies())? {
-            most if copies == 0 || copies > most => Err(Error::invalid(format!(
+            None => Err(Error::unavailable(
+                "this client has not found its ring, so it does not know the ring's copies: name them in its url, or open the store later",
+            )),
+            Some(most) if copies == 0 || copies > most => Err(Error::invalid(format!(
                 "copies={copies} must be from 1 to {most}, the copies of the ring"
             ))),
-            most => Ok(u8::try_from(copies).ok().filter(|tier| copies < most && *tier <= TIERS)),
+            Some(most) => Ok(u8::try_from(copies).ok().filter(|tier| copies < most && *tier <= TIERS)),
         });
         Ok(Self { tier: tier.transpose()?.flatten(), ring, name: name.to_owned(), kind, options })
     }
@@ -232,7 +235,7 @@ impl Store {
         let mut found = Vec::with_capacity(answers.len());
         for answer in answers {
             let done = answer.await.map_err(|_| placed(super::closed()))?;
-            found.push(Found::new(done.map_err(|unmet| placed(unmet_error(unmet)))?));
+            found.push(Found::new(done.map_err(|unmet| placed(self.ring.explain(unmet_error(unmet))))?));
         }
         Ok(found)
     }
@@ -265,7 +268,7 @@ impl Store {
         self.check(operation, options).map_err(placed)?;
         let answer = self.ring.peer(|peer| peer.call(Key::new(), Op::List(wanted), options));
         let answer = answer.map_err(placed)?.await.map_err(|_| placed(super::closed()))?;
-        Ok(answer.map_err(|unmet| placed(unmet_error(unmet)))?.page.unwrap_or_default())
+        Ok(answer.map_err(|unmet| placed(self.ring.explain(unmet_error(unmet))))?.page.unwrap_or_default())
     }
 
     /// Sets a key.
@@ -318,6 +321,17 @@ impl Store {
             kept.push(done.await.map(Kept::new));
         }
         Ok(kept)
+    }
+
+    /// Says whether [`Store::set`] would be refused at the moment, and writes nothing.
+    ///
+    /// *Errors*: `Invalid` and `Limited` as [`Store::set`]; `Closed`. *Cost*: none.
+    pub fn check_set(&self, key: &str, value: &Bytes) -> Result<()> {
+        let checked = check_key(key).and_then(|_| self.check_value(value)).and_then(|()| {
+            let has_memory = self.ring.peer(|peer| peer.model().has_memory_for(&self.key(key)))?;
+            if has_memory { Ok(()) } else { Err(no_memory()) }
+        });
+        checked.map_err(|error| error.at("store.set", &self.name))
     }
 
     /// What sets a key to a value.
@@ -443,7 +457,7 @@ impl Store {
         let placed = |error: Error| error.at(operation, &self.name);
         // What was given to the peer may have been sent before it ended.
         let answer = answer.await.map_err(|_| placed(super::closed().with_maybe_applied(writes)))?;
-        let done = answer.map_err(|unmet| placed(unmet_error(unmet)))?;
+        let done = answer.map_err(|unmet| placed(self.ring.explain(unmet_error(unmet))))?;
         match done.refused {
             Some(Refusal::RevisionDiffers) => Err(placed(Error::conflict(format!(
                 "key {}: another write has changed the key",
@@ -518,6 +532,11 @@ impl Condition {
     }
 }
 
+pub(super) fn no_memory() -> Error {
+    let message = "a peer that would keep the key has reached its max_memory: raise that, let more peers join, or delete keys, whose names take memory for ten minutes more";
+    Error::new(ErrorKind::Limited, message)
+}
+
 /// The error for a request that was given up.
 fn unmet_error(Unmet { acks, wanted, why, maybe_applied }: Unmet) -> Error {
     let message = match why {
@@ -531,10 +550,7 @@ fn unmet_error(Unmet { acks, wanted, why, maybe_applied }: Unmet) -> Error {
         Why::TooFew => {
             format!("answers={wanted} is too many: {acks} of the peers keep a key at the moment")
         }
-        Why::NoMemory => {
-            let message = "a peer that would keep the key has reached its max_memory: delete keys, or let more peers join";
-            return Error::new(ErrorKind::Limited, message);
-        }
+        Why::NoMemory => return no_memory(),
         Why::Overloaded => {
             let message = format!(
                 "this peer has {IN_FLIGHT} calls in flight, which is the limit: wait for some of them"

@@ -91,14 +91,13 @@ impl From<Message> for frame::Message {
                 leaves: leaves.to_vec(),
                 since,
             }),
-            Body::Records(Page { partition, from, next, records, since, busy }) => {
+            Body::Records(Page { partition, from, next, records, since }) => {
                 frame::Body::Records(frame::Page {
                     partition: partition.into(),
                     from,
                     next,
                     records: write_records(records),
                     since,
-                    busy,
                 })
             }
             Body::Offer(offered, since) => {
@@ -384,14 +383,13 @@ fn read_records(records: Vec<Asked>) -> Option<Vec<(Key, Record)>> {
 
 impl frame::Page {
     fn read(self) -> Option<Page> {
-        let Self { from, next, since, busy, .. } = self;
+        let Self { from, next, since, .. } = self;
         Some(Page {
             partition: partition(self.partition)?,
             from,
             next,
             records: read_records(self.records)?,
             since,
-            busy,
         })
     }
 }

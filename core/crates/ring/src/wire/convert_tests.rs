@@ -22,7 +22,7 @@ fn member(id: u64) -> Member {
 /// A view of two peers, on its way to one of three.
 fn view() -> Arc<View> {
     let sizes = Sizes { partitions: 4, copies: 2 };
-    let first = View::first(1, sizes, vec![member(1), member(2)]).settled([1].into_iter());
+    let first = View::first(1, sizes, vec![member(1), member(2)]).losing_all();
     Arc::new(
         first
             .skipping([1])
@@ -96,14 +96,7 @@ pub(crate) fn messages() -> Vec<Message> {
         Body::Agree(ballot),
         Body::Reject(ballot),
         Body::Pull(Pull { partition: 1, from: 2, leaves: Box::new([9; LEAVES]), since: Some(4) }),
-        Body::Records(Page {
-            partition: 1,
-            from: 2,
-            next: Some(3),
-            records: vec![(key, record)],
-            since: 4,
-            busy: true,
-        }),
+        Body::Records(Page { partition: 1, from: 2, next: Some(3), records: vec![(key, record)], since: 4 }),
         Body::Offer(vec![(0, 8), (3, 9)], 4),
         Body::Taken(vec![0, 3], 4),
     ];

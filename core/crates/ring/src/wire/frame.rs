@@ -392,8 +392,7 @@ pub(crate) struct Page {
     pub records: Vec<Asked>,
     #[prost(uint64, tag = "5")]
     pub since: u64,
-    #[prost(bool, tag = "6")]
-    pub busy: bool,
+    // Tag 6 is taken: with it, a peer of protocol 4 asks for a slow hand-over.
 }
 
 /// A place among all keys.

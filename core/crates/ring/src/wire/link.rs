@@ -53,6 +53,8 @@ pub(crate) enum Contact {
     Vacant,
     /// A process accepts connections, and does not answer.
     Mute,
+    /// A process accepts connections, and closes them. The proxy of a service mesh does that if it cannot reach the peer behind it.
+    Closing,
     /// The handshake was refused for this reason.
     Refused(String),
     /// There is a connection since this time, to the peer that advertises this address. One of the first protocol does not say it.
@@ -165,7 +167,7 @@ impl Dialer {
             };
             opened.await.map_err(|error| {
                 tracing::debug!(target: "ponos::ring", address = self.address, %error, "a handshake has failed");
-                refusal_in(&error).map_or(Contact::Unknown, Contact::Refused)
+                refusal_in(&error).map_or(Contact::Closing, Contact::Refused)
             })
         };
         let limit = if *self.contact.lock() == Contact::Mute { SLOW_OPEN } else { OPEN };
@@ -184,10 +186,10 @@ impl Dialer {
             endpoint.http2_keep_alive_interval(ASK).keep_alive_timeout(SILENT).keep_alive_while_idle(true);
         let endpoint = endpoint.initial_connection_window_size(WINDOW).executor(executor.clone());
         let channel = match &self.shared.settings.tls {
-            None => endpoint.connect_with_connector(Connected(Some(socket))).await,
+            None => endpoint.connect_with_connector(Connected::new(socket)).await,
             Some(tls) => {
                 let encrypted = tls.connect(&self.address, self.trust, socket).await.map_err(fault)?;
-                endpoint.connect_with_connector(Connected(Some(encrypted))).await
+                endpoint.connect_with_connector(Connected::new(encrypted)).await
             }
         };
         channel.map_err(fault)
@@ -216,7 +218,13 @@ async fn dial(address: &str) -> Result<TcpStream, Contact> {
 }
 
 /// Gives gRPC a stream that is connected already, once.
-struct Connected<S>(Option<S>);
+pub(crate) struct Connected<S>(Option<S>);
+
+impl<S> Connected<S> {
+    pub(crate) const fn new(stream: S) -> Self {
+        Self(Some(stream))
+    }
+}
 
 impl<S: AsyncRead + AsyncWrite> Service<Uri> for Connected<S> {
     type Response = TokioIo<S>;
@@ -258,7 +266,7 @@ async fn greet(
     let codec = ProstCodec::<Greeting, Greeting>::default();
     let greeting = grpc.unary(greeting, PathAndQuery::from_static(GREET), codec).await?.into_inner();
     let mut request = Request::new(frames);
-    let ring = settings.ring.parse().map_err(|_| Status::invalid_argument("the ring's name"))?;
+    let ring = settings.ring_header().parse().map_err(|_| Status::invalid_argument("the ring's name"))?;
     request.metadata_mut().insert(RING, ring);
     Role::Client.prove(&settings.secrets, &greeting.nonce, request.metadata_mut());
     let nonce = proof::nonce();

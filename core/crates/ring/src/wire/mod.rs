@@ -37,8 +37,8 @@ use tonic::Status;
 use self::directory::Directory;
 pub(crate) use self::directory::Standing;
 use self::frame::{Frame, Known};
-pub(crate) use self::link::Contact;
 use self::link::Link;
+pub(crate) use self::link::{Connected, Contact};
 use self::queue::Queue;
 pub(crate) use self::queue::Urgency;
 pub(crate) use self::tls::{Tls, Trust};
@@ -78,6 +78,13 @@ pub(crate) struct Settings {
     pub(crate) address: String,
     /// If connections are to be encrypted.
     pub(crate) tls: Option<Tls>,
+}
+
+impl Settings {
+    /// The name of the ring for a header, which has only ASCII.
+    fn ring_header(&self) -> String {
+        percent_encoding::utf8_percent_encode(&self.ring, percent_encoding::CONTROLS).to_string()
+    }
 }
 
 /// What has come from a peer.

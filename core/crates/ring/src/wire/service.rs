@@ -54,9 +54,14 @@ pub(super) async fn serve(listener: TcpListener, shared: Arc<Shared>, tasks: Arc
         let exchange = Exchange { shared, caller };
         match tls {
             None => exchange.serve(connection).await,
-            Some(tls) => match tls.configs().server.accept(connection).await {
+            Some(tls) => match tls.configs().server.accept(connection).into_fallible().await {
                 Ok(encrypted) => exchange.serve(encrypted).await,
-                Err(error) => tracing::debug!(target: "ponos::ring", %error, "a TLS handshake has failed"),
+                Err((error, connection)) => {
+                    tracing::debug!(target: "ponos::ring", %error, "a TLS handshake has failed");
+                    if error.get_ref().is_some_and(|cause| cause.is::<rustls::Error>()) {
+                        connection.caller.refuse(Refusal::Tls);
+                    }
+                }
             },
         }
     };
@@ -124,7 +129,7 @@ impl Exchange {
     fn begin(&self, request: Request<Streaming<Frame>>) -> Result<Response<Answers>, Status> {
         let (own, metadata) = (&self.shared.settings, request.metadata());
         let caller = self.caller.clone();
-        if metadata.get(RING).is_none_or(|ring| ring.as_bytes() != own.ring.as_bytes()) {
+        if metadata.get(RING).is_none_or(|ring| ring.as_bytes() != own.ring_header().as_bytes()) {
             return Err(Status::unauthenticated(caller.refuse(Refusal::Name)));
         }
         if !Role::Client.is_proven(&own.secrets, &caller.nonce, metadata) {

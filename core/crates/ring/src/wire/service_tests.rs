@@ -190,7 +190,7 @@ async fn a_wrong_name_secret_or_certificate_is_refused() {
     });
     let port = Port::new(right.clone()).await;
     for (settings, refusal) in [
-        (wrong, Refusal::Unfinished),
+        (wrong, Refusal::Tls),
         (Settings { ring: "other".into(), ..right.clone() }, Refusal::Name),
         (Settings { secrets: vec!["canary-wrong".into()], ..right }, Refusal::Secret),
     ] {

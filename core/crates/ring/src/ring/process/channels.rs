@@ -71,6 +71,12 @@ impl Process {
         Ok(has_room)
     }
 
+    /// Asks a peer to acknowledge its messages at once, and returns the number of the next one.
+    pub(in super::super) fn ask_for_ack(&mut self, peer: PeerId, channel: &Bytes) -> u64 {
+        self.step(Input::AskForAck(peer.0, channel.clone()));
+        self.peer.sent(peer.0, channel)
+    }
+
     /// Makes or withdraws an announcement.
     pub(in super::super) fn set_announcement(
         &mut self,

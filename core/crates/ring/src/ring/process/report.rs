@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::Process;
-use crate::discovery::Fate;
+use super::{CHANCE, Process};
+use crate::discovery::{Fate, Pod, Silent};
 use crate::model::ring::PeerId;
 use crate::model::ring::peer::{Doubt, Lease, Report};
 use crate::time::{self, Instant};
@@ -11,34 +11,31 @@ use crate::wire::Contact;
 
 impl Process {
     /// What discovery says now. It is also told which members to ask about.
-    pub(super) fn report(&mut self) -> Report {
+    pub(super) fn next_report(&mut self) -> Report {
+        if let Some(entry) = self.finder.own_entry() {
+            self.wire.set_entry(&entry);
+        }
         let listed = self.finder.found().addresses.clone();
         for address in &listed {
             self.wire.probe(address, self.trust(address));
         }
-        let members = self.peer.view().map(|view| view.members()).unwrap_or_default();
-        let silent = members.into_iter().filter(|id| !self.peer.hears(*id));
-        let silent: Vec<(PeerId, String)> =
-            silent.filter_map(|id| Some((id, self.wire.entry_of(id)?))).collect();
-        self.finder.ask_about(silent.iter().map(|(_, entry)| entry.clone()).collect());
+        let mut silent = self.peer.view().map(|view| view.members()).unwrap_or_default();
+        silent.retain(|id| !self.peer.hears(*id));
+        let describe =
+            |&id: &PeerId| Some(Silent { id, entry: self.wire.entry_of(id)?, started: id >> CHANCE });
+        self.finder.ask_about(silent.iter().filter_map(describe).collect());
         let doubt = self.unheard().into_iter().map(|(_, doubt)| doubt).max().unwrap_or_default();
         let (is_unlisted, found) = (self.finder.is_unlisted(), self.finder.found());
         if found.has_ended {
             tracing::error!(target: "ponos::ring", "this peer ends: its registry says that it is gone, so the others give it up");
             self.tasks.stop();
         }
-        let with = |fate| {
-            silent
-                .iter()
-                .filter(|(_, entry)| found.fates.get(entry) == Some(&fate))
-                .map(|(id, _)| *id)
-                .collect()
-        };
+        let with = |fate| silent.iter().copied().filter(|id| found.fates.get(id) == Some(&fate)).collect();
         let here = |at: Instant| time::whole_ms(at.saturating_duration_since(self.began));
-        let lease = found.registration.as_ref().map(|own| {
-            self.wire.set_entry(&own.entry);
-            Lease { since: here(own.since), renewed: here(own.renewed) }
-        });
+        let lease = found
+            .registration
+            .as_ref()
+            .map(|own| Lease { since: here(own.since), renewed: here(own.renewed) });
         let mut expired: BTreeSet<PeerId> = with(Fate::Expired);
         // A peer with another policy does not stop answering when its registration expires.
         expired.retain(|id| self.peer.last_beat(*id).is_none_or(|beat| beat.loss == self.rules.loss));
@@ -48,14 +45,24 @@ impl Process {
     /// The listed addresses at which a peer of this ring may run that is not heard.
     pub(super) fn unheard(&self) -> Vec<(String, Doubt)> {
         let heard = self.heard_addresses();
-        let doubt = |address: &String| match self.wire.contact(address) {
-            _ if heard.contains(address) => None,
+        let listed = self.finder.found().addresses.clone();
+        let others = listed.difference(&heard);
+        others.filter_map(|address| Some((address.clone(), self.doubt_about(address, &heard)?))).collect()
+    }
+
+    fn doubt_about(&self, address: &str, heard: &BTreeSet<String>) -> Option<Doubt> {
+        let pods = self.finder.pods_at(address);
+        // A pod may have an address of each family, and its peer listens at one.
+        let is_heard = |pod: &Pod| pod.addresses.iter().any(|other| heard.contains(&other.to_string()));
+        let are_all = |holds: &dyn Fn(&Pod) -> bool| !pods.is_empty() && pods.iter().all(holds);
+        match self.wire.contact(address) {
+            _ if are_all(&is_heard) => None,
             Contact::Open(_, Some(remote)) if heard.contains(&remote) => None,
             Contact::Open(_, Some(_)) | Contact::Mute => Some(Doubt::Unheard),
+            // Neither is enough alone: a status may be old, and a proxy may be cut off from a peer that runs.
+            Contact::Closing if are_all(&Pod::is_idle) => None,
             contact => (!contact.is_vacant()).then_some(Doubt::Unreachable),
-        };
-        let found = self.finder.found();
-        found.addresses.iter().filter_map(|address| Some((address.clone(), doubt(address)?))).collect()
+        }
     }
 
     pub(super) fn heard_addresses(&self) -> BTreeSet<String> {

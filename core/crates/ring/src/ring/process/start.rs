@@ -12,14 +12,14 @@ use super::super::checks::{check_protection, count_others};
 use super::super::command::Handlers;
 use super::super::events::Events;
 use super::super::lag::Lag;
-use super::status::Warnings;
+use super::problems::Warnings;
 use super::{Handle, Process, Runner, begin};
-use crate::discovery::{self, Discovery, Finder, check_files};
+use crate::discovery::{Authority, Discovery, Finder, check_files};
 use crate::error::{Error, Result};
 use crate::model::hash::stable;
 use crate::model::ring::layout::Sizes;
 use crate::model::ring::message::Loss;
-use crate::model::ring::peer::Rules;
+use crate::model::ring::peer::{Report, Rules};
 use crate::model::ring::placement::Seat;
 use crate::model::ring::view::majority;
 use crate::rt::Tasks;
@@ -48,8 +48,9 @@ impl Process {
         let registry = url
             .registry
             .as_ref()
-            .map(|registry| discovery::of_registry(registry, &url.ring.name, port, &tasks));
-        let finder = Finder::start(registry.transpose()?.or(discovery), &url.ring.peers, &address, &tasks);
+            .map(|registry| Authority::of_registry(registry, &url.ring.name, port, &tasks));
+        let authority = registry.transpose()?.or_else(|| discovery.map(Authority::new));
+        let finder = Finder::start(authority, &url.ring.peers, &address, &tasks);
         let (seat, rules) = (seat(&url, &address), rules(&url, &address).await);
         let (ended, ran) = mpsc::channel(ENDED);
         let process = Self {
@@ -61,6 +62,7 @@ impl Process {
             handlers: Handlers::new(tasks.clone(), ended, url.ring.max_value),
             url,
             events: Events::default(),
+            report: Report::default(),
             tasks: tasks.clone(),
             calls: HashMap::default(),
             commands: HashMap::default(),

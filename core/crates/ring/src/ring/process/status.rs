@@ -1,235 +1,23 @@
-//! What a peer tells its program and its operator: its status, what is wrong, and why it is in no ring.
-
-use std::collections::BTreeSet;
-use std::time::Duration;
+//! What a peer tells its program: its status, and the owners of keys.
 
 use super::super::{MemberInfo, Owners, RingStatus};
 use super::{CHANCE, Process};
 use crate::model::ring::PartitionId;
-use crate::model::ring::layout::{Member, Sizes, Tiers};
-use crate::model::ring::message::{Beat, FIRST_PROTOCOL, Load};
+use crate::model::ring::layout::Member;
+use crate::model::ring::message::Load;
 use crate::model::ring::peer::Pulled;
 use crate::model::ring::record::Key;
-use crate::time::{self, Instant};
-use crate::wire::Contact;
-
-/// How often a peer warns of a trouble that lasts.
-const WARN: Duration = Duration::from_secs(60);
-
-/// How often it looks for troubles. With a silent member that goes through all partitions.
-const LOOK: Duration = Duration::from_secs(1);
-
-/// How long a connection may be open before the heartbeats of its other end have to arrive.
-const CALL_BACK: Duration = Duration::from_secs(3);
-
-/// How many addresses a problem names.
-const NAMED: usize = 5;
-
-/// When a peer may warn again.
-pub(super) struct Warnings {
-    members: Instant,
-    /// Also how many ignored messages it has reported.
-    clocks: (Instant, u64),
-    /// When it looks for problems next, those that it found last, and those that it has logged.
-    problems: (Instant, Vec<String>, Vec<String>),
-}
-
-impl Warnings {
-    pub(super) fn new() -> Self {
-        let now = time::now();
-        Self { members: now, clocks: (now, 0), problems: (now, Vec::new(), Vec::new()) }
-    }
-}
-
-fn named(addresses: impl IntoIterator<Item = String>) -> Option<String> {
-    let all: Vec<String> = addresses.into_iter().collect();
-    let more = if all.len() > NAMED { format!(" and {} more", all.len() - NAMED) } else { String::new() };
-    (!all.is_empty()).then(|| format!("{}{more}", all[..all.len().min(NAMED)].join(", ")))
-}
 
 impl Process {
-    /// Logs what does not end without an operator.
-    pub(super) fn warn(&mut self) {
-        let (now, skew) = (time::now(), self.peer.skew());
-        if now >= self.warnings.clocks.0 && skew.ignored > self.warnings.clocks.1 {
-            let (peer, count) = (self.wire.address_of(skew.peer), skew.ignored - self.warnings.clocks.1);
-            self.warnings.clocks = (now + WARN, skew.ignored);
-            tracing::warn!(
-                target: "ponos::ring", peer, ahead_ms = skew.ahead, count,
-                "messages are ignored because clocks differ by more than ten seconds: set the clocks of both machines"
-            );
-        }
-        self.warn_of_problems();
-        if now < self.warnings.members {
-            return;
-        }
-        let awaited = self.awaited();
-        self.warnings.members = now + if awaited.is_empty() { LOOK } else { WARN };
-        if !awaited.is_empty() {
-            tracing::warn!(
-                target: "ponos::ring", peers = awaited.join(","),
-                "the ring cannot go on without silent members: reconnect or restart them, or call declare_lost"
-            );
-        }
-    }
-
-    fn awaited(&self) -> Vec<String> {
-        let mut awaited: Vec<String> =
-            self.peer.awaited().into_iter().filter_map(|id| self.wire.address_of(id)).collect();
-        awaited.sort_unstable();
-        awaited
-    }
-
-    /// Logs a problem once, when it was found twice in a row.
-    fn warn_of_problems(&mut self) {
-        if time::now() < self.warnings.problems.0 {
-            return;
-        }
-        let (found, (next, before, logged)) = (self.problems(), &mut self.warnings.problems);
-        logged.retain(|problem| found.contains(problem));
-        for problem in found.iter().filter(|problem| before.contains(problem)) {
-            if !logged.contains(problem) {
-                tracing::warn!(target: "ponos::ring", "{problem}");
-                logged.push(problem.clone());
-            }
-        }
-        (*next, *before) = (time::now() + 2 * LOOK, found);
-    }
-
-    /// What is wrong with discovery, the network and the settings.
-    fn problems(&self) -> Vec<String> {
-        let mut problems: Vec<String> =
-            self.finder.found().errors().map(|error| error.message().to_owned()).collect();
-        problems.dedup();
-        if self.peer.is_fenced() {
-            problems.push("this peer answers no calls: it has lost its registry and a member at once, so the others may have given it up".to_owned());
-        }
-        problems.extend(self.network_problems());
-        problems.extend(self.differences());
-        problems
-    }
-
-    fn network_problems(&self) -> Vec<String> {
-        let address = |beat: &Beat| self.wire.address_of(beat.member.id);
-        let callers: BTreeSet<String> = self.peer.callers().filter_map(address).collect();
-        let mut all = self.finder.found().addresses.clone();
-        all.extend(self.wire.known().into_iter().map(|(_, address)| address));
-        let (own, heard) = (self.wire.address(), self.heard_addresses());
-        let (mut problems, mut deaf, mut unreachable) = (Vec::new(), Vec::new(), Vec::new());
-        for address in all.into_iter().filter(|address| !heard.contains(address)) {
-            match self.wire.contact(&address) {
-                Contact::Refused(why) if problems.len() < NAMED => problems.push(format!("{address}: {why}")),
-                Contact::Open(since, remote) => {
-                    let remote = remote.as_ref().unwrap_or(&address);
-                    if time::since(since) >= CALL_BACK && !callers.contains(remote) && remote != own {
-                        deaf.push(address);
-                    }
-                }
-                _ if callers.contains(&address) => unreachable.push(address),
-                _ => {}
-            }
-        }
-        problems.extend(named(deaf).map(|deaf| match own {
-            "" => format!("{deaf} can be reached, and send no heartbeats: a client needs peers of Ponos 0.2 or later"),
-            own => format!("{deaf} can be reached, but do not reach this peer at {own}: unless they are paused, check advertise, and what the network allows"),
-        }));
-        problems.extend(named(unreachable).map(|peers| {
-            format!("{peers} call this peer, but cannot be reached there: check their advertise, and what the network allows")
-        }));
-        problems
-    }
-
-    /// The settings of this peer that are not those of the ring.
-    fn differences(&self) -> Vec<String> {
-        let Some(view) = self.peer.view() else { return Vec::new() };
-        let (Sizes { partitions, copies }, own) = (view.oldest().sizes(), self.rules.sizes);
-        let sizes = [
-            ("copies", self.url.names_sizes.0, own.copies, copies),
-            ("partitions", self.url.names_sizes.1, own.partitions.into(), partitions.into()),
-        ];
-        let differ = sizes.into_iter().filter(|(_, is_named, own, rings)| *is_named && own != rings);
-        let mut problems: Vec<String> = differ
-            .map(|(name, _, own, rings)| {
-                format!("{name}={own} has no effect: the ring has begun with {name}={rings}, and keeps that")
-            })
-            .collect();
-        let others = |differs: &dyn Fn(&Beat) -> bool| {
-            let peers =
-                self.peer.callers().filter(|beat| !self.rules.is_client && !beat.is_client && differs(beat));
-            named(peers.filter_map(|beat| self.wire.address_of(beat.member.id)))
-        };
-        let policies = [
-            ("lost", others(&|beat| beat.loss != self.rules.loss)),
-            ("evict", others(&|beat| beat.horizon.is_some() != self.rules.evicts)),
-        ];
-        for (name, peers) in policies {
-            problems.extend(peers.map(|peers| {
-                format!("{peers} have another value of {name} than this peer: give all the same")
-            }));
-        }
-        let has_tiers = view.newest().tiers() != Tiers::default();
-        problems.extend(others(&|beat| has_tiers && beat.protocol == FIRST_PROTOCOL).map(|peers| {
-            format!(
-                "{peers} cannot join: the ring has a store with fewer copies, which needs Ponos 0.2 or later"
-            )
-        }));
-        problems
-    }
-
-    /// Whether the join has ended. A client also waits for most members.
-    pub(in super::super) fn has_joined(&self) -> bool {
-        self.peer.view().is_some_and(|view| {
-            // One that is there to declare members lost may wait no longer than for the first heartbeats.
-            let has_met = || self.peer.is_ready() || time::since(self.began) >= 2 * LOOK;
-            if self.rules.is_client { has_met() } else { view.newest().has(self.peer.id()) }
-        })
-    }
-
-    /// Why it has not.
-    pub(in super::super) fn missing(&self) -> String {
-        let mut why = self.problems();
-        if self.peer.view().is_some() {
-            why.insert(
-                0,
-                "the ring has not taken this peer in: most of its members have to be there".to_owned(),
-            );
-            let silent = self.status().members.into_iter().filter(|member| !member.live);
-            why.extend(named(silent.map(|member| member.address)).map(|silent| {
-                format!("these do not answer: {silent}; if they have ended, call declare_lost, or see lost= in the guide")
-            }));
-            return why.join("; ");
-        }
-        let mut listed = self.finder.found().addresses.clone();
-        listed.remove(self.wire.address());
-        let silent = listed.iter().filter(|address| !matches!(self.wire.contact(address), Contact::Open(..)));
-        why.extend(named(silent.cloned()).map(|silent| format!("these do not answer: {silent}")));
-        let unheard = named(self.unheard().into_iter().map(|(address, _)| address));
-        why.extend(
-            unheard
-                .filter(|_| self.peer.doubts() && !self.rules.is_client)
-                .map(|unheard| format!("no new ring begins while {unheard} may still hold the old one")),
-        );
-        if self.peer.skew().ignored > 0 {
-            why.push(format!("the clock of another peer differs by {} ms", self.peer.skew().ahead));
-        }
-        let why = if why.is_empty() { format!("{} others are there", listed.len()) } else { why.join("; ") };
-        if self.rules.is_client {
-            return format!("no ring named {:?} was found; {why}", self.url.ring.name);
-        }
-        format!(
-            "no ring was found, and {} peers have to be there to begin one; {why}",
-            self.rules.min_members
-        )
-    }
-
     /// The version of the protocol that all members speak.
     pub(in super::super) fn protocol(&self) -> u32 {
         self.peer.protocol()
     }
 
-    /// How many copies the ring keeps.
-    pub(in super::super) fn copies(&self) -> usize {
-        self.peer.view().map_or(self.rules.sizes, |view| view.oldest().sizes()).copies
+    /// How many copies the ring keeps. A client that has not found its ring knows that only from its URL.
+    pub(in super::super) fn copies(&self) -> Option<usize> {
+        let named = (!self.rules.is_client || self.url.names_sizes.0).then_some(self.rules.sizes);
+        self.peer.view().map(|view| view.oldest().sizes()).or(named).map(|sizes| sizes.copies)
     }
 
     /// Who keeps a key: all of them, or those that were heard of a moment ago.
@@ -257,7 +45,8 @@ impl Process {
 
     pub(in super::super) fn status(&self) -> RingStatus {
         let Some(view) = self.peer.view() else {
-            return RingStatus { problems: self.problems(), ..RingStatus::default() };
+            let problems = if self.rules.is_client { vec![self.missing()] } else { self.problems() };
+            return RingStatus { problems, ..RingStatus::default() };
         };
         let layout = view.newest();
         let member = |member: &Member| {
@@ -298,7 +87,7 @@ impl Process {
             serving: self.peer.is_serving(),
             problems: self.problems(),
             evicted: self.peer.evicted(),
-            protocol: self.peer.protocol().into(),
+            protocol: self.peer.known_protocol().into(),
             began: view.id().ring.0 >> CHANCE,
         }
     }

@@ -53,6 +53,11 @@ impl Process {
         }
     }
 
+    /// Declares the keys with this prefix transient.
+    pub(in super::super) fn add_transient(&mut self, prefix: Bytes) {
+        self.step(Input::Transient(prefix));
+    }
+
     /// Removes a step of the worker with these calls, unless another one has replaced it.
     pub(in super::super) fn undefine(&mut self, command: Bytes, calls: &Calls) {
         if let Some(Definition { function: Function::Hosted(_, own), .. }) = self.steps.get(&command)
