@@ -61,7 +61,7 @@ impl Limit {
         self.period() as f64 * (self.burst as f64 / self.count as f64)
     }
 
-    /// Names its bucket.
+    /// In nanoseconds.
     const fn period(&self) -> u64 {
         self.per.as_nanos() as u64
     }
@@ -126,6 +126,8 @@ pub(super) struct Request {
     pub(super) lease: u64,
     /// At least one limit.
     pub(super) limits: SmallVec<[Limit; 2]>,
+    /// How long the caller would wait for tokens. If they come within that time, they are reserved for it.
+    pub(super) patience: Duration,
 }
 
 /// The result of the step.
@@ -135,51 +137,59 @@ pub(super) struct Grant {
     pub(super) decision: Decision,
     /// How many tokens the caller gets in advance.
     pub(super) leased: u64,
+    /// How long it has to wait until the tokens that are reserved for it have come.
+    pub(super) delay: Duration,
 }
 
-/// A new state with its time to live. If that is 0, all buckets are full and the key can go.
+/// A new state with its time to live.
 pub(super) type Next = Option<(Bytes, Duration)>;
 
 impl Request {
+    /// One that takes nothing in advance, and does not wait.
+    pub(super) fn new(action: Action, cost: u64, limits: &[Limit]) -> Self {
+        Self { action, cost, lease: 0, limits: limits.into(), patience: Duration::ZERO }
+    }
+
     /// Decides at this time, and returns the next state if it differs.
     pub(super) fn decide(&self, state: &[u8], now: Duration) -> (Grant, Next) {
-        let (mut buckets, cost) = (Buckets::read(state, picos(now)), u128::from(self.cost));
-        let rescaled = self.limits.iter().filter(|limit| buckets.rescale(limit)).count();
+        let mut buckets = Buckets::read(state, picos(now));
+        let changed = self.limits.iter().filter(|limit| buckets.open(limit)).count();
+        let wait = self.limits.iter().map(|limit| buckets.wait(limit, self.cost)).max().unwrap_or(0);
+        let takes = self.action == Action::Take && wait <= picos(self.patience);
         let tokens = self.limits.iter().map(|limit| buckets.tokens(limit)).min().unwrap_or(0);
-        let takes = self.action == Action::Take && tokens >= self.cost;
         // Half of what is left stays for the other peers.
-        let leased = if takes { self.lease.min((tokens - self.cost) / 2) } else { 0 };
+        let leased = if takes { self.lease.min(tokens.saturating_sub(self.cost) / 2) } else { 0 };
         let decide = |limit: &Limit| {
-            let (interval, before) = (limit.interval(), buckets.debt(limit));
-            let price = interval.saturating_mul(cost + u128::from(leased));
-            let (debt, wait) = match self.action {
-                Action::Take if takes => (before + price, 0),
-                Action::Take | Action::Peek => {
-                    (before, before.saturating_add(price).saturating_sub(interval * u128::from(limit.burst)))
-                }
-                Action::Refund => (before.saturating_sub(price), 0),
-                Action::Reset => (0, 0),
-            };
-            buckets.set_debt(limit, debt);
-            let (remaining, reset_after) = (buckets.tokens(limit) + leased, rounded_up(debt));
+            let mut wait = 0;
+            match self.action {
+                Action::Take if takes => buckets.take(limit, self.cost + leased),
+                Action::Take | Action::Peek => wait = buckets.wait(limit, self.cost),
+                Action::Refund => buckets.refund(limit, self.cost),
+                Action::Reset => buckets.0.clear(),
+            }
+            let remaining = buckets.tokens(limit) + leased;
+            let reset_after = rounded_up(buckets.debt(limit));
             Decision { limit: limit.burst, remaining, reset_after, ..Decision::default() }
                 .with_wait(rounded_up(wait))
         };
         let decision = self.limits.iter().map(decide).reduce(Decision::and).unwrap_or_default();
-        let next = match self.action {
-            Action::Reset => Some((Bytes::new(), Duration::ZERO)),
-            Action::Peek => None,
-            action => (takes || rescaled > 0 || action == Action::Refund).then(|| buckets.write(picos(now))),
+        let writes = match self.action {
+            Action::Take => takes || changed > 0,
+            Action::Peek => false,
+            Action::Refund | Action::Reset => !state.is_empty(),
         };
-        (Grant { decision, leased }, next)
+        let delay = if takes { rounded_up(wait) } else { Duration::ZERO };
+        (Grant { decision, leased, delay }, writes.then(|| buckets.write(picos(now))))
     }
 
     /// Encodes it.
     pub(super) fn write(&self) -> Bytes {
-        let mut out = Vec::with_capacity(17 + 24 * self.limits.len());
+        let mut out = Vec::with_capacity(21 + 24 * self.limits.len());
         out.put_u8(self.action as u8);
         let limits = self.limits.iter().flat_map(|limit| [limit.count, limit.period(), limit.burst]);
         [self.cost, self.lease].into_iter().chain(limits).for_each(|number| out.put_u64(number));
+        // It is shorter than a limit's first number, so 0.2.0 passes over it.
+        out.put_u32(self.patience.as_millis().try_into().unwrap_or(u32::MAX));
         out.into()
     }
 
@@ -193,7 +203,8 @@ impl Request {
             let limit = Limit { count, per: Duration::from_nanos(number()?), burst: number()? };
             limits.push(limit.check().is_ok().then_some(limit)?);
         }
-        Some(Self { action, cost, lease, limits })
+        let patience = Duration::from_millis(rest.try_get_u32().unwrap_or(0).into());
+        Some(Self { action, cost, lease, limits, patience })
     }
 }
 
@@ -201,8 +212,9 @@ impl Grant {
     /// Encodes it.
     pub(super) fn write(&self) -> Bytes {
         let Decision { limit, remaining, retry_after, reset_after, .. } = self.decision;
-        let numbers =
-            [limit, remaining, retry_after.as_millis() as u64, reset_after.as_millis() as u64, self.leased];
+        let [wait, reset_after, delay] =
+            [retry_after, reset_after, self.delay].map(|time| time.as_millis() as u64);
+        let numbers = [limit, remaining, wait, reset_after, self.leased, delay];
         Bytes::copy_from_slice(numbers.map(u64::to_be_bytes).as_flattened())
     }
 
@@ -212,54 +224,140 @@ impl Grant {
         let (limit, remaining) = (number()?, number()?);
         let [wait, reset_after] = [number()?, number()?].map(Duration::from_millis);
         let decision = Decision { limit, remaining, reset_after, ..Decision::default() }.with_wait(wait);
-        Some(Self { decision, leased: number()? })
+        let leased = number()?;
+        Some(Self { decision, leased, delay: Duration::from_millis(number().unwrap_or(0)) })
     }
 }
 
-/// For each period, its *debt*: the time until its bucket is full; and the [refill](Limit::refill) of its last limit.
-/// Periods that a request does not name stay, for other versions of the program.
-struct Buckets(SmallVec<[(u64, u128, f64); 2]>);
+/// The state of one limit of a key.
+#[derive(Clone, Copy)]
+struct Bucket {
+    period: u64,
+    /// The time until it is full.
+    debt: u128,
+    /// The [refill](Limit::refill) of its limit.
+    refill: f64,
+    /// The count of its limit. 0.2.0 does not store it.
+    count: Option<u64>,
+}
+
+impl Bucket {
+    fn is_of(&self, limit: &Limit) -> bool {
+        self.period == limit.period() && self.count == Some(limit.count) && self.refill == limit.refill()
+    }
+
+    /// The time of one token. Without a count, the bucket is taken to be of this `limit`.
+    fn interval(&self, limit: &Limit) -> u128 {
+        Limit { count: self.count.unwrap_or(limit.count), ..*limit }.interval()
+    }
+
+    /// The debt that it is for another limit of its period: that of as many tokens. Without a count only the used share is known.
+    fn debt_for(&self, limit: &Limit) -> u128 {
+        let ratio = match self.count {
+            Some(count) => count as f64 / limit.count as f64,
+            None if self.refill == limit.refill() => return self.debt,
+            None => limit.refill() / self.refill,
+        };
+        ((self.debt as f64 * ratio) as u128).min(limit.interval() * u128::from(limit.burst))
+    }
+}
+
+/// The buckets of a key, the one that was used last at the end.
+///
+/// A period has a bucket for each limit that it has lately had, and a token counts in all of them. So two versions of a program with
+/// different limits both see all that was used. Periods that a request does not name stay as they are.
+///
+/// A bucket is stored as two entries: one with its refill, and one with its count. 0.2.0 takes all entries with a flag in their period for
+/// those of periods that it does not use, and keeps them.
+struct Buckets(SmallVec<[Bucket; 2]>);
+
+/// The flag of an entry with a count.
+const COUNT: u64 = 1 << 63;
+/// The flag of a bucket whose period has a later one.
+const EARLIER: u64 = 1 << 62;
+/// How many buckets a period has at most.
+const VERSIONS: usize = 4;
 
 impl Buckets {
     fn read(mut state: &[u8], now: u128) -> Self {
-        let next = || {
-            Some((
-                state.try_get_u64().ok()?,
-                state.try_get_u128().ok()?.saturating_sub(now),
-                state.try_get_f64().ok()?,
-            ))
+        let next =
+            || Some((state.try_get_u64().ok()?, state.try_get_u128().ok()?, state.try_get_u64().ok()?));
+        let entries: SmallVec<[_; 4]> = std::iter::from_fn(next).collect();
+        let bucket = |&(period, full, refill): &(u64, u128, u64)| {
+            // With another time, 0.2.0 has changed the bucket since.
+            let count = entries.iter().find(|entry| entry.0 == period | COUNT && entry.1 == full);
+            Bucket {
+                period: period & !EARLIER,
+                debt: full.saturating_sub(now),
+                refill: f64::from_bits(refill),
+                count: count.map(|entry| entry.2).filter(|count| *count > 0),
+            }
         };
-        Self(std::iter::from_fn(next).collect())
+        Self(entries.iter().filter(|(period, ..)| period & COUNT == 0).map(bucket).collect())
     }
 
     fn write(&self, now: u128) -> (Bytes, Duration) {
-        let (mut out, mut ttl) = (Vec::with_capacity(32 * self.0.len()), Duration::ZERO);
-        for (period, debt, refill) in self.0.iter().filter(|(_, debt, _)| *debt > 0) {
-            out.put_u64(*period);
-            out.put_u128(now + debt);
-            out.put_f64(*refill);
+        let mut out = Vec::with_capacity(64 * self.0.len());
+        let mut ttl = Duration::ZERO;
+        // A full bucket stays beside others of its period: otherwise it would be opened with their tokens again.
+        let is_used = |period| self.0.iter().any(|bucket| bucket.period == period && bucket.debt > 0);
+        for (place, bucket) in self.0.iter().enumerate().filter(|(_, bucket)| is_used(bucket.period)) {
+            let is_earlier = self.0[place + 1..].iter().any(|later| later.period == bucket.period);
+            let period = if is_earlier { bucket.period | EARLIER } else { bucket.period };
+            let count = bucket.count.map(|count| (period | COUNT, count));
+            for (period, value) in [(period, bucket.refill.to_bits())].into_iter().chain(count) {
+                out.put_u64(period);
+                out.put_u128(now + bucket.debt);
+                out.put_u64(value);
+            }
             // A time to live counts from the start of the millisecond.
-            ttl = ttl.max(rounded_up(debt + MILLISECOND));
+            ttl = ttl.max(rounded_up(bucket.debt + MILLISECOND));
         }
         (out.into(), ttl)
     }
 
-    /// Keeps the share that is used up when a deploy has changed a limit. Returns whether it has.
-    fn rescale(&mut self, limit: &Limit) -> bool {
-        let changed = self
-            .0
-            .iter_mut()
-            .find(|(period, _, refill)| *period == limit.period() && *refill != limit.refill());
-        changed.map(|(_, debt, refill)| *debt = (*debt as f64 * limit.refill() / *refill) as u128).is_some()
+    /// Makes the bucket of a limit the last one. A new one begins with the tokens that its period has used. Returns whether there were some.
+    fn open(&mut self, limit: &Limit) -> bool {
+        if let Some(place) = self.0.iter().position(|bucket| bucket.is_of(limit)) {
+            self.0[place..].rotate_left(1);
+            return false;
+        }
+        let period = limit.period();
+        let others = self.0.iter().filter(|bucket| bucket.period == period);
+        let debt = others.map(|bucket| bucket.debt_for(limit)).max().unwrap_or(0);
+        let mut kept = self.0.iter().filter(|bucket| bucket.period == period).count();
+        self.0.retain(|bucket| {
+            let goes = bucket.period == period && (bucket.count.is_none() || kept >= VERSIONS);
+            kept -= usize::from(goes);
+            !goes
+        });
+        self.0.push(Bucket { period, debt, refill: limit.refill(), count: Some(limit.count) });
+        debt > 0
+    }
+
+    fn take(&mut self, limit: &Limit, tokens: u64) {
+        for bucket in self.0.iter_mut().filter(|bucket| bucket.period == limit.period()) {
+            let debt = bucket.debt + bucket.interval(limit).saturating_mul(tokens.into());
+            // A smaller limit is at most used up by the calls of a larger one.
+            let empty = ((bucket.refill * 1_000.0) as u128).max(bucket.debt);
+            bucket.debt = if bucket.is_of(limit) { debt } else { debt.min(empty) };
+        }
+    }
+
+    fn refund(&mut self, limit: &Limit, tokens: u64) {
+        for bucket in self.0.iter_mut().filter(|bucket| bucket.period == limit.period()) {
+            bucket.debt = bucket.debt.saturating_sub(bucket.interval(limit).saturating_mul(tokens.into()));
+        }
     }
 
     fn debt(&self, limit: &Limit) -> u128 {
-        self.0.iter().find(|(period, ..)| *period == limit.period()).map_or(0, |(_, debt, _)| *debt)
+        self.0.iter().find(|bucket| bucket.is_of(limit)).map_or(0, |bucket| bucket.debt)
     }
 
-    fn set_debt(&mut self, limit: &Limit, debt: u128) {
-        self.0.retain(|(period, ..)| *period != limit.period());
-        self.0.push((limit.period(), debt, limit.refill()));
+    /// The time until a limit has this many tokens.
+    fn wait(&self, limit: &Limit, tokens: u64) -> u128 {
+        let debt = self.debt(limit).saturating_add(limit.interval().saturating_mul(tokens.into()));
+        debt.saturating_sub(limit.interval() * u128::from(limit.burst))
     }
 
     fn tokens(&self, limit: &Limit) -> u64 {

@@ -13,7 +13,11 @@ struct Owner(Bytes, u128);
 
 impl Owner {
     fn ask(&mut self, action: Action, (cost, lease): (u64, u64), limits: &[Limit], at: Duration) -> Grant {
-        let request = Request::read(&Request { action, cost, lease, limits: limits.into() }.write()).unwrap();
+        self.send(&Request { lease, ..Request::new(action, cost, limits) }, at)
+    }
+
+    fn send(&mut self, request: &Request, at: Duration) -> Grant {
+        let request = Request::read(&request.write()).unwrap();
         let (grant, next) = request.decide(if at.as_millis() < self.1 { &self.0 } else { &[] }, TODAY + at);
         if let Some((state, ttl)) = next {
             *self = Self(state, at.as_millis() + ttl.as_millis());
@@ -58,15 +62,64 @@ fn a_refund_never_fills_a_bucket_beyond_its_burst() {
 }
 
 #[test]
-fn a_changed_count_keeps_the_share_that_is_used_up() {
+fn a_changed_limit_keeps_the_tokens_that_were_used() {
     let mut owner = Owner::default();
     owner.take(5, &[Limit::new(10, SECOND)], SECOND);
     owner.take(1, &[Limit::new(1, SECOND * 60)], SECOND);
-    assert_eq!(owner.take(1, &[Limit::new(100, SECOND)], SECOND).remaining, 49);
+    assert_eq!(owner.take(1, &[Limit::new(100, SECOND)], SECOND).remaining, 94);
     let [slow, quick] = [10, 1_000].map(|count| [Limit::new(count, SECOND * 3_600).with_burst(5)]);
     owner.take(5, &slow, SECOND);
     assert_eq!(owner.take(1, &quick, SECOND).retry_after_seconds, 4);
     assert!(owner.take(1, &quick, SECOND * 5).allowed);
+}
+
+#[test]
+fn two_versions_with_different_limits_each_count_the_tokens_of_both() {
+    let mut owner = Owner::default();
+    let day = SECOND * 86_400;
+    let [small, large] = [100, 1_000].map(|count| [Limit::new(count, day)]);
+    let mut allowed = [0, 0];
+    for _ in 0..2_000 {
+        allowed[0] += u64::from(owner.take(1, &small, SECOND).allowed);
+        allowed[1] += u64::from(owner.take(1, &large, SECOND).allowed);
+    }
+    assert_eq!(allowed, [50, 950]);
+    assert_eq!(owner.take(1, &small, SECOND).retry_after, day / 100, "it is used up, and no more than that");
+}
+
+#[test]
+fn a_raised_limit_fills_at_its_own_rate() {
+    let mut owner = Owner::default();
+    let hour = SECOND * 3_600;
+    let [small, large] = [100, 10_000].map(|count| [Limit::new(count, hour * 24)]);
+    owner.take(100, &small, SECOND);
+    let left = [SECOND, hour, hour * 2].map(|at| owner.take(1, &large, at).remaining);
+    assert_eq!(left, [9_899, 9_999, 9_999]);
+}
+
+#[test]
+fn a_bucket_of_0_2_0_is_read_and_its_entry_is_written_as_that_release_reads_it() {
+    let limit = Limit::new(10, SECOND * 10);
+    let full = (TODAY + SECOND * 4).as_nanos() * 1_000;
+    let entry = |full: u128| {
+        [&10_000_000_000_u64.to_be_bytes()[..], &full.to_be_bytes(), &1e10_f64.to_be_bytes()].concat()
+    };
+    let (grant, next) = Request::new(Action::Take, 1, &[limit]).decide(&entry(full), TODAY);
+    assert_eq!(grant.decision.remaining, 5);
+    assert!(next.unwrap().0.starts_with(&entry(full + 1_000_000_000_000)));
+}
+
+#[test]
+fn callers_that_can_wait_get_their_tokens_in_the_order_of_their_calls() {
+    let mut owner = Owner::default();
+    let limit = [Limit::new(1, SECOND).with_burst(3)];
+    let delays = [3, 3, 1, 2, 1].map(|cost| {
+        let request = Request { patience: SECOND * 5, ..Request::new(Action::Take, cost, &limit) };
+        let grant = owner.send(&request, SECOND);
+        grant.decision.allowed.then_some(grant.delay.as_secs())
+    });
+    assert_eq!(delays, [Some(0), Some(3), Some(4), None, Some(5)]);
+    assert_eq!(owner.take(1, &limit, SECOND).retry_after, SECOND * 6);
 }
 
 proptest! {

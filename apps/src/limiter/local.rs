@@ -77,8 +77,14 @@ impl Leases {
         Err(std::mem::take(wanted).min(self.largest.saturating_sub(*tokens)))
     }
 
+    /// The answer of a lease, if it has the tokens. It takes none.
+    pub(super) fn peek(&mut self, key: &str, cost: u64, now: Duration) -> Option<Decision> {
+        let lease = self.table.get(key, now).filter(|lease| lease.tokens >= cost)?;
+        Some(lease.last.0.with_wait(Duration::ZERO))
+    }
+
     /// Takes in an answer of the ring.
-    pub(super) fn add(&mut self, key: &str, cost: u64, Grant { decision, leased }: Grant, now: Duration) {
+    pub(super) fn add(&mut self, key: &str, cost: u64, Grant { decision, leased, .. }: Grant, now: Duration) {
         let old = self.table.get(key, now).copied().unwrap_or_default();
         let wanted = old.wanted.max(cost).max(leased.saturating_mul(2));
         let tokens = (old.tokens + leased).min(self.largest);
@@ -95,23 +101,18 @@ impl Leases {
 pub(super) struct Share(Table<Bytes>);
 
 impl Share {
-    /// Decides with the limits divided by the number of `members`.
-    pub(super) fn decide(
-        &mut self,
-        key: &str,
-        mut request: Request,
-        members: u32,
-        now: Duration,
-    ) -> Decision {
+    /// Decides with the limits divided by the number of `callers`.
+    pub(super) fn decide(&mut self, key: &str, mut request: Request, callers: u32, now: Duration) -> Grant {
         request.lease = 0;
         for limit in &mut request.limits {
-            (limit.per, limit.burst) =
-                (limit.per * members, limit.burst.div_ceil(members.into()).max(request.cost));
+            limit.per *= callers;
+            // A call that the whole limit allows has to fit into a share too.
+            limit.burst = limit.burst.div_ceil(callers.into()).max(request.cost.min(limit.burst));
         }
         let (grant, next) = request.decide(self.0.get(key, now).map_or(&[], |state| state), now);
         if let Some((state, ttl)) = next {
             self.0.set(key, state, ttl, now);
         }
-        grant.decision
+        grant
     }
 }

@@ -1,22 +1,27 @@
 //! The rate limiter: one command with state, whose step is [`gcra`].
 
+mod callers;
 pub(crate) mod gcra;
 #[cfg(test)]
 mod gcra_tests;
 mod local;
+mod together;
+mod wait;
 
-use std::sync::{Arc, Once};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
 use foldhash::HashMap;
-use futures_util::future::join_all;
 use parking_lot::Mutex;
 use ponos::ring::{ApplyOptions, KeyState, Mode, Ring, Store};
 use ponos::{Error, ErrorKind, Result};
 
+use self::callers::Callers;
 use self::gcra::{Action, Decision, Grant, Limit, Request};
 use self::local::{Leases, Share};
+pub use self::together::take_all;
+use self::wait::Queues;
 use crate::error::renamed;
 use crate::rt;
 
@@ -29,13 +34,21 @@ const LIMITS: usize = 16;
 /// The size of the registry at which limiters without a handle are evicted.
 const LOCALS: usize = 1_024;
 
+/// How often a process warns that its limiters answer without the ring.
+const WARN: Duration = Duration::from_secs(60);
+
 /// Lets this peer decide for all limiters of the ring. [`Limiter::new`] does that too. Call it in a Rust program that has no limiter itself:
-/// otherwise the next peer decides for its keys, several times slower.
+/// otherwise the next peer decides for its keys, several times slower, and this one keeps expired keys for ten minutes.
 ///
 /// *Errors*: `Closed`. *Cost*: none.
 pub fn install(ring: &Ring) -> Result<()> {
     let store = ring.store(STORE)?;
-    [Mode::Fast, Mode::Exact].into_iter().try_for_each(|mode| store.define(command(mode), mode, step))
+    [Mode::Fast, Mode::Exact].into_iter().try_for_each(|mode| store.define(command(mode), mode, step))?;
+    store.drop_expired_keys()?;
+    let channel = ring.channel(STORE)?;
+    let is_client = ring.address().is_empty();
+    ring.extension::<Registry>().callers.get_or_init(|| Callers::start(channel, is_client));
+    Ok(())
 }
 
 const fn command(mode: Mode) -> &'static str {
@@ -48,13 +61,11 @@ const fn command(mode: Mode) -> &'static str {
 fn step(state: &mut KeyState, payload: &Bytes) -> Result<Bytes, &'static str> {
     let request = Request::read(payload).ok_or("the payload is no request of a limiter")?;
     let (grant, next) = request.decide(state.value().map_or(&[], |value| value), state.now());
-    match next {
-        Some((_, Duration::ZERO)) => state.delete(),
-        Some((buckets, ttl)) => {
-            state.set(buckets);
-            state.set_ttl(Some(ttl));
-        }
-        None => {}
+    if let Some((buckets, ttl)) = next {
+        // A refund or a reset does not shorten the life of a key: expired keys leave no tombstones.
+        let ttl = ttl.max(state.ttl().unwrap_or_default());
+        state.set(buckets);
+        state.set_ttl(Some(ttl));
     }
     Ok(grant.write())
 }
@@ -67,7 +78,7 @@ pub enum WhenDown {
     Fail,
     /// The call is allowed.
     Allow,
-    /// This process decides alone, with the limits divided by the number of members.
+    /// This process decides alone, with the limits divided by the number of processes that use the limiter.
     Local,
 }
 
@@ -102,15 +113,13 @@ struct Local {
 type Identity = (String, Vec<Limit>);
 
 /// The limiters of a peer. A program may open one for each request, and must get the same leases.
+#[derive(Default)]
 struct Registry {
-    installed: Once,
+    /// It is there once the limiter is installed.
+    callers: OnceLock<Arc<Callers>>,
     locals: Mutex<HashMap<Identity, Arc<Local>>>,
-}
-
-impl Default for Registry {
-    fn default() -> Self {
-        Self { installed: Once::new(), locals: Mutex::default() }
-    }
+    queues: Queues,
+    next_warning: Mutex<Duration>,
 }
 
 /// Limits how often something may happen for each key, in the whole ring. It is cheap to clone.
@@ -123,6 +132,7 @@ pub struct Limiter(Arc<Inner>);
 struct Inner {
     ring: Ring,
     store: Store,
+    registry: Arc<Registry>,
     name: String,
     limits: Vec<Limit>,
     options: LimiterOptions,
@@ -131,7 +141,7 @@ struct Inner {
 
 impl Limiter {
     /// Opens the limiter of this name. A call has to pass all its `limits`. Peers may differ in them, as during a deploy: limits with the same
-    /// period share their bucket.
+    /// period count the same tokens.
     ///
     /// *Errors*: `Invalid` for a bad name or limit, or for two limits with the same period. *Cost*: none.
     pub fn new(ring: &Ring, name: &str, limits: &[Limit], options: LimiterOptions) -> Result<Self> {
@@ -139,8 +149,13 @@ impl Limiter {
             .and_then(|_| check(limits))
             .map_err(|error| renamed(&error, "ring.limiter", name))?;
         let registry = ring.extension::<Registry>();
-        // If the peer has ended, the first call says so.
-        registry.installed.call_once(|| drop(install(ring)));
+        if registry.callers.get().is_none() {
+            // If the peer has ended, the first call says so.
+            drop(install(ring));
+        }
+        if let Some(callers) = registry.callers.get().filter(|_| options.when_down == WhenDown::Local) {
+            callers.add(name);
+        }
         let (name, limits) = (name.to_owned(), limits.to_vec());
         let local = (options.lease || options.when_down == WhenDown::Local).then(|| {
             let new =
@@ -154,6 +169,7 @@ impl Limiter {
         Ok(Self(Arc::new(Inner {
             ring: ring.clone(),
             store: ring.store(STORE)?,
+            registry,
             name,
             limits,
             options,
@@ -194,21 +210,6 @@ impl Limiter {
         Ok(grant.decision)
     }
 
-    /// Waits until it can [take](Limiter::take) the tokens. If they cannot come within `timeout`, it returns the refusal at once. Callers that
-    /// wait are not served in order.
-    pub async fn wait(&self, key: &str, cost: u64, timeout: Option<Duration>) -> Result<Decision> {
-        /// A refund or a reset may bring the tokens sooner.
-        const LOOK: Duration = Duration::from_secs(1);
-        let late = timeout.map_or(Duration::MAX, |timeout| rt::now().saturating_add(timeout));
-        loop {
-            let decision = self.take_as("limiter.wait", key, cost).await?;
-            if decision.allowed || rt::now() + decision.retry_after > late {
-                return Ok(decision);
-            }
-            rt::sleep(decision.retry_after.min(LOOK)).await;
-        }
-    }
-
     /// Says whether [`Limiter::take`] would be allowed, and takes nothing. Leased tokens count as taken.
     pub async fn peek(&self, key: &str, cost: u64) -> Result<Decision> {
         Ok(self.ask("limiter.peek", key, self.request(Action::Peek, cost)).await?.decision)
@@ -235,17 +236,24 @@ impl Limiter {
     }
 
     fn request(&self, action: Action, cost: u64) -> Request {
-        Request { action, cost, lease: 0, limits: self.0.limits[..].into() }
+        Request::new(action, cost, &self.0.limits)
+    }
+
+    fn ring_key(&self, key: &str) -> String {
+        [self.name(), "\0", key].concat()
     }
 
     async fn ask(&self, operation: &'static str, key: &str, request: Request) -> Result<Grant> {
+        check_call(key, &request).map_err(|error| error.at(operation, self.name()))?;
+        self.send(operation, key, request).await
+    }
+
+    async fn send(&self, operation: &'static str, key: &str, request: Request) -> Result<Grant> {
         let Inner { store, name, options, .. } = &*self.0;
-        check_call(key, &request).map_err(|error| error.at(operation, name))?;
         let mut apply = ApplyOptions::default();
         apply.timeout = options.timeout;
-        let answer = store
-            .apply_with(command(options.mode), &[name, "\0", key].concat(), request.write(), apply)
-            .await;
+        let answer =
+            store.apply_with(command(options.mode), &self.ring_key(key), request.write(), apply).await;
         let grant = match answer {
             Ok(answer) => {
                 Grant::read(&answer).ok_or_else(|| Error::internal("the answer is not that of a limiter"))
@@ -258,40 +266,41 @@ impl Limiter {
     fn fall_back(&self, key: &str, request: Request, error: Error) -> Result<Grant> {
         let is_outage =
             matches!(error.kind(), ErrorKind::Quorum | ErrorKind::Unavailable | ErrorKind::Limited);
-        let decision = match (self.0.options.when_down, &self.0.local) {
-            _ if !is_outage || request.action == Action::Reset => return Err(error),
-            (WhenDown::Allow, _) => request.decide(&[], Duration::ZERO).0.decision,
-            (WhenDown::Local, Some(local)) => {
-                let members = self.0.ring.channel(STORE)?.peers()?.iter().filter(|peer| peer.member).count();
-                local.share.lock().decide(key, request, members.max(1) as u32, rt::now())
-            }
-            _ => return Err(error),
-        };
-        Ok(Grant { decision: Decision { degraded: true, ..decision }, leased: 0 })
+        if !is_outage || request.action == Action::Reset || self.0.options.when_down == WhenDown::Fail {
+            return Err(error);
+        }
+        self.warn(&error);
+        self.decide_alone(key, request)
     }
-}
 
-/// Takes tokens of several keys and limiters, all or nothing: after a refusal or an error the others are refunded. Other callers may find those
-/// missing for a moment, and they stay taken if this call is cancelled or the refund fails.
-///
-/// *Errors*: as [`Limiter::take`]; `Invalid` for an empty list. *Cost*: that of one call, or two with a refund.
-pub async fn take_all(calls: &[(&Limiter, &str, u64)]) -> Result<Decision> {
-    const NAME: &str = "ring.take_all";
-    let mut takes = Vec::with_capacity(calls.len());
-    for (limiter, key, cost) in calls {
-        takes.push(limiter.take_as(NAME, key, *cost));
-    }
-    let (results, mut refunds) = (join_all(takes).await, Vec::new());
-    for ((limiter, key, cost), result) in calls.iter().zip(&results) {
-        if result.as_ref().is_ok_and(|decision| decision.allowed) {
-            refunds.push(limiter.ask(NAME, key, limiter.request(Action::Refund, *cost)));
+    /// Few programs look at `degraded`.
+    fn warn(&self, error: &Error) {
+        let now = rt::now();
+        let mut next = self.0.registry.next_warning.lock();
+        if now >= *next {
+            *next = now + WARN;
+            tracing::warn!(
+                target: "ponos::ring", limiter = self.name(), cause = error.message(),
+                "the ring cannot decide, so a limiter answers as its when_down says"
+            );
         }
     }
-    if refunds.len() < calls.len() {
-        join_all(refunds).await;
+
+    /// The answer in an outage.
+    fn decide_alone(&self, key: &str, request: Request) -> Result<Grant> {
+        let Inner { options, local, registry, .. } = &*self.0;
+        let grant = match local.as_ref().filter(|_| options.when_down == WhenDown::Local) {
+            Some(local) => {
+                let callers = registry.callers.get().map_or(Ok(1), |callers| callers.count(self.name()))?;
+                local.share.lock().decide(key, request, callers, rt::now())
+            }
+            None => {
+                let grant = request.decide(&[], Duration::ZERO).0;
+                Grant { decision: grant.decision.with_wait(Duration::ZERO), ..grant }
+            }
+        };
+        Ok(Grant { decision: Decision { degraded: true, ..grant.decision }, leased: 0, ..grant })
     }
-    let together = results.into_iter().reduce(|one, other| Ok(one?.and(other?)));
-    together.unwrap_or_else(|| Err(Error::invalid("give at least one limiter and key").at(NAME, "")))
 }
 
 fn check(limits: &[Limit]) -> Result<()> {

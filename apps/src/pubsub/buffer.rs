@@ -96,6 +96,10 @@ impl Buffer {
         }
     }
 
+    pub(super) fn has_gap(&self) -> bool {
+        self.state.lock().items.iter().any(|item| matches!(item, Received::Gap { .. }))
+    }
+
     /// Removes the messages that `is_taken` accepts.
     pub(super) fn hand_over(&self, mut is_taken: impl FnMut(&Message) -> bool) {
         let state = &mut *self.state.lock();

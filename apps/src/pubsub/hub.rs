@@ -5,12 +5,13 @@ use std::time::Duration;
 
 use foldhash::HashMap;
 use parking_lot::Mutex;
-use ponos::Result;
 use ponos::ring::{Channel, Ring};
+use ponos::{ErrorKind, Result};
 use ponos_macros::boxed;
 use tokio::sync::Notify;
 
 use super::broker::Broker;
+use super::routes::Subscriber;
 use crate::rt;
 
 /// How soon messages that have found no room are tried again.
@@ -30,7 +31,7 @@ impl Hub {
     pub(super) fn of(ring: &Ring, name: &str) -> Result<Arc<Self>> {
         let channel = ring.store(name).and_then(|_| ring.channel(&format!("pubsub:{name}")))?;
         let start = || {
-            let broker = Mutex::new(Broker::new(channel.clone()));
+            let broker = Mutex::new(Broker::new(channel.clone(), ring.address().is_empty()));
             let hub = Arc::new(Self { name: name.to_owned(), channel, broker, has_unsent: Notify::new() });
             rt::spawn(hub.clone().run());
             hub
@@ -63,10 +64,41 @@ impl Hub {
         result
     }
 
+    /// Waits until these subscriptions have a message from here. Only after its first one does their peer know that they depend on this one.
+    #[boxed]
+    pub(super) async fn confirm(self: &Arc<Self>, subscribers: Vec<Subscriber>) -> Result<()> {
+        let mut peers: Vec<_> = subscribers.iter().map(|(peer, _)| *peer).collect();
+        peers.sort_unstable();
+        peers.dedup();
+        let has_arrived = self.channel.flush(&peers).await?;
+        if self.broker.lock().confirm(has_arrived.then_some(subscribers))? {
+            rt::spawn(self.clone().stop_confirming_all());
+        }
+        Ok(())
+    }
+
+    #[boxed]
+    async fn stop_confirming_all(self: Arc<Self>) {
+        while self.channel.announced().await.is_err_and(|error| error.kind() == ErrorKind::Timeout) {}
+        self.broker.lock().stop_confirming_all();
+    }
+
+    /// Waits until all live peers know the subscriptions that there are now.
+    #[boxed]
+    pub(super) async fn announced(&self) -> Result<()> {
+        let next = self.broker.lock().next_number();
+        self.channel.announced().await?;
+        // `with` first handles the event of a peer that has gone silent and has not confirmed.
+        self.with(|broker| {
+            broker.note_told(next);
+            Ok(())
+        })
+    }
+
     /// Waits until the others know which subscriptions have ended, and the messages of those are handed over.
     #[boxed]
     pub(super) async fn settle(&self) -> Result<()> {
-        self.channel.announced().await?;
+        self.announced().await?;
         while self.with(|broker| Ok(broker.has_unsent()))? {
             rt::sleep(AGAIN).await;
         }

@@ -5,6 +5,7 @@ mod buffer;
 mod filter;
 mod hub;
 mod index;
+mod local;
 mod routes;
 mod wire;
 
@@ -18,7 +19,7 @@ use ponos::ring::Ring;
 use ponos::{Error, Result};
 use ponos_macros::boxed;
 
-use self::broker::PUBLISHER;
+use self::broker::Published;
 pub use self::broker::Sent;
 use self::buffer::Buffer;
 pub use self::buffer::{Message, Received};
@@ -57,7 +58,8 @@ impl PubSub {
     pub async fn open(ring: &Ring, name: &str) -> Result<Self> {
         let open = async {
             let hub = Hub::of(ring, name)?;
-            hub.channel.announce(PUBLISHER, "").await?;
+            hub.with(|broker| broker.announce_publisher())?;
+            hub.announced().await?;
             hub.channel.announcements().await?;
             Ok(Self { ring: ring.clone(), hub })
         };
@@ -73,7 +75,8 @@ impl PubSub {
     /// Publishes a message under a topic such as `orders.eu.created`. It returns when the message is queued, and never waits for a subscriber.
     ///
     /// *Errors*: `Invalid` for a bad topic, or a payload over `max_value`; `Timeout` if the network does not take it; `Closed`. A silent peer is
-    /// no error. *Cost*: no round trip; one copy for each peer with a subscriber, and one for each queue group.
+    /// no error. *Cost*: one copy for each peer with a subscriber, and one for each queue group. Only the first message of this process for a
+    /// subscription waits for a round trip, and the first 100 of a client.
     pub async fn publish(&self, topic: &str, payload: impl Into<Bytes>) -> Result<Sent> {
         filter::check_topic(topic).map_err(|error| error.at("pubsub.publish", self.name()))?;
         self.publish_raw(topic.as_bytes(), payload).await
@@ -94,8 +97,12 @@ impl PubSub {
             tokio::task::coop::consume_budget().await;
             loop {
                 match self.hub.with(|broker| broker.publish(topic, &payload))? {
-                    Ok(sent) => return Ok(sent),
-                    Err(peers) => self.hub.channel.room(&peers).await?,
+                    Published::Queued(sent, first) if first.is_empty() => return Ok(sent),
+                    Published::Queued(sent, first) => {
+                        self.hub.confirm(first).await.map_err(|error| error.with_maybe_applied(true))?;
+                        return Ok(sent);
+                    }
+                    Published::Blocked(peers) => self.hub.channel.room(&peers).await?,
                 }
             }
         };
@@ -137,17 +144,23 @@ impl PubSub {
     /// *Errors*, *consistency*, *cost*: as [`PubSub::subscribe`].
     pub async fn subscribe_into(&self, subscription: &Subscription, filter: Filter) -> Result<()> {
         let subscribe = async {
-            subscription.add(filter)?;
-            subscription.pubsub.hub.channel.announced().await
+            subscription.add_filter(filter)?;
+            subscription.pubsub.hub.announced().await
         };
         subscribe.await.map_err(|error| renamed(&error, "pubsub.subscribe", self.name()))
     }
 
     /// Removes a filter from a subscription. Its messages that wait can still be read.
     pub async fn unsubscribe_from(&self, subscription: &Subscription, filter: &Filter) {
-        let number = subscription.numbers.lock().remove(filter);
-        subscription.end(number);
+        subscription.remove_filter(filter);
         subscription.settle().await;
+    }
+
+    /// Waits until all live peers know the filters that were [added](Subscription::add_filter) and removed so far.
+    ///
+    /// *Errors*: `Timeout`; `Closed`. *Cost*: a round trip to all peers, however many filters there are.
+    pub async fn announced(&self) -> Result<()> {
+        self.hub.announced().await.map_err(|error| renamed(&error, "pubsub.subscribe", self.name()))
     }
 
     /// Returns the filters on all live peers, each with the number of its subscriptions.
@@ -200,7 +213,28 @@ impl Subscription {
         self.settle().await;
     }
 
-    fn add(&self, filter: Filter) -> Result<()> {
+    /// Gives the members of its queue group a gap. Call it if messages that were taken from here may not have been handled. Outside of a
+    /// group it does nothing.
+    pub fn report_loss(&self) {
+        if !self.group.is_empty() {
+            // If the peer has ended, that gives them one.
+            let _ = self.pubsub.hub.with(|broker| {
+                broker.report_loss(&self.group);
+                Ok(())
+            });
+        }
+    }
+
+    /// As [`PubSub::unsubscribe_from`], without waiting for the other peers.
+    pub fn remove_filter(&self, filter: &Filter) {
+        let number = self.numbers.lock().remove(filter);
+        self.end(number);
+    }
+
+    /// As [`PubSub::subscribe_into`], without waiting for the other peers: [`PubSub::announced`] does that.
+    ///
+    /// *Errors*: as [`PubSub::subscribe`], but no `Timeout`.
+    pub fn add_filter(&self, filter: Filter) -> Result<()> {
         filter.check()?;
         let (mut numbers, filter) = (self.numbers.lock(), Arc::new(filter));
         if self.buffer.is_closed() {

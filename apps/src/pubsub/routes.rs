@@ -11,6 +11,7 @@ use smallvec::SmallVec;
 use super::filter::Filter;
 use super::index::{Index, Matches};
 use super::wire::Interest;
+use crate::rt;
 
 /// A subscription: its peer, and its number there.
 pub(super) type Subscriber = (PeerId, u64);
@@ -28,10 +29,16 @@ struct Route {
     groups: BTreeMap<Bytes, Group>,
 }
 
-#[derive(Default)]
 struct Group {
     members: BTreeSet<Subscriber>,
     turn: Cell<usize>,
+}
+
+impl Default for Group {
+    /// Turns begin anywhere: otherwise all publishers that send one message would pick the same member.
+    fn default() -> Self {
+        Self { members: BTreeSet::new(), turn: Cell::new(rt::random() as usize) }
+    }
 }
 
 impl Routes {
@@ -47,8 +54,8 @@ impl Routes {
         self.interests.insert(subscriber, interest);
     }
 
-    pub(super) fn remove(&mut self, subscriber: Subscriber) {
-        let Some(interest) = self.interests.remove(&subscriber) else { return };
+    pub(super) fn remove(&mut self, subscriber: Subscriber) -> Option<Interest> {
+        let interest = self.interests.remove(&subscriber)?;
         self.index.update(&interest.filter, |Route { plain, groups }| {
             plain.retain(|peer, numbers| {
                 *peer != subscriber.0 || !numbers.remove(&subscriber.1) || !numbers.is_empty()
@@ -56,10 +63,21 @@ impl Routes {
             groups.retain(|_, group| !group.members.remove(&subscriber) || !group.members.is_empty());
             !plain.is_empty() || !groups.is_empty()
         });
+        Some(interest)
     }
 
-    pub(super) fn interests_of(&self, peer: PeerId) -> impl Iterator<Item = &Interest> {
-        self.interests.range((peer, 0)..=(peer, u64::MAX)).map(|(_, interest)| interest)
+    pub(super) fn has(&self, subscriber: Subscriber) -> bool {
+        self.interests.contains_key(&subscriber)
+    }
+
+    /// The subscriptions of a peer, with their numbers.
+    pub(super) fn interests_of(&self, peer: PeerId) -> impl Iterator<Item = (u64, &Interest)> {
+        self.interests.range((peer, 0)..=(peer, u64::MAX)).map(|((_, number), interest)| (*number, interest))
+    }
+
+    /// The members of a queue group, in the order of their peers.
+    pub(super) fn members(&self, group: &[u8]) -> impl Iterator<Item = Subscriber> {
+        self.interests.iter().filter(move |(_, interest)| interest.group == group).map(|(member, _)| *member)
     }
 
     /// All filters of live peers, with the numbers of their subscriptions.

@@ -6,8 +6,50 @@ use bytes::{Buf, BufMut, Bytes};
 
 use super::filter::Filter;
 
-/// The message that tells a peer that its subscribers may have missed something.
-pub(super) const GAP: &[u8] = &[2];
+/// The name of the announcement of a peer that may publish.
+pub(super) const PUBLISHER: &str = "publisher";
+
+/// Its value since 0.3.0: the peer waits until its first message for a subscription has arrived, and it knows [`Gap::Some`].
+pub(super) const CONFIRMS: &[u8] = &[1];
+
+/// Its value while the peer waits for each message. Then its end loses none whose publish has returned.
+pub(super) const CONFIRMS_ALL: &[u8] = &[1, 1];
+
+/// The message that tells a peer that subscriptions may have missed something.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Gap {
+    All,
+    /// Those with these numbers.
+    Some(Vec<u64>),
+    /// A question to a publisher: it has not known the subscriptions from this number on. Which of them may have missed a message?
+    Question(u64),
+}
+
+impl Gap {
+    /// How many numbers fit into a message, however small `max_value` is.
+    pub(super) const NUMBERS: usize = 512;
+
+    pub(super) fn write(&self) -> Bytes {
+        match self {
+            Self::All => Bytes::from_static(&[2]),
+            Self::Question(first) => [4].into_iter().chain(first.to_be_bytes()).collect(),
+            Self::Some(numbers) => {
+                [3].into_iter().chain(numbers.iter().flat_map(|number| number.to_be_bytes())).collect()
+            }
+        }
+    }
+
+    pub(super) fn read(message: &[u8]) -> Option<Self> {
+        match message {
+            [2] => Some(Self::All),
+            [3, numbers @ ..] => {
+                Some(Self::Some(numbers.as_chunks().0.iter().copied().map(u64::from_be_bytes).collect()))
+            }
+            [4, first @ ..] => Some(Self::Question(u64::from_be_bytes(first.try_into().ok()?))),
+            _ => None,
+        }
+    }
+}
 
 /// The announcement of a subscription. Its name is the subscription's number.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -93,11 +93,15 @@ async fn a_lost_last_message_arrives_and_an_outage_or_a_dead_publisher_is_a_gap(
     let first = ring(1).await.remove(0);
     let (second, proxy) = behind_proxy(&first).await;
     let (publisher, old) = (open(&first).await, subscribe(&second, "old", None, None).await);
+    let other = subscribe(&second, "other", None, None).await;
+    publisher.publish("old", "0").await?;
+    assert_eq!(next(&old).await, Ok(0));
     proxy.close();
     publisher.publish("old", "1").await?;
     assert_eq!(next(&old).await, Err(None));
-    // The publisher cannot learn of this one in time.
+    // The publisher cannot learn of these in time.
     let new = subscribe(&second, "new", None, None).await;
+    let new_other = subscribe(&second, "other", None, None).await;
     assert_eq!(publisher.publish("new", "1").await?.peers, 0);
     proxy.open();
     assert_eq!(next(&new).await, Err(None));
@@ -108,6 +112,9 @@ async fn a_lost_last_message_arrives_and_an_outage_or_a_dead_publisher_is_a_gap(
     assert_eq!(after_outages(&new).await, Ok(3));
     first.close().await;
     assert_eq!(next(&new).await, Err(None));
+    for subscription in [other, new_other] {
+        assert_eq!(subscription.take(1), Some(Vec::new()), "nothing was published for it");
+    }
     second.close().await;
     assert_eq!(soon("the end", new.next()).await.unwrap_err().kind(), ErrorKind::Closed);
     Ok(())
@@ -183,5 +190,22 @@ async fn a_queue_group_shares_messages_and_takes_over_those_of_a_member_that_clo
         (Err(None), Some(Vec::new())),
         "a member has left without closing"
     );
+    Ok(())
+}
+
+#[tokio::test]
+async fn publishers_of_one_message_each_reach_all_members_of_a_group() -> Result<()> {
+    let peer = ring(1).await.remove(0);
+    let members =
+        [subscribe(&peer, "t", Some("g"), None).await, subscribe(&peer, "t", Some("g"), None).await];
+    let publish = async |_| {
+        let client = Ring::connect(&format!("ring://{}?timeout=30s", peer.address())).await?;
+        open(&client).await.publish("t", "1").await?;
+        client.leave().await
+    };
+    // By chance, all would pick one member once in 500 million runs.
+    try_join_all((0..30).map(publish)).await?;
+    let counts = members.map(|member| member.take(100).unwrap_or_default().len());
+    assert!(counts[0] + counts[1] == 30 && !counts.contains(&0), "{counts:?}");
     Ok(())
 }
