@@ -57,7 +57,7 @@ class Sidecar:
 
     def __enter__(self) -> Self:
         self.addresses = json.loads(self.process.stdout.readline())
-        self.ports = {name: int(address.split(":")[1]) for name, address in self.addresses.items()}
+        self.ports = {name: int(address.rpartition(":")[2]) for name, address in self.addresses.items()}
         # The URL of a further peer. Its calls outlast a loaded machine.
         self.beside = f"{ALONE}&timeout=30s&peers={self.addresses['peer']}"
         return self

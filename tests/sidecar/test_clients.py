@@ -42,10 +42,12 @@ def test_clients_see_no_error_while_a_peer_is_killed(tmp_path):
         until("a round of each", lambda: all(rounds(name) for name in programs))
         victim.process.kill()
         until("the suspicion", lambda: "silent" in sidecar.states())
-        until("the gaps", lambda: b'gaps_total{port="resp"} 0' not in sidecar.probe("/metrics").read())
         wanted = {name: rounds(name) + 2 for name in programs}
         until("two more rounds", lambda: all(rounds(name) >= wanted[name] for name in programs))
         assert int(other.connect().call("GET", "go:count")) >= wanted["go"]
+        assert b'gaps_total{port="resp"} 0' in sidecar.probe("/metrics").read(), (
+            "the victim has published nothing"
+        )
 
 
 def test_subscribers_of_node_and_socket_io_hear_another_sidecar(ring):

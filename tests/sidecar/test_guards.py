@@ -61,8 +61,6 @@ def test_a_web_page_reaches_no_data_port(sidecar):
     ("sent", "said"),
     [
         (b"*1\r\n" * 1000, "flat array"),
-        (b"*2000000\r\n", "1048576 words"),
-        (b"*1\r\n$70000000\r\n", "67108864 bytes"),
         (b"*1\r\n$-1\r\n", "no number"),
         (b"*" + b"1" * 100, "24 bytes"),
         (b"a" * 20_000, "16384 bytes"),
@@ -72,6 +70,18 @@ def test_a_web_page_reaches_no_data_port(sidecar):
 def test_sizes_and_nesting_are_bounded(ring, sent, said):
     earlier, error = last_words(ring[0].connect(), encode("GET", "none") + sent).splitlines()
     assert earlier == "$-1" and error.startswith("-ERR Protocol error") and said in error
+
+
+def test_a_command_that_is_too_large_gets_its_error_at_once_and_ends_no_connection(sidecar):
+    client = sidecar.connect()
+    client.socket.sendall(b"*3\r\n$3\r\nSET\r\n$1\r\na\r\n$70000000\r\n")
+    assert "max_value" in client.read()
+    client.socket.sendall(bytes(70_000_000) + b"\r\n")
+    assert "1048576 words" in client.call("DEL", *[b"a"] * 2**20)
+    assert "67108864 bytes" in client.call("MSET", *["a", bytes(2**20)] * 65)
+    assert "max_value" in client.call("MSET", "a", 1, "b", bytes(2**20 + 1))
+    assert client.call("EXISTS", "a", "b") == 0
+    assert sidecar.http("PUT", "stores/default/a", bytes(5 * 2**20)).status == 413
 
 
 def test_values_replies_and_transactions_are_bounded():

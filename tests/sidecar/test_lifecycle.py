@@ -69,7 +69,7 @@ def test_sigterm_hands_the_only_copies_over_while_calls_go_on(command):
 
 def test_promtool_accepts_the_metrics():
     with Sidecar(ALONE, "--threads=2") as sidecar:
-        sidecar.connect().script("SET a 1; GET a")
+        sidecar.connect().script("SET a 1; GET b")
         text = sidecar.probe("/metrics").read().decode()
     subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=True)
     expected = {"ponos_ring_keys 1", "ponos_calls_total 2", 'ponos_sidecar_requests_total{port="resp"} 2'}

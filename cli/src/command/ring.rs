@@ -42,7 +42,7 @@ impl Ring {
 
 #[boxed]
 async fn status(context: &Context, ring: &ponos::ring::Ring, whole_layout: bool) -> Outcome {
-    let status = ring.status().await?;
+    let status = crate::sidecar::status(ring).await?;
     let partitions: Vec<Value> = ring
         .layout()?
         .iter()
@@ -65,9 +65,12 @@ async fn status(context: &Context, ring: &ponos::ring::Ring, whole_layout: bool)
         terminal::print(&format!("\n{}", terminal::table::rows(rows, columns)))?;
     }
     if state == "blocked" {
-        return Err(Failure::Failed(
-            "the ring needs its silent members: restart them, or run `ponos ring declare-lost`".to_owned(),
-        ));
+        let cure = if status.problems.is_empty() {
+            "restart them, or run `ponos ring declare-lost`"
+        } else {
+            "see its problems, or run `ponos ring declare-lost`"
+        };
+        return Err(Failure::Failed(format!("the ring needs its silent members: {cure}")));
     }
     Ok(())
 }

@@ -109,5 +109,5 @@ async fn ring(ring: &Ring) -> Result<Value> {
         "partitions": ring.layout()?.iter().map(view::ring::partition).collect::<Value>(),
         "events": events.iter().rev().take(PAGE).map(view::ring::event).collect::<Value>(),
     });
-    Ok(view::merged(view::ring::status(&ring.status().await?), more))
+    Ok(view::merged(view::ring::status(&crate::sidecar::status(ring).await?), more))
 }

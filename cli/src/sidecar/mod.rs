@@ -1,9 +1,11 @@
 //! The sidecar: a peer of a ring that serves Redis clients and HTTP.
 
+mod agreement;
 mod meters;
 mod options;
 mod port;
 mod probes;
+mod refusals;
 mod resp;
 mod rest;
 mod services;
@@ -19,6 +21,7 @@ use ponos::ring::Ring;
 use ponos_macros::boxed;
 use tokio::task::JoinSet;
 
+pub(crate) use self::agreement::status;
 use self::options::OFF;
 pub(crate) use self::options::Options;
 use self::port::Port;
@@ -66,6 +69,7 @@ impl Sidecar {
                 addresses.insert("http", port.address.to_string());
                 tasks.spawn(rest::serve(port, services.clone()));
             }
+            tasks.spawn(agreement::announce(&services)?);
             tasks.spawn(probes.clone().joined(&services));
             Ok(Self { services, probes, addresses, tasks })
         };

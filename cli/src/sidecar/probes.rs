@@ -54,7 +54,9 @@ impl Probes {
             }
             ("/livez" | "/startedz" | "/readyz", _) => Ok(ok),
             ("/metrics", Some(services)) => match services.ring.metrics().await {
-                Ok(text) => Ok(text + &meters::expose(&services.resp, &services.http)),
+                Ok(text) => {
+                    Ok(text + &meters::expose(&services.resp, &services.http) + &services.refusals.expose())
+                }
                 Err(error) => Err(explain(&error)),
             },
             _ => {

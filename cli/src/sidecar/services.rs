@@ -7,9 +7,11 @@ use tokio::sync::watch;
 
 use super::meters::Meters;
 use super::options::Options;
+use super::refusals::Refusals;
 use crate::password::Password;
+use crate::times;
 
-/// The most bytes of a command, a transaction, a reply, or the body of a request.
+/// The most bytes of a command, a transaction or a reply.
 pub(super) const MAX_BYTES: usize = 64 << 20;
 
 pub(super) struct Services {
@@ -19,6 +21,9 @@ pub(super) struct Services {
     pub(super) password: Option<Password>,
     pub(super) resp: Meters,
     pub(super) http: Meters,
+    pub(super) refusals: Refusals,
+    /// In milliseconds since 1970.
+    pub(super) started: u64,
     closing: watch::Sender<bool>,
 }
 
@@ -26,8 +31,13 @@ impl Services {
     pub(super) async fn open(ring: Ring, options: Options, password: Option<Password>) -> Result<Self> {
         ponos_apps::install(&ring)?;
         let pubsub = PubSub::open(&ring, &options.name).await?;
-        let (resp, http, closing) = Default::default();
-        Ok(Self { ring, pubsub, options, password, resp, http, closing })
+        let (resp, http, refusals, closing) = Default::default();
+        Ok(Self { ring, pubsub, options, password, resp, http, refusals, started: times::now(), closing })
+    }
+
+    /// The largest value or message, in bytes.
+    pub(super) fn max_value(&self) -> usize {
+        self.ring.url().max_value
     }
 
     pub(super) fn store(&self, name: &str, copies: Option<usize>) -> Result<Store> {

@@ -34,7 +34,10 @@ pub(crate) fn text(field: &str, value: &Value) -> String {
         (Value::Null | Value::Bool(false), _) => String::new(),
         (Value::Bool(true), _) => "yes".to_owned(),
         (Value::String(text), _) => text.clone(),
-        (Value::Array(items), _) => items.iter().map(|item| text(field, item)).collect::<Vec<_>>().join(", "),
+        (Value::Array(items), _) => {
+            let separator = if field == "problems" { "\n" } else { ", " };
+            items.iter().map(|item| text(field, item)).collect::<Vec<_>>().join(separator)
+        }
         _ => value["base64"].as_str().map_or_else(|| value.to_string(), |bytes| format!("base64:{bytes}")),
     }
 }

@@ -1,11 +1,12 @@
-//! The table of commands, and the errors for those that are not in it.
+//! The table of commands.
 
 use std::ops::RangeInclusive;
 
 use bytes::Bytes;
 
-use super::parser;
 use super::reply::{Answer, Reply, excerpt};
+use super::{parser, unsupported};
+use crate::sidecar::refusals::Reason;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Class {
@@ -101,8 +102,7 @@ pub(super) struct Command {
 impl Command {
     pub(super) fn new(mut words: Vec<Bytes>) -> Answer<Self> {
         let word = words.remove(0);
-        let found = TABLE.iter().find(|(name, ..)| word.eq_ignore_ascii_case(name.as_bytes()));
-        let (name, counts, class, keys) = found.ok_or_else(|| unsupported(&word))?;
+        let (name, counts, class, keys) = find(&word).ok_or_else(|| unsupported::refusal(&word))?;
         if !counts.contains(&words.len()) || (*keys == Keys::Pairs && !words.len().is_multiple_of(2)) {
             return Err(Reply::error(format!("wrong number of arguments for '{name}' command")));
         }
@@ -123,6 +123,21 @@ impl Command {
         Self { arguments: vec![key.clone()], ..*self }
     }
 
+    /// Its key, if it has one and a step on that key can run it.
+    pub(super) fn only_key(&self) -> Option<&Bytes> {
+        let is_on_store = matches!(self.class, Class::Read | Class::Write);
+        self.arguments.first().filter(|first| is_on_store && self.keys().all(|key| key == *first))
+    }
+
+    /// How many values its reply may have.
+    pub(super) fn values(&self) -> usize {
+        match self.name {
+            "get" | "mget" | "getdel" | "getex" | "getset" => self.keys().len(),
+            "set" => self.arguments[2..].iter().any(|word| word.eq_ignore_ascii_case(b"get")).into(),
+            _ => 0,
+        }
+    }
+
     /// About how much memory it takes.
     pub(super) fn bytes(&self) -> usize {
         size_of::<Self>() + self.arguments.iter().map(|word| size_of::<Bytes>() + word.len()).sum::<usize>()
@@ -130,9 +145,12 @@ impl Command {
 
     pub(super) fn unsupported_subcommand(&self, supported: &str) -> Reply {
         let (name, word) = (self.name.to_uppercase(), excerpt(&self.arguments[0]));
-        Reply::error(format!(
-            "unknown subcommand '{word}' or wrong arguments: the Ponos sidecar supports only {name} {supported}"
-        ))
+        Reply::refused(
+            Reason::Unsupported,
+            format!(
+                "unknown subcommand '{word}' or wrong arguments: the Ponos sidecar supports only {name} {supported}"
+            ),
+        )
     }
 }
 
@@ -145,17 +163,11 @@ pub(super) fn integer(word: &[u8]) -> Answer<i64> {
     parser::integer(word).ok_or_else(|| Reply::error("value is not an integer or out of range"))
 }
 
-/// Clients that can do without a command look for the first words. The arguments are left out: they may be secret.
-fn unsupported(name: &[u8]) -> Reply {
-    let advice = match &*keyword(name) {
-        "eval" | "evalsha" | "eval_ro" | "evalsha_ro" | "script" | "fcall" | "function" => {
-            "it runs no scripts; for rate limits use CL.THROTTLE"
-        }
-        "watch" | "unwatch" => "use SET NX, a MULTI on one key, or If-Match over HTTP",
-        "cluster" | "readonly" | "asking" | "sentinel" => {
-            "each sidecar serves all keys, so connect as to a single server"
-        }
-        _ => "it has strings, whole-number counters, expiry, SCAN, pub/sub and CL.THROTTLE",
-    };
-    Reply::error(format!("unknown command '{}': not supported by the Ponos sidecar; {advice}", excerpt(name)))
+fn find(word: &[u8]) -> Option<&'static (&'static str, RangeInclusive<usize>, Class, Keys)> {
+    TABLE.iter().find(|(name, ..)| word.eq_ignore_ascii_case(name.as_bytes()))
+}
+
+/// The name under which the command with this first word is counted.
+pub(super) fn name_of(word: &[u8]) -> &'static str {
+    find(word).map_or_else(|| unsupported::name_of(word), |(name, ..)| name)
 }

@@ -12,12 +12,15 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 
-use super::command::Command;
-use super::parser::{Bounds, Parser};
-use super::reply::Reply;
+use super::command::{Command, name_of};
+use super::parser::{Bounds, Mistake, Parser};
+use super::reply::{Answer, Reply};
 use super::session::Session;
+use crate::sidecar::refusals::Reason;
 
 const READ_SIZE: usize = 8 << 10;
+/// That for a client that has lately sent more. A long pipeline is then run in few parts.
+const LARGE_READ_SIZE: usize = 64 << 10;
 /// The high-water mark of the output buffer, in bytes: above it no more commands run.
 const OUTPUT_MARK: usize = 256 << 10;
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(20);
@@ -70,6 +73,7 @@ impl Connection {
         let (mut closing, mut login) = (pin!(services.closing()), pin!(sleep(LOGIN_TIMEOUT)));
         let ((mut reader, mut writer), mut is_reading) = (socket.split(), true);
         let mut had_login = false;
+        let mut read_size = READ_SIZE;
         loop {
             self.input.shrink();
             self.run_commands().await;
@@ -81,12 +85,16 @@ impl Connection {
             if is_idle && (self.session.is_over() || !is_reading) {
                 return Ok(());
             }
-            input.reserve(READ_SIZE);
+            input.reserve(read_size);
             tokio::select! {
                 biased;
                 () = &mut login, if !had_login => return Ok(()),
                 written = writer.write_buf(output), if !is_idle => drop(written?),
-                read = reader.read_buf(input), if is_reading && has_room => is_reading = read? > 0,
+                read = reader.read_buf(input), if is_reading && has_room => {
+                    let count = read?;
+                    is_reading = count > 0;
+                    read_size = if count >= READ_SIZE { LARGE_READ_SIZE } else { READ_SIZE };
+                }
                 () = self.session.subscriber.ready(), if is_idle => {}
                 () = &mut closing, if is_reading => is_reading = false,
                 // In a block, so that no timer is made for a write that succeeds at once.
@@ -98,33 +106,37 @@ impl Connection {
         }
     }
 
-    const fn bounds(&self) -> Bounds {
-        if self.session.is_logged_in { Bounds::USER } else { Bounds::BEFORE_LOGIN }
+    fn bounds(&self) -> Bounds {
+        let max_value = self.session.database.services.max_value();
+        if self.session.is_logged_in { Bounds::USER.with_max_value(max_value) } else { Bounds::BEFORE_LOGIN }
     }
 
     /// Runs commands until the input has no complete one, or the output is full.
     async fn run_commands(&mut self) {
         while self.output.bytes.len() < OUTPUT_MARK
             && !self.session.is_over()
-            && let Some(command) = self.next_command()
+            && let Some((name, command)) = self.next_command()
         {
-            self.session.accept(command, &mut self.output.bytes).await;
+            self.session.accept(name, command, &mut self.output.bytes).await;
         }
         self.session.flush(&mut self.output.bytes).await;
     }
 
-    fn next_command(&mut self) -> Option<Result<Command, Reply>> {
+    /// The next command or its refusal, with its name.
+    fn next_command(&mut self) -> Option<(&'static str, Answer<Command>)> {
         if let Some(command) = self.session.released.next() {
-            return Some(Ok(command));
+            return Some((command.name, Ok(command)));
         }
         let bounds = self.bounds();
         let words = self.parser.next(&mut self.input.bytes, bounds).transpose()?;
         self.session.database.services.resp.requests.count();
-        self.session.has_quit = words.is_err();
-        Some(
-            words
-                .map_err(|mistake| Reply::error(format!("Protocol error: {mistake}")))
-                .and_then(Command::new),
-        )
+        Some(match words {
+            Ok(words) => (name_of(&words[0]), Command::new(words)),
+            Err(Mistake::TooLarge(word, why)) => (name_of(&word), Err(Reply::refused(Reason::Invalid, why))),
+            Err(Mistake::Fatal(why)) => {
+                self.session.has_quit = true;
+                ("other", Err(Reply::error(format!("Protocol error: {why}"))))
+            }
+        })
     }
 }

@@ -4,7 +4,7 @@ use std::slice;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
+use bytes::{Bytes, BytesMut};
 use foldhash::HashMap;
 use futures_util::future::{join_all, try_join_all};
 use parking_lot::Mutex;
@@ -14,7 +14,7 @@ use ponos_macros::boxed;
 
 use super::command::{Class, Command, integer, keyword};
 use super::info;
-use super::keyspace::{IN_FLIGHT, Keyspace, Space};
+use super::keyspace::{IN_FLIGHT, Keyspace, READS, Space};
 use super::reply::{Answer, Protocol, Reply};
 use super::scan::{self, Cursors};
 use super::write_options::WriteOptions;
@@ -30,6 +30,15 @@ pub(in crate::sidecar) struct Database {
 impl Database {
     pub(in crate::sidecar) fn open(services: Arc<Services>) -> ponos::Result<Self> {
         Ok(Self { keyspace: Keyspace::open(&services)?, services, cursors: Mutex::new(Cursors::new()) })
+    }
+
+    /// Writes the reply to the command with this name. All replies pass here, so that no refusal goes uncounted.
+    pub(super) fn reply(&self, name: &'static str, answer: Answer, protocol: Protocol, out: &mut BytesMut) {
+        let (Ok(reply) | Err(reply)) = answer;
+        if let Reply::Refused(reason, _) = reply {
+            self.services.refusals.count(name, reason);
+        }
+        reply.encode(protocol, out);
     }
 
     /// The futures of other commands are boxed, so that those of `GET` and `SET` stay small.
@@ -80,7 +89,7 @@ impl Database {
 
     async fn read_many(&self, command: &Command) -> Answer {
         let (mut values, mut present, mut bytes) = (Vec::new(), 0, 0);
-        for keys in command.arguments.chunks(IN_FLIGHT) {
+        for keys in command.arguments.chunks(READS) {
             for entry in try_join_all(keys.iter().map(|key| self.keyspace.get(key))).await? {
                 present += usize::from(entry.value.is_some());
                 if command.name == "mget" {
@@ -96,6 +105,7 @@ impl Database {
     }
 
     async fn set_many(&self, words: &[Bytes]) -> Answer {
+        words.chunks(2).try_for_each(|pair| self.keyspace.check_set(&pair[0], &pair[1]))?;
         for pairs in words.chunks(2 * IN_FLIGHT) {
             let last: HashMap<_, _> = pairs.chunks(2).map(|pair| (&pair[0], &pair[1])).collect();
             // All writes end before an error is returned, or one of them could overtake the next command.
@@ -109,6 +119,7 @@ impl Database {
     }
 
     async fn delete_many(&self, command: &Command) -> Answer {
+        command.keys().try_for_each(|key| self.keyspace.check_key(key))?;
         let mut deleted = 0;
         for keys in command.arguments.chunks(IN_FLIGHT) {
             let deletes = keys.iter().map(|key| async move {

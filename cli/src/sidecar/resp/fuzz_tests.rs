@@ -8,8 +8,8 @@ use proptest::sample::{Index, select};
 use super::command::{Command, TABLE};
 use super::evaluate::Entry;
 use super::keyspace::Space;
-use super::parser::{Bounds, Parser};
-use super::reply::{Protocol, Reply};
+use super::parser::{Bounds, Mistake, Parser};
+use super::reply::{Protocol, Reply, split_first};
 use super::step;
 
 const NOW: i64 = 1_800_000_000_000;
@@ -35,7 +35,7 @@ fn encoded(commands: &[Vec<Bytes>]) -> Vec<u8> {
 }
 
 /// The commands up to the first error, if the input arrives in pieces of this size.
-fn parsed(bytes: &[u8], piece: usize) -> (Vec<Vec<Bytes>>, Option<String>) {
+fn parsed(bytes: &[u8], piece: usize) -> (Vec<Vec<Bytes>>, Option<Mistake>) {
     let (mut parser, mut input, mut commands) = (Parser::default(), BytesMut::new(), Vec::new());
     for piece in bytes.chunks(piece) {
         input.extend_from_slice(piece);
@@ -81,6 +81,20 @@ proptest! {
                 prop_assert_eq!(&entry, &before);
             }
         }
+    }
+
+    #[test]
+    fn replies_are_split_where_they_were_joined(commands in commands()) {
+        let mut entry = Entry::default();
+        let mut each = Vec::new();
+        for words in commands {
+            let mut out = BytesMut::new();
+            let (Ok(reply) | Err(reply)) = Command::new(words).and_then(|command| entry.evaluate(&command, NOW));
+            reply.encode(if each.len() % 2 == 0 { Protocol::Resp2 } else { Protocol::Resp3 }, &mut out);
+            each.push(out.freeze());
+        }
+        let mut joined = Bytes::from(each.concat());
+        prop_assert_eq!(std::iter::from_fn(|| split_first(&mut joined)).collect::<Vec<_>>(), each);
     }
 
     #[test]

@@ -6,13 +6,43 @@ use ponos_macros::boxed;
 
 use super::command::{Command, integer, keyword};
 use super::reply::{Answer, Reply};
+use crate::sidecar::refusals::Reason;
 use crate::sidecar::services::Services;
 use crate::times;
 
 /// The release of Redis whose replies the sidecar gives. Clients choose their commands by it.
 pub(super) const REDIS_VERSION: &str = "7.0.0";
 
-const CONFIG: [(&str, &str); 3] = [("save", ""), ("appendonly", "no"), ("databases", "1")];
+/// The settings that clients ask for, under the names of Redis.
+fn config(services: &Services) -> [(&'static str, String); 11] {
+    [
+        ("save", String::new()),
+        ("appendonly", "no".to_owned()),
+        ("databases", "1".to_owned()),
+        ("cluster-enabled", "no".to_owned()),
+        ("notify-keyspace-events", String::new()),
+        ("timeout", "0".to_owned()),
+        ("tcp-keepalive", "60".to_owned()),
+        ("maxclients", services.options.max_connections.to_string()),
+        ("maxmemory", max_memory(services).to_string()),
+        ("maxmemory-policy", policy(services).to_owned()),
+        ("proto-max-bulk-len", services.max_value().to_string()),
+    ]
+}
+
+/// Redis says 0 for no limit.
+fn max_memory(services: &Services) -> usize {
+    Some(services.ring.url().max_memory).filter(|bytes| *bytes < usize::MAX).unwrap_or(0)
+}
+
+/// Clients only want to know whether any key may be evicted. A ring evicts by the time of the write, for which Redis has no name.
+fn policy(services: &Services) -> &'static str {
+    if services.ring.evicts() { "allkeys-lru" } else { "noeviction" }
+}
+
+fn human(bytes: usize) -> String {
+    format!("{:.2}M", bytes as f64 / f64::from(1 << 20))
+}
 
 #[boxed]
 pub(super) async fn answer(services: &Services, command: &Command) -> Answer {
@@ -20,7 +50,10 @@ pub(super) async fn answer(services: &Services, command: &Command) -> Answer {
     match command.name {
         "ping" | "echo" => Ok(words.first().cloned().map_or(Reply::Status("PONG"), Reply::Bulk)),
         "select" if integer(&words[0])? == 0 => Ok(Reply::OK),
-        "select" => Err(Reply::error("DB index is out of range: the Ponos sidecar supports only database 0")),
+        "select" => Err(Reply::refused(
+            Reason::Unsupported,
+            "DB index is out of range: the Ponos sidecar supports only database 0",
+        )),
         "time" => {
             let now = times::now();
             Ok(Reply::Array(
@@ -28,8 +61,9 @@ pub(super) async fn answer(services: &Services, command: &Command) -> Answer {
             ))
         }
         "config" if keyword(&words[0]) == "get" => {
-            let is_asked = |name: &str| words[1..].iter().any(|glob| matches(glob, name.as_bytes()));
-            let asked = CONFIG.into_iter().filter(|(name, _)| is_asked(name));
+            let is_asked =
+                |name: &str| words[1..].iter().any(|glob| matches(&keyword(glob).into(), name.as_bytes()));
+            let asked = config(services).into_iter().filter(|(name, _)| is_asked(name));
             Ok(Reply::Map(asked.map(|(name, value)| (name, Reply::text(value))).collect()))
         }
         "config" => Err(command.unsupported_subcommand("GET")),
@@ -44,28 +78,59 @@ fn matches(glob: &Bytes, name: &[u8]) -> bool {
 
 async fn info(services: &Services, asked: &[Bytes]) -> Answer {
     let status = services.ring.status().await?;
+    let uptime = times::now().saturating_sub(services.started) / 1_000;
+    let most = max_memory(services);
     let sections = [
         (
             "Server",
-            format!(
-                "redis_version:{REDIS_VERSION}\r\nredis_mode:standalone\r\nponos_version:{}",
-                ponos::VERSION
-            ),
+            vec![
+                format!("redis_version:{REDIS_VERSION}"),
+                "redis_mode:standalone".to_owned(),
+                format!("ponos_version:{}", ponos::VERSION),
+                format!("os:{} {}", std::env::consts::OS, std::env::consts::ARCH),
+                format!("arch_bits:{}", usize::BITS),
+                format!("process_id:{}", std::process::id()),
+                format!("uptime_in_seconds:{uptime}"),
+                format!("uptime_in_days:{}", uptime / 86_400),
+            ],
         ),
-        ("Clients", format!("connected_clients:{}", services.resp.connections.get())),
-        ("Memory", format!("used_memory:{}", status.bytes)),
-        ("Persistence", "loading:0".to_owned()),
-        ("Stats", format!("total_commands_processed:{}", services.resp.requests.get())),
-        ("Replication", "role:master".to_owned()),
-        ("Cluster", "cluster_enabled:0".to_owned()),
+        (
+            "Clients",
+            vec![
+                format!("connected_clients:{}", services.resp.connections.get()),
+                format!("maxclients:{}", services.options.max_connections),
+                "blocked_clients:0".to_owned(),
+            ],
+        ),
+        (
+            "Memory",
+            vec![
+                format!("used_memory:{}", status.bytes),
+                format!("used_memory_human:{}", human(status.bytes)),
+                format!("maxmemory:{most}"),
+                format!("maxmemory_human:{}", human(most)),
+                format!("maxmemory_policy:{}", policy(services)),
+            ],
+        ),
+        ("Persistence", vec!["loading:0".to_owned(), "aof_enabled:0".to_owned()]),
+        (
+            "Stats",
+            vec![
+                format!("total_commands_processed:{}", services.resp.requests.get()),
+                format!("rejected_connections:{}", services.resp.refused.get()),
+                format!("evicted_keys:{}", status.evicted),
+            ],
+        ),
+        ("Replication", vec!["role:master".to_owned(), "connected_slaves:0".to_owned()]),
+        ("Cluster", vec!["cluster_enabled:0".to_owned()]),
     ];
     let asked: Vec<String> = asked.iter().map(|word| keyword(word)).collect();
     let all =
         asked.is_empty() || asked.iter().any(|word| matches!(&**word, "all" | "default" | "everything"));
     let shown = sections.iter().filter(|(name, _)| all || asked.contains(&name.to_lowercase()));
-    Ok(Reply::text(
-        shown.map(|(name, lines)| format!("# {name}\r\n{lines}\r\n")).collect::<Vec<_>>().join("\r\n"),
-    ))
+    let texts: Vec<String> =
+        shown.map(|(name, lines)| format!("# {name}\r\n{}\r\n", lines.join("\r\n"))).collect();
+    Ok(Reply::text(texts.join("\r\n")))
 }
 
 /// The subscriptions of Redis clients in the whole ring.

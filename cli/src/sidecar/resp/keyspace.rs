@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::try_join_all;
-use ponos::Result;
 use ponos::ring::{Mode, ReadOptions, Store, WriteOptions};
+use ponos::{Error, ErrorKind, Result};
 
 use super::command::Command;
 use super::evaluate::Entry;
@@ -16,6 +16,9 @@ use crate::sidecar::services::Services;
 
 /// How many keys one connection reads or writes at the same time.
 pub(super) const IN_FLIGHT: usize = 128;
+
+/// How many of them may be reads of values, which can be large.
+pub(super) const READS: usize = 64;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Space {
@@ -75,7 +78,18 @@ impl Keyspace {
     /// Runs commands on their one key in one step, and returns their encoded replies.
     pub(super) async fn apply(&self, key: &[u8], commands: &[Command], protocol: Protocol) -> Result<Bytes> {
         let (space, key) = Space::of(key);
-        self.store(space).apply(step::NAME, &key, step::payload(commands, protocol)).await
+        self.store(space).apply(step::NAME, &key, step::payload(commands, protocol)).await.map_err(for_client)
+    }
+
+    /// Says whether a value would be refused, and writes nothing.
+    pub(super) fn check_set(&self, key: &[u8], value: &Bytes) -> Result<()> {
+        let (space, key) = Space::of(key);
+        self.store(space).check_set(&key, value)
+    }
+
+    pub(super) fn check_key(&self, key: &[u8]) -> Result<()> {
+        let (space, key) = Space::of(key);
+        self.store(space).owners(&key, false).map(drop)
     }
 
     pub(super) async fn count(&self) -> Result<usize> {
@@ -99,4 +113,16 @@ impl Keyspace {
         }
         Ok(())
     }
+}
+
+/// A client knows nothing of the step. That fails only if a value or the replies are too large, or if the key's owner is of an older release.
+fn for_client(error: Error) -> Error {
+    let command = format!("the command {:?}", step::NAME);
+    let restated = match error.message().strip_prefix(&format!("{command} failed: ")) {
+        Some(why) if error.kind() == ErrorKind::Conflict => {
+            Error::invalid(why.replace("its state", "the value").replace("its result", "the reply"))
+        }
+        _ => Error::new(error.kind(), error.message().replace(&command, "the command")),
+    };
+    restated.with_maybe_applied(error.maybe_applied())
 }

@@ -9,6 +9,7 @@ mod evaluate;
 #[cfg(test)]
 mod fuzz_tests;
 mod info;
+mod inline;
 mod keyspace;
 mod parser;
 mod pipeline;
@@ -18,6 +19,7 @@ mod session;
 mod step;
 mod subscriber;
 mod transaction;
+mod unsupported;
 mod write_options;
 
 use std::sync::Arc;

@@ -4,6 +4,7 @@ use bytes::{Bytes, BytesMut};
 use ponos::ErrorKind;
 
 use crate::failure::explain;
+use crate::sidecar::refusals::Reason;
 use crate::sidecar::services::MAX_BYTES;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,6 +19,8 @@ pub(super) enum Reply {
     Status(&'static str),
     /// The first word is the error's code.
     Error(String),
+    /// An error that Redis would not give.
+    Refused(Reason, String),
     Integer(i64),
     Bulk(Bytes),
     Array(Vec<Self>),
@@ -36,12 +39,16 @@ impl Reply {
         Self::Error(format!("ERR {}", message.as_ref()))
     }
 
+    pub(super) fn refused(reason: Reason, message: impl AsRef<str>) -> Self {
+        Self::Refused(reason, format!("ERR {}", message.as_ref()))
+    }
+
     pub(super) fn syntax_error() -> Self {
         Self::error("syntax error")
     }
 
     pub(super) fn too_large(advice: &str) -> Self {
-        Self::error(format!("the reply would have more than {MAX_BYTES} bytes: {advice}"))
+        Self::refused(Reason::Invalid, format!("the reply would have more than {MAX_BYTES} bytes: {advice}"))
     }
 
     pub(super) fn text(text: impl Into<Bytes>) -> Self {
@@ -61,7 +68,9 @@ impl Reply {
             Self::Null if protocol == Protocol::Resp2 => line(b'$', "-1", out),
             Self::Null => line(b'_', "", out),
             Self::Status(text) => line(b'+', text, out),
-            Self::Error(text) => line(b'-', &text.replace(char::is_control, " "), out),
+            Self::Error(text) | Self::Refused(_, text) => {
+                line(b'-', &text.replace(char::is_control, " "), out);
+            }
             Self::Integer(value) => header(b':', *value, out),
             Self::Bulk(bytes) => bulk(bytes, out),
             Self::Array(items) => {
@@ -89,10 +98,31 @@ impl From<ponos::Error> for Reply {
         let code = match error.kind() {
             _ if error.maybe_applied() => "UNCERTAIN",
             ErrorKind::Quorum | ErrorKind::Unavailable | ErrorKind::Timeout | ErrorKind::Closed => "TRYAGAIN",
+            ErrorKind::Invalid => return Self::refused(Reason::Invalid, explain(&error)),
+            ErrorKind::Limited => return Self::refused(Reason::Limited, explain(&error)),
             _ => "ERR",
         };
         Self::Error(format!("{code} {}", explain(&error)))
     }
+}
+
+/// Takes the first of several encoded replies.
+pub(super) fn split_first(replies: &mut Bytes) -> Option<Bytes> {
+    let mut end = 0;
+    let mut missing = 1;
+    while missing > 0 {
+        let rest = replies.get(end..)?;
+        let line = &rest[..=rest.iter().position(|byte| *byte == b'\n')?];
+        let number = || str::from_utf8(line.get(1..)?).ok()?.trim_end().parse::<usize>().ok();
+        end += line.len();
+        missing -= 1;
+        match line[0] {
+            b'$' => end += number().map_or(0, |length| length + 2),
+            b'*' => missing += number()?,
+            _ => {}
+        }
+    }
+    (end <= replies.len()).then(|| replies.split_to(end))
 }
 
 /// The start of a client's word, for an error.

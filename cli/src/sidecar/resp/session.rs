@@ -52,8 +52,8 @@ impl Session {
     }
 
     /// Takes the next command. One with keys may wait for [`Self::flush`].
-    pub(super) async fn accept(&mut self, command: Answer<Command>, out: &mut BytesMut) {
-        let (Ok(reply) | Err(reply)) = match command.and_then(|command| self.admit(command)) {
+    pub(super) async fn accept(&mut self, name: &'static str, command: Answer<Command>, out: &mut BytesMut) {
+        let answer = match command.and_then(|command| self.admit(command)) {
             Ok(command) if self.transaction.is_none() && command.keys().len() > 0 => {
                 self.pipeline.push(command);
                 if self.pipeline.is_full() {
@@ -62,7 +62,10 @@ impl Session {
                 return;
             }
             Ok(command) => {
-                self.flush(out).await;
+                // Consecutive changes of subscriptions share one round trip.
+                if !name.ends_with("subscribe") || !self.pipeline.is_empty() {
+                    self.flush(out).await;
+                }
                 Box::pin(self.run(command, out)).await
             }
             Err(refusal) => {
@@ -73,10 +76,11 @@ impl Session {
                 Err(refusal)
             }
         };
-        reply.encode(self.protocol, out);
+        self.database.reply(name, answer, self.protocol, out);
     }
 
     pub(super) async fn flush(&mut self, out: &mut BytesMut) {
+        self.subscriber.settle(&self.database.services.pubsub).await;
         self.pipeline.flush(&self.database, self.protocol, out).await;
     }
 
@@ -132,7 +136,7 @@ impl Session {
                 return WRITTEN;
             }
             "unsubscribe" | "punsubscribe" => {
-                self.subscriber.unsubscribe(pubsub, &command, self.protocol, out).await;
+                self.subscriber.unsubscribe(&command, self.protocol, out);
                 return WRITTEN;
             }
             _ => return self.database.run(&command, self.protocol).await,
@@ -143,6 +147,10 @@ impl Session {
     /// `words` are a password, or a user and a password.
     fn log_in(&mut self, words: &[Bytes]) -> Answer<()> {
         let Some(password) = &self.database.services.password else {
+            // As in Redis, the default user then takes any password.
+            if matches!(words, [user, _] if user == "default") {
+                return Ok(());
+            }
             return Err(Reply::error(
                 "AUTH called without any password configured: leave it out, or set PONOS_SIDECAR_PASSWORD",
             ));

@@ -17,6 +17,8 @@ use crate::times;
 
 pub(super) const NAME: &str = "ponos.resp";
 
+const FOREIGN: &str = "the payload is not from a sidecar";
+
 pub(super) fn payload(commands: &[Command], protocol: Protocol) -> Bytes {
     let mut payload = BytesMut::with_capacity(commands.iter().map(Command::bytes).sum());
     payload.extend_from_slice(&[protocol as u8]);
@@ -51,10 +53,10 @@ pub(super) fn evaluate(entry: &mut Entry, payload: &[u8], now: i64) -> Result<By
     let (protocol, mut input) = match payload {
         [2, commands @ ..] => (Protocol::Resp2, BytesMut::from(commands)),
         [3, commands @ ..] => (Protocol::Resp3, BytesMut::from(commands)),
-        _ => return Err("the payload is not from a sidecar".to_owned()),
+        _ => return Err(FOREIGN.to_owned()),
     };
     let (mut parser, mut replies, mut work) = (Parser::default(), BytesMut::new(), 0);
-    while let Some(words) = parser.next(&mut input, Bounds::USER)? {
+    while let Some(words) = parser.next(&mut input, Bounds::USER).map_err(|_| FOREIGN)? {
         let command = Command::new(words).map_err(|_| "the key's owner lacks this command: upgrade it")?;
         // This bounds the replies, and the time for which the peer does nothing else.
         work += command.keys().len() * entry.len();

@@ -15,6 +15,8 @@ pub(super) struct Subscriber {
     subscription: Option<Subscription>,
     channels: BTreeSet<Bytes>,
     patterns: BTreeSet<Bytes>,
+    /// Whether other peers may not know its filters yet.
+    is_unsettled: bool,
     /// Messages are lost, and no later one may be delivered.
     pub(super) has_gap: bool,
 }
@@ -32,6 +34,13 @@ impl Subscriber {
         }
     }
 
+    /// Waits until all peers know its filters. Their confirmations are sent only after that.
+    pub(super) async fn settle(&mut self, pubsub: &PubSub) {
+        if std::mem::take(&mut self.is_unsettled) && Box::pin(pubsub.announced()).await.is_err() {
+            self.has_gap |= self.subscription.take().is_some();
+        }
+    }
+
     #[boxed]
     pub(super) async fn subscribe(
         &mut self,
@@ -45,7 +54,10 @@ impl Subscriber {
             if !names.contains(name) {
                 let filter = filter(name.clone());
                 match &self.subscription {
-                    Some(subscription) => pubsub.subscribe_into(subscription, filter).await?,
+                    Some(subscription) => {
+                        subscription.add_filter(filter)?;
+                        self.is_unsettled = true;
+                    }
                     None => {
                         self.subscription =
                             Some(pubsub.subscribe_with(filter, SubscribeOptions::default()).await?);
@@ -58,14 +70,7 @@ impl Subscriber {
         Ok(())
     }
 
-    #[boxed]
-    pub(super) async fn unsubscribe(
-        &mut self,
-        pubsub: &PubSub,
-        command: &Command,
-        protocol: Protocol,
-        out: &mut BytesMut,
-    ) {
+    pub(super) fn unsubscribe(&mut self, command: &Command, protocol: Protocol, out: &mut BytesMut) {
         let (all, filter) = self.names(command);
         let names = if command.arguments.is_empty() {
             all.iter().cloned().collect()
@@ -79,7 +84,8 @@ impl Subscriber {
             if self.names(command).0.remove(&name)
                 && let Some(subscription) = &self.subscription
             {
-                pubsub.unsubscribe_from(subscription, &filter(name.clone())).await;
+                subscription.remove_filter(&filter(name.clone()));
+                self.is_unsettled = true;
             }
             // After the last confirmation, a client would take a message for a reply.
             self.deliver(protocol, out);

@@ -6,6 +6,7 @@ use ponos_macros::boxed;
 use super::command::{Class, Command};
 use super::database::Database;
 use super::reply::{Answer, Protocol, Reply, header};
+use crate::sidecar::refusals::Reason;
 use crate::sidecar::services::MAX_BYTES;
 
 const NOT_ATOMIC: &str = "a MULTI is atomic only on one key, and more is not supported: use a pipeline without a transaction, or \
@@ -23,15 +24,15 @@ impl Transaction {
     pub(super) fn queue(&mut self, command: Command) -> Answer {
         self.bytes += command.bytes();
         let refusal = if command.class == Class::Session {
-            format!("'{}' is not supported inside MULTI", command.name)
+            Reply::refused(Reason::Unsupported, format!("'{}' is not supported inside MULTI", command.name))
         } else if self.bytes > MAX_BYTES {
-            format!("a transaction has at most {MAX_BYTES} bytes: split it")
+            Reply::refused(Reason::Invalid, format!("a transaction has at most {MAX_BYTES} bytes: split it"))
         } else {
             self.commands.push(command);
             return Ok(Reply::Status("QUEUED"));
         };
         self.failed = true;
-        Err(Reply::error(refusal))
+        Err(refusal)
     }
 
     /// Writes the reply of `EXEC`, or its start: the commands that it returns have to run next, and their replies are the rest.
@@ -56,17 +57,14 @@ impl Transaction {
             return Ok(Vec::new());
         }
         if !is_single && !database.services.options.non_atomic_multi {
-            return Err(Reply::Error(format!("EXECABORT {NOT_ATOMIC}")));
+            return Err(Reply::Refused(Reason::Unsupported, format!("EXECABORT {NOT_ATOMIC}")));
         }
         header(b'*', count, out);
         Ok(self.commands)
     }
 
     fn only_key(&self) -> Option<&Bytes> {
-        let first = self.commands.first()?.keys().next()?;
-        let has_only_it = |command: &Command| {
-            matches!(command.class, Class::Read | Class::Write) && command.keys().all(|key| key == first)
-        };
-        self.commands.iter().all(has_only_it).then_some(first)
+        let first = self.commands.first()?.only_key()?;
+        self.commands.iter().all(|command| command.only_key() == Some(first)).then_some(first)
     }
 }

@@ -7,12 +7,12 @@ use std::fmt::Display;
 use bytes::Bytes;
 use http_body_util::BodyExt;
 use hyper::StatusCode;
-use hyper::body::Body;
+use hyper::body::{Body, Incoming};
+use hyper::header::EXPECT;
 use ponos::{Error, Result};
 
 use super::reply::{Answer, Refusal};
 use crate::http::{READ_TIMEOUT, Request};
-use crate::sidecar::services::MAX_BYTES;
 
 pub(super) fn decoded(segment: &str) -> Result<Cow<'_, str>> {
     percent_encoding::percent_decode_str(segment)
@@ -52,19 +52,29 @@ impl Query {
     }
 }
 
-pub(super) async fn body(request: Request) -> Answer<Bytes> {
-    let too_large =
-        || Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, &format!("a body has at most {MAX_BYTES} bytes"));
-    if request.body().size_hint().lower() > MAX_BYTES as u64 {
+/// Refuses a body above the limit without keeping it.
+pub(super) async fn body(request: Request, most: usize) -> Answer<Bytes> {
+    let too_large = || {
+        let message =
+            format!("the body has more than {most} bytes, which is the limit: raise it with max_value=");
+        Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, &message)
+    };
+    let waits_for_consent = request.headers().contains_key(EXPECT);
+    let mut body = request.into_body();
+    let mut bytes = Vec::new();
+    if body.size_hint().lower() > most as u64 {
+        if !waits_for_consent {
+            discard(body);
+        }
         return Err(too_large());
     }
-    let (mut body, mut bytes) = (request.into_body(), Vec::new());
     // Frames are copied: a stored slice would keep the whole read buffer alive.
     let read = async {
         while let Some(frame) = body.frame().await {
             let frame = frame.map_err(|error| Error::invalid(format!("the body cannot be read: {error}")))?;
             bytes.extend_from_slice(&frame.into_data().unwrap_or_default());
-            if bytes.len() > MAX_BYTES {
+            if bytes.len() > most {
+                discard(body);
                 return Err(too_large());
             }
         }
@@ -74,4 +84,10 @@ pub(super) async fn body(request: Request) -> Answer<Bytes> {
         Refusal::new(StatusCode::REQUEST_TIMEOUT, &format!("the body has not come within {READ_TIMEOUT:?}"))
     };
     tokio::time::timeout(READ_TIMEOUT, read).await.map_err(late)?
+}
+
+/// Many clients send their whole body before they read. If the connection were closed, they would never see the refusal.
+fn discard(mut body: Incoming) {
+    let read = async move { while body.frame().await.is_some_and(|frame| frame.is_ok()) {} };
+    drop(tokio::spawn(tokio::time::timeout(READ_TIMEOUT, read)));
 }

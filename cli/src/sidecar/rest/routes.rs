@@ -10,6 +10,7 @@ use super::call::decoded;
 use super::reply::{self, Answer, Refusal, Response};
 use super::{limits, stores, topics};
 use crate::http::{Request, header, host_name, is_loopback};
+use crate::sidecar::agreement;
 use crate::sidecar::services::Services;
 use crate::view;
 
@@ -35,7 +36,7 @@ async fn route(services: Arc<Services>, request: Request) -> Answer {
         ("topics", _) => topics::answer(services, &decoded(rest)?, request).await,
         ("status", _) if request.method() != Method::GET => Err(Refusal::method("GET")),
         ("status", _) if rest.is_empty() => {
-            Ok(reply::json(StatusCode::OK, &view::ring::status(&services.ring.status().await?)))
+            Ok(reply::json(StatusCode::OK, &view::ring::status(&agreement::status(&services.ring).await?)))
         }
         _ => Err(Refusal::new(
             StatusCode::NOT_FOUND,

@@ -48,7 +48,7 @@ pub(super) async fn key(services: &Services, name: &str, key: &str, request: Req
     (options.when, options.ttl) = (condition(request.headers())?, query.parsed("ttl", ttl)?);
     match *request.method() {
         Method::PUT => {
-            let kept = store.set_with(key, call::body(request).await?, options).await?;
+            let kept = store.set_with(key, call::body(request, services.max_value()).await?, options).await?;
             Ok(tagged(reply::no_content(), kept.version))
         }
         Method::DELETE => Ok(store.delete_with(key, options).await.map(|_| reply::no_content())?),

@@ -29,7 +29,7 @@ pub(super) async fn answer(services: Arc<Services>, topic: &str, request: Reques
         Method::GET => subscribe(services, topic, request).await,
         Method::POST => {
             Query::parse(request.uri().query(), &[])?;
-            let payload = call::body(request).await?;
+            let payload = call::body(request, services.max_value()).await?;
             let sent = services.pubsub.publish(topic, payload).await?;
             let view = json!({ "peers": sent.peers, "silent": sent.silent, "subscribers": sent.subscribers });
             Ok(reply::json(StatusCode::OK, &view))
@@ -44,7 +44,7 @@ async fn subscribe(services: Arc<Services>, filter: &str, request: Request) -> A
     let subscription = services.pubsub.subscribe_with(Filter::Topics(filter.to_owned()), options).await?;
     let missed = request.headers().contains_key("last-event-id").then(|| gap(None));
     let events = stream::iter([SUBSCRIBED.to_owned()].into_iter().chain(missed))
-        .chain(stream::unfold(Events { services, subscription }, Events::next))
+        .chain(stream::unfold(Events { services, subscription, has_sent: false }, Events::next))
         .chain(stream::once(ready(gap(None))));
     let body = StreamBody::new(events.map(|text: String| Ok(Frame::data(text.into()))));
     Ok(http::response(StatusCode::OK, "text/event-stream", "").map(|_| body.boxed_unsync()))
@@ -53,18 +53,31 @@ async fn subscribe(services: Arc<Services>, filter: &str, request: Request) -> A
 struct Events {
     services: Arc<Services>,
     subscription: Subscription,
+    has_sent: bool,
+}
+
+impl Drop for Events {
+    /// Nobody knows how much of the stream its client has read.
+    fn drop(&mut self) {
+        if self.has_sent {
+            self.subscription.report_loss();
+        }
+    }
 }
 
 impl Events {
     /// The text of the next events; none when the sidecar has left.
-    async fn next(self) -> Option<(String, Self)> {
-        let text = tokio::select! {
+    async fn next(mut self) -> Option<(String, Self)> {
+        tokio::select! {
             biased;
-            () = self.subscription.ready() => self.subscription.take(BATCH)?.iter().map(|it| self.event(it)).collect(),
+            () = self.subscription.ready() => {}
             () = self.services.closing() => return None,
-            () = tokio::time::sleep(KEEPALIVE) => ":\n\n".to_owned(),
-        };
-        Some((text, self))
+            () = tokio::time::sleep(KEEPALIVE) => {}
+        }
+        let events = self.subscription.take(BATCH)?;
+        self.has_sent |= !events.is_empty();
+        let text: String = events.iter().map(|received| self.event(received)).collect();
+        Some((if text.is_empty() { ":\n\n".to_owned() } else { text }, self))
     }
 
     /// JSON has no line breaks, so a payload cannot forge an event.
