@@ -3,6 +3,7 @@
 use super::{Bar, RATE, RUST, bar, rate, within};
 
 const MANY: &str = "many_keys callers=64";
+const COUNTED: &str = "incr pipeline=1000";
 const HOT: &str = "hot_key callers=64";
 
 const fn beside(what: &'static str, label: &'static str, peer: &'static str, wanted: f64) -> Bar {
@@ -59,6 +60,14 @@ pub(crate) const BARS: &[Bar] = &[
     served("one of three sidecars: SET", "three sidecars", "set pipeline=1"),
     served("one of three sidecars: GET, pipelines of 16", "three sidecars", "get pipeline=16"),
     served("one of three sidecars: SET, pipelines of 16", "three sidecars", "set pipeline=16"),
+    bar(
+        "one of three sidecars: INCR of one key, pipelines of 1,000",
+        ("three sidecars", COUNTED, RATE),
+        ("redis-server", COUNTED, RATE),
+        0.3,
+        true,
+    )
+    .shown(),
     served("a lone sidecar: GET", "one sidecar", "get pipeline=1"),
     served("a lone sidecar: SET", "one sidecar", "set pipeline=1"),
 ];

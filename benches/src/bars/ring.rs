@@ -1,6 +1,6 @@
 //! What rings are to reach, beside a plain Redis server and Olric, whose members are in as many processes as the peers.
 
-use super::{Bar, GET, RATE, RUST, at_most, bar, within};
+use super::{Bar, GET, RATE, RUST, at_most, bar, rate, within};
 
 const OLRIC: &str = "olric";
 const REDIS: &str = "raw redis";
@@ -28,6 +28,10 @@ const fn tail(what: &'static str, label: &'static str) -> Bar {
     bar(what, (RUST, label, "p99_us"), (RUST, label, "p50_us"), 5.0, false).called("p50")
 }
 
+const fn one_down(what: &'static str, label: &'static str, healthy: &'static str) -> Bar {
+    bar(what, (RUST, label, RATE), (RUST, healthy, RATE), 0.8, true).called("all up").shown()
+}
+
 const SET: &str = "set callers=64 copies=1 processes=1";
 const READ: &str = "get callers=64 copies=1 processes=1";
 const SET_3: &str = "set callers=64 copies=3 processes=1";
@@ -49,7 +53,18 @@ pub(crate) const BARS: &[Bar] = &[
     within("processor time of a get, 1 copy", RUST, READ, 12_000.0),
     within("processor time of a set, 3 copies", RUST, SET_3, 45_000.0),
     within("processor time of a get, 3 copies", RUST, READ_3, 35_000.0),
+    one_down(
+        "incr of one key, one of three peers down, 2 callers",
+        "incr_one_down callers=2",
+        "incr_healthy callers=2",
+    ),
+    one_down(
+        "incr of one key, one of three peers down, 16 callers",
+        "incr_one_down callers=16",
+        "incr_healthy callers=16",
+    ),
     at_most("a fourth peer joins, 1,000,000 keys", (RUST, "join keys=1000000", "ms"), 20_000.0).shown(),
+    rate("records that this peer gets", RUST, "handed_over", 250_000.0).shown(),
     // A tenth of the keys of the join, in a fifth of its time: this also has the vote on the next view.
     at_most("new copies after a peer is lost, 100,000 keys", (RUST, "replicate keys=100000", "ms"), 4_000.0)
         .shown(),

@@ -46,6 +46,7 @@ pub async fn all() -> Result<Vec<Sample>> {
         samples.extend(apart(copies).await?);
     }
     samples.extend(echo::all().await?);
+    samples.extend(contend().await?);
     samples.extend(join().await?);
     samples.push(replicate().await?);
     samples.push(overhead_apart().ok_or_else(|| ponos::Error::internal("the overhead was not measured"))?);
@@ -163,9 +164,27 @@ async fn calls(store: &Store, copies: usize, callers: usize, others: &mut [Remot
     Ok([sample("set", set, between - before), sample("get", get, after - between)])
 }
 
+/// Callers on two of three peers increment one key: while the third peer is well, and from the moment of its death.
+async fn contend() -> Result<Vec<Sample>> {
+    let mut samples = Vec::new();
+    for callers in [2, 16] {
+        let peers = peers(3, 3).await?;
+        let stores = [peers[0].store("bench")?, peers[1].store("bench")?];
+        let incr = move |caller: usize, _| {
+            let store = stores[caller % 2].clone();
+            async move { store.incr("counter", 1).await.map(drop) }
+        };
+        samples.push(repeat(callers, incr.clone()).await?.sample("incr_healthy"));
+        peers[2].close().await;
+        samples.push(repeat(callers, incr).await?.sample("incr_one_down"));
+        close(peers).await;
+    }
+    Ok(samples)
+}
+
 /// Another peer joins a ring of three that has many keys, while 64 callers read: how long it takes to get its share, and how many
 /// calls are served before and during that time.
-async fn join() -> Result<[Sample; 3]> {
+async fn join() -> Result<[Sample; 4]> {
     let mut peers = peers(3, 3).await?;
     let store = peers[0].store("bench")?;
     fill(&store, MANY).await?;
@@ -195,14 +214,18 @@ async fn join() -> Result<[Sample; 3]> {
     let start = Instant::now();
     let peer = Ring::join(&url).await?;
     ready(&peer, 4).await?;
-    let (ms, during) = (Some(start.elapsed().as_secs_f64() * 1e3), rate(true, start));
+    let seconds = start.elapsed().as_secs_f64();
+    let during = rate(true, start);
+    let records = peer.status().await?.keys as f64;
+    let handed_over = Sample { ops_per_s: Some(records / seconds), ..Sample::new("handed_over", &[]) };
+    let joined = Sample { ms: Some(seconds * 1e3), ..Sample::new("join", &[("keys", json!(MANY))]) };
     if let Some(Ok(error)) = readers.try_join_next() {
         return Err(error);
     }
     readers.shutdown().await;
     peers.push(peer);
     close(peers).await;
-    Ok([Sample { ms, ..Sample::new("join", &[("keys", json!(MANY))]) }, before, during])
+    Ok([joined, handed_over, before, during])
 }
 
 /// One of four peers dies: how long it takes from its removal until each key has three copies again.

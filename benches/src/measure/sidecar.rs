@@ -1,4 +1,5 @@
 //! `GET` and `SET` by redis-benchmark: on one of three sidecars with one copy of each key, on a lone sidecar, and on redis-server.
+//! `INCR` of one key: on one of three sidecars with three copies.
 
 use std::env;
 use std::process::{Child, Command, Stdio};
@@ -14,6 +15,22 @@ use crate::sample::Sample;
 
 /// With this first argument, this program is the command `ponos`. So no second program has to be optimised.
 pub const SERVE: &str = "serve";
+
+/// What redis-benchmark sends.
+#[derive(Clone, Copy)]
+struct Load {
+    test: &'static str,
+    pipeline: usize,
+    connections: usize,
+    keys: usize,
+}
+
+const fn spread(test: &'static str, pipeline: usize) -> Load {
+    Load { test, pipeline, connections: 64, keys: KEYS }
+}
+
+const SPREAD: [Load; 4] = [spread("set", 1), spread("get", 1), spread("set", 16), spread("get", 16)];
+const ONE_KEY: Load = Load { test: "incr", pipeline: 1_000, connections: 1, keys: 1 };
 
 struct Sidecar {
     child: Child,
@@ -40,12 +57,20 @@ impl Drop for Sidecar {
 /// # Errors
 /// If the ring does not start, or redis-benchmark gets an error.
 pub async fn sidecars(count: usize) -> Result<Vec<Sample>> {
-    let urls = urls(count, 1);
+    let mut samples = measure(start_ring(count, 1).await?[0].port, &SPREAD)?;
+    if count > 1 {
+        samples.extend(measure(start_ring(count, count).await?[0].port, &[ONE_KEY])?);
+    }
+    Ok(samples)
+}
+
+async fn start_ring(count: usize, copies: usize) -> Result<Vec<Sidecar>> {
+    let urls = urls(count, copies);
     let sidecars: Vec<Sidecar> = urls.iter().map(|url| Sidecar::start(url)).collect();
     let client = Ring::connect(urls[0].split('?').next().unwrap_or_default()).await?;
     ready(&client, count).await?;
     client.close().await;
-    measure(sidecars[0].port)
+    Ok(sidecars)
 }
 
 /// Measures redis-server.
@@ -54,22 +79,23 @@ pub async fn sidecars(count: usize) -> Result<Vec<Sample>> {
 /// If redis-benchmark fails.
 pub fn redis() -> Result<Vec<Sample>> {
     let server = RedisServer::start();
-    measure(server.port())
+    measure(server.port(), &[&SPREAD[..], &[ONE_KEY]].concat())
 }
 
-fn measure(port: u16) -> Result<Vec<Sample>> {
-    let point = |(test, pipeline)| {
+fn measure(port: u16, loads: &[Load]) -> Result<Vec<Sample>> {
+    let point = |load: &Load| {
         // The trial also fills the keys.
-        let trial = benchmark(port, test, pipeline, 5 * KEYS)?.ops_per_s.unwrap_or_default();
-        benchmark(port, test, pipeline, (trial * TIME.as_secs_f64()) as usize)
+        let trial = benchmark(port, *load, 5 * KEYS)?.ops_per_s.unwrap_or_default();
+        benchmark(port, *load, (trial * TIME.as_secs_f64()) as usize)
     };
-    [("set", 1), ("get", 1), ("set", 16), ("get", 16)].into_iter().map(point).collect()
+    loads.iter().map(point).collect()
 }
 
-fn benchmark(port: u16, test: &str, pipeline: usize, requests: usize) -> Result<Sample> {
+fn benchmark(port: u16, Load { test, pipeline, connections, keys }: Load, requests: usize) -> Result<Sample> {
     let failed = |why: String| Error::internal(format!("redis-benchmark has failed: {why}"));
-    let line =
-        format!("-h 127.0.0.1 -p {port} --csv -c 64 -d 100 -r {KEYS} -t {test} -P {pipeline} -n {requests}");
+    let line = format!(
+        "-h 127.0.0.1 -p {port} --csv -c {connections} -d 100 -r {keys} -t {test} -P {pipeline} -n {requests}"
+    );
     let output = Command::new("redis-benchmark")
         .args(line.split(' '))
         .output()
