@@ -9,6 +9,9 @@ const TEN_MINUTES: u64 = 600_000;
 /// Rings in which wrong changes show that few others notice: those of tools/mutants.toml. If the simulation changes, others do.
 const REGRESSIONS: [u64; 9] = [1, 2, 3, 7, 8, 12, 18, 26, 1_258];
 
+/// A ring whose peers reach their memory limit.
+const FULL_PEERS: u64 = 21;
+
 /// Runs cases on both cores.
 fn run_all(seeds: impl Iterator<Item = u64> + Clone + Send) -> Vec<(u64, Report)> {
     let part = |first: usize| {
@@ -26,7 +29,7 @@ fn run_all(seeds: impl Iterator<Item = u64> + Clone + Send) -> Vec<(u64, Report)
 #[test]
 fn whatever_happens_to_a_ring_no_promise_breaks() {
     let mut reached = std::collections::BTreeMap::new();
-    for (seed, report) in run_all(1..11) {
+    for (seed, report) in run_all((1..10).chain([FULL_PEERS])) {
         assert!(report.broken.is_empty(), "tools/sim.sh ring --shrink --seed {seed}: {:#?}", report.broken);
         let probes = &report.history.probes;
         let measured = [

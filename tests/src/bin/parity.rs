@@ -33,6 +33,8 @@ fn main() -> ExitCode {
 /// The files with the public methods of Rust, from `core/src`.
 const RUST_FILES: &[&str] = &[
     "../../apps/src/limiter/mod",
+    "../../apps/src/limiter/together",
+    "../../apps/src/limiter/wait",
     "../../apps/src/pubsub/mod",
     "../../cli/src/dashboard/mod",
     "../../cli/src/exporter",
@@ -75,6 +77,7 @@ const RUST_FILES: &[&str] = &[
     "../crates/ring/src/ring/entries",
     "../crates/ring/src/ring/key_state",
     "../crates/ring/src/ring/metrics",
+    "../crates/ring/src/ring/leave",
     "../crates/ring/src/ring/mod",
     "../crates/ring/src/ring/multistore",
     "../crates/ring/src/ring/stateful",

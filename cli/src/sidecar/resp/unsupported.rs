@@ -1,6 +1,5 @@
 //! The commands of Redis that the sidecar does not have.
 
-use super::command::keyword;
 use super::reply::{Reply, excerpt};
 use crate::sidecar::refusals::Reason;
 
@@ -21,7 +20,7 @@ const NAMES: &str = "acl asking bgrewriteaof bgsave bitcount bitfield bitfield_r
 
 /// The name under which such a command is counted. That of a module stands for all its commands.
 pub(super) fn name_of(word: &[u8]) -> &'static str {
-    let word = keyword(word);
+    let word = excerpt(word).to_ascii_lowercase();
     let is_named = |name: &&str| *name == word || (name.ends_with('.') && word.starts_with(name));
     NAMES.split(' ').find(is_named).map_or("other", |name| name.trim_end_matches('.'))
 }

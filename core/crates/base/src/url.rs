@@ -10,6 +10,8 @@ use crate::error::{Error, Result};
 
 #[cfg(feature = "ring")]
 mod address;
+#[cfg(feature = "ring")]
+mod lists;
 mod options;
 mod redis;
 #[cfg(feature = "ring")]
@@ -25,7 +27,8 @@ pub use redis::Sentinels;
 pub use ring::RingUrl;
 #[cfg(feature = "ring")]
 pub use {
-    address::{bracketed, entries_in, host_of, is_address, with_brackets},
+    address::{bracketed, host_of, is_address, with_brackets},
+    lists::entries_in,
     registry::{Place, Registry, is_registry},
     ring::{Lost, PeerUrl, Role},
 };

@@ -5,7 +5,8 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use super::address::{bracketed, entries_of_parameter, is_address, port_of, with_brackets};
+use super::address::{bracketed, is_address, port_of, with_brackets};
+use super::lists::entries_of_parameter;
 use super::registry::{Registry, is_registry};
 use super::{Parameters, TlsFiles, decode};
 use crate::error::{Error, Result};
