@@ -1,4 +1,4 @@
-//! How many processes use a limiter. In an outage each of them may allow that share of the limit.
+//! The count of a limiter's callers. In an outage, the limit of each process is the limit divided by that count.
 //!
 //! Each one announces the limiter's name. A client sees no other client, so members count them, and announce the count.
 

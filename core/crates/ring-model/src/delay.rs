@@ -1,4 +1,4 @@
-//! How long other peers take to answer, measured by probes.
+//! The round-trip times of other peers, measured by probes.
 //!
 //! Heartbeats show that a peer is dead only after a second, and never that it is slow. So a peer that has calls also probes their owners.
 

@@ -91,7 +91,7 @@ impl Peer {
         view.layouts().all(is_enough) && self.may_answer(partition)
     }
 
-    /// Whether a request has to wait before it asks anybody.
+    /// Whether a request has to wait before it asks any owner.
     fn is_held_up(&self, id: u64, request: &Request) -> bool {
         // It begins with the view that has its tier.
         let lacks_tier = self.view.as_ref().is_some_and(|view| !view.newest().uses(request.partition()));

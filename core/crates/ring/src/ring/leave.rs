@@ -1,4 +1,4 @@
-//! How a program takes its peer out of a ring, and how long it waits for that.
+//! The graceful leave of a peer, and its timeouts.
 
 use std::time::Duration;
 

@@ -45,7 +45,7 @@ impl Folder for Etcd {
         if let Some(id) = lease {
             let kept: Lease =
                 self.connection.call("/etcdserverpb.Lease/LeaseKeepAlive", KeepAlive { id }).await?;
-            // Somebody may have deleted the key of a live lease.
+            // An operator may have deleted the key of a live lease.
             if kept.ttl > 0 && !self.keys(self.key(entry), Vec::new()).await?.is_empty() {
                 return Ok(true);
             }

@@ -1,4 +1,4 @@
-//! What the state of a pod proves about the peer in it. `docs/kubernetes.md` has the table of states.
+//! Pod and container statuses as proofs that a peer's process has ended. `docs/kubernetes.md` has the table of states.
 
 use std::net::{IpAddr, SocketAddr};
 

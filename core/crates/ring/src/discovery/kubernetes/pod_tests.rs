@@ -1,4 +1,4 @@
-//! What each state of a pod proves, and which pod is that of this process.
+//! Tests of container statuses, and of the lookup of this process's pod.
 
 use serde_json::json;
 

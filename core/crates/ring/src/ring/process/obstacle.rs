@@ -1,4 +1,4 @@
-//! What a blocked ring waits for, by the names that its operator knows, and the cure.
+//! The diagnosis of a blocked ring: the pods or addresses that it waits for, and the cure.
 //!
 //! Only members ask the registry about each other. So they announce what they find, for clients and for peers that want to join.
 

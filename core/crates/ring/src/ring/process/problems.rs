@@ -1,4 +1,4 @@
-//! What a peer tells its operator: what is wrong, and why it is in no ring. No text names a cause without evidence for it.
+//! The warnings, problems and join errors of a peer. No text names a cause without evidence for it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! What a peer tells its program: its status, and the owners of keys.
+//! The status of a peer, and the owners of keys.
 
 use super::super::{MemberInfo, Owners, RingStatus};
 use super::{CHANCE, Process};
