@@ -63,6 +63,8 @@ pub struct TaskRun {
     pub ended: Option<Moment>,
     /// What it returned; none if it was stopped.
     pub end: Option<Result<String, String>>,
+    /// Whether the step that was to end the task failed although it may have been applied, or outlasted the time limit.
+    pub is_in_doubt: bool,
     /// What it wrote.
     pub writes: Vec<TaskWrite>,
 }
@@ -83,7 +85,8 @@ impl TaskRun {
     /// Whether it has returned an error, or has reached its time limit.
     #[must_use]
     pub fn has_failed(&self) -> bool {
-        matches!(self.end, Some(Err(_))) || self.deadline.is_some_and(|deadline| deadline <= self.until())
+        let is_late = self.deadline.is_some_and(|deadline| deadline <= self.until());
+        matches!(self.end, Some(Err(_))) || self.is_in_doubt || is_late
     }
 }
 

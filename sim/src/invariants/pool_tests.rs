@@ -127,6 +127,13 @@ fn a_lost_task_and_a_crash_that_costs_a_retry_are_noticed() {
 }
 
 #[test]
+fn a_run_whose_last_step_is_in_doubt_may_cost_a_retry() {
+    let mut story = Story::new();
+    story.run("a", 0, 7_000, 7_001).attempt = 2;
+    story.excused_by("tasks end", |story| story.first().is_in_doubt = true);
+}
+
+#[test]
 fn a_late_write_and_a_fence_that_does_not_rise_are_noticed() {
     const NAME: &str = "old runs write nothing";
     for story in [|| Story::with_failover(7_000), Story::with_key] {

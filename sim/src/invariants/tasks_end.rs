@@ -23,7 +23,9 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     for run in history.tasks.runs.iter().filter(|run| !run.is_resident()) {
         let failures = failures.entry(&run.task).or_default();
         if run.attempt > *failures + 1 {
-            breaks.push(format!("it has failed {failures} times only: {run:?}"));
+            let runs: Vec<&TaskRun> =
+                history.tasks.runs.iter().filter(|each| each.task == run.task).collect();
+            breaks.push(format!("attempt {} after {failures} failures: {runs:?}", run.attempt));
         }
         *failures += u32::from(run.has_failed());
         let step = run.payload.split('.').next().unwrap_or_default();

@@ -82,6 +82,8 @@ impl Drop for Running {
         let ended = self.stage.moment();
         // What ends with the whole run is not looked at any more.
         if let Some(run) = self.stage.history.lock().tasks.runs.get_mut(self.place) {
+            let is_late = run.deadline.is_some_and(|deadline| deadline <= ended.ms);
+            run.is_in_doubt |= run.ended.is_some() && is_late;
             run.ended.get_or_insert(ended);
             run.told = self.cancellation.level();
         }
@@ -139,7 +141,9 @@ impl Hands {
             running.change(|run| run.ended = Some(ended));
             if let Err(error) = job.done_with(step, result).await {
                 end = Err(error.to_string());
-                if !error.maybe_applied() {
+                if error.maybe_applied() {
+                    running.change(|run| run.is_in_doubt = true);
+                } else {
                     running.change(|run| (run.end, run.ended) = (Some(end.clone()), None));
                 }
             }
