@@ -205,8 +205,12 @@ async fn expired_keys_leave_a_full_peer_free() -> Result<()> {
     };
     assert_eq!(error.kind(), ErrorKind::Limited);
     until("the memory is free", async || peer.status().await.map(|status| status.bytes < 10_000)).await?;
-    assert!(limiter.take("new", 1).await?.allowed);
-    Ok(())
+    // The peer says so with its next heartbeat.
+    let take = async || match limiter.take("new", 1).await {
+        Err(error) if error.kind() == ErrorKind::Limited => Ok(false),
+        decision => decision.map(|decision| decision.allowed),
+    };
+    until("a new key is allowed", take).await
 }
 
 #[tokio::test]
