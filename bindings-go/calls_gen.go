@@ -556,15 +556,18 @@ func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, t
 
 // EnqueueBatchWith adds tasks as EnqueueBatch does, with options of its own for the last one.
 func (p *Pool[T]) EnqueueBatchWith(ctx context.Context, kind string, payloads []T, then string, thenPayload T, options ...ThenOption) (Batch, error) {
-	encoded, err := convert(payloads, p.of("pool.enqueue_batch_with").Encode)
-	if err != nil {
-		return Batch{}, err
+	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
+		encoded, err := convert(payloads, p.of("pool.enqueue_batch_with").Encode)
+		if err != nil {
+			return Batch{}, err
+		}
+		thenPayloadEncoded, err := p.of("pool.enqueue_batch_with").Encode(thenPayload)
+		if err != nil {
+			return Batch{}, err
+		}
+		return do(ctx, p.handle, "pool.enqueue_batch_with", readBatch, kind, encoded, then, thenPayloadEncoded, named(options))
 	}
-	thenPayloadEncoded, err := p.of("pool.enqueue_batch_with").Encode(thenPayload)
-	if err != nil {
-		return Batch{}, err
-	}
-	return do(ctx, p.handle, "pool.enqueue_batch_with", readBatch, kind, encoded, then, thenPayloadEncoded, named(options))
+	return addThrough(ctx, p.middleware(), EnqueueRequest[T]{kind, payloads, asTaskOptions(options)}, add)
 }
 
 // Complete ends a task that its handler left open, with this result. Any program can do this, once. If the handler has

@@ -20,9 +20,9 @@ type EnqueueNext func(ctx context.Context, options ...TaskOption) error
 
 // Middleware runs around the calls of a pool: see [Pool.With]. Either field may be nil.
 type Middleware[T any] struct {
-	// Enqueue runs around Enqueue, EnqueueMany, EnqueueBatch, [Job.Enqueue] and [Job.Start], which [Job.Call] begins with.
-	// Call next to add the tasks, or return an error to refuse them. If it returns nil, the caller gets the outcome of the last
-	// call of next.
+	// Enqueue runs around Enqueue, EnqueueMany, EnqueueBatch, EnqueueBatchWith, [Job.Enqueue] and [Job.Start], which [Job.Call]
+	// begins with. Call next to add the tasks, or return an error to refuse them. If it returns nil, the caller gets the outcome
+	// of the last call of next.
 	Enqueue func(ctx context.Context, request EnqueueRequest[T], next EnqueueNext) error
 	// Handler wraps each handler, when a worker starts.
 	Handler func(next TaskHandler[T]) TaskHandler[T]
@@ -59,6 +59,18 @@ func (c coded[T]) handleThrough(handlers map[string]TaskHandler[T]) map[string]T
 		wrapped[kind] = handler
 	}
 	return wrapped
+}
+
+// asTaskOptions lets the options of a batch and of its last task pass through middleware.
+func asTaskOptions(options []ThenOption) []TaskOption {
+	var all []TaskOption
+	for _, each := range options {
+		if each != nil {
+			name, value := each.given()
+			all = append(all, option{name, value})
+		}
+	}
+	return all
 }
 
 // addThrough calls add inside of all middleware.

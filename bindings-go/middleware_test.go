@@ -35,7 +35,7 @@ func TestTheFirstMiddlewareIsTheOutermost(t *testing.T) {
 }
 
 func TestMiddlewareChangesTheOptionsOfEveryCallThatAddsTasks(t *testing.T) {
-	ctx, seen := background(t, time.Minute), make(chan string, 5)
+	ctx, seen := background(t, time.Minute), make(chan string, 6)
 	pool := ok(PoolOf(ctx, open(t), "p", Text())).With(Middleware[string]{
 		Enqueue: func(ctx context.Context, request EnqueueRequest[string], next EnqueueNext) error {
 			seen <- fmt.Sprint(request.Payloads)
@@ -50,11 +50,12 @@ func TestMiddlewareChangesTheOptionsOfEveryCallThatAddsTasks(t *testing.T) {
 		ok(pool.Enqueue(ctx, "key", "1", Key("replaced"))).ID(),
 		ok(pool.EnqueueMany(ctx, "key", []string{"2", "3"})).Tasks[1],
 		ok(pool.EnqueueBatch(ctx, "key", []string{"4"}, "key", "")).Tasks[0],
+		ok(pool.EnqueueBatchWith(ctx, "key", []string{"with"}, "key", "", ThenPriority(1))).Tasks[0],
 		ok(ok(pool.Enqueue(ctx, "parent", "5")).Result(ctx)),
 	} {
 		equal(t, ok(ok(pool.Task(id)).Result(ctx)), "for key")
 	}
-	equal(t, <-seen+<-seen+<-seen+<-seen+<-seen, "[1][2 3][4][5][6]")
+	equal(t, <-seen+<-seen+<-seen+<-seen+<-seen+<-seen, "[1][2 3][4][with][5][6]")
 }
 
 func TestATaskThatMiddlewareRefusesOrForgetsIsAnErrorForTheCaller(t *testing.T) {

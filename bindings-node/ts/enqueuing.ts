@@ -15,9 +15,9 @@ export interface EnqueueRequest<T> {
 /** The part of a {@link Middleware} that runs where tasks are added. */
 export interface EnqueueMiddleware<T> {
   /**
-   * Runs around `enqueue`, `enqueueMany`, `enqueueBatch`, `job.enqueue` and `job.start`, which `job.call` begins with.
-   * Call `next` to add the tasks, with other options if you like, or throw to refuse them. The caller gets the outcome of
-   * the last call of `next`.
+   * Runs around `enqueue`, `enqueueMany`, `enqueueBatch`, `enqueueBatchWith`, `job.enqueue` and `job.start`, which `job.call`
+   * begins with. Call `next` to add the tasks, with other options if you like, or throw to refuse them. The caller gets the
+   * outcome of the last call of `next`.
    */
   enqueue?(request: EnqueueRequest<T>, next: (options?: TaskOptions) => Promise<unknown>): unknown;
 }

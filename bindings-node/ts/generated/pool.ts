@@ -92,21 +92,23 @@ export class Pool<T> extends Named<T> {
   }
 
   /** Adds tasks as `enqueueBatch` does, with options of its own for the last one. */
-  async enqueueBatchWith(
+  enqueueBatchWith(
     kind: string,
     payloads: Iterable<T>,
     then: string,
     thenPayload: T,
     options?: Options.ThenOptions,
   ): Promise<records.Batch> {
-    return records.batch(
-      await call(
-        this[NATIVE],
-        "pool.enqueue_batch_with",
-        [kind, this[VALUES].encodeAll(payloads), then, this[VALUES].encode(thenPayload)],
-        options,
-      ),
-    );
+    return addThrough(this[VALUES], kind, payloads, options, async (options, payloads) => {
+      return records.batch(
+        await call(
+          this[NATIVE],
+          "pool.enqueue_batch_with",
+          [kind, this[VALUES].encodeAll(payloads), then, this[VALUES].encode(thenPayload)],
+          options,
+        ),
+      );
+    });
   }
 
   /**

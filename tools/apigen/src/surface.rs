@@ -267,7 +267,7 @@ impl Operation {
 
     /// Whether it adds tasks with the options of a task: middleware runs around it.
     pub(crate) fn adds_tasks(&self) -> bool {
-        self.options.as_deref() == Some("TaskOptions")
+        matches!(self.options.as_deref(), Some("TaskOptions" | "ThenOptions"))
     }
 
     /// Whether it takes the payloads of several tasks.

@@ -25,6 +25,7 @@ ADDING = {
     "enqueue": ("kind", "payload"),
     "enqueue_many": ("kind", "payloads"),
     "enqueue_batch": ("kind", "payloads", "then", "then_payload"),
+    "enqueue_batch_with": ("kind", "payloads", "then", "then_payload"),
     "schedule": ("name", "kind", "payload"),
     "call": ("name", "kind", "payload"),
     "start": ("name", "kind", "payload"),
@@ -35,7 +36,9 @@ ADDING = {
 class Enqueue:
     """A call that adds tasks, as middleware sees it. What is changed before the `yield` is what is sent."""
 
-    method: Literal["enqueue", "enqueue_many", "enqueue_batch", "schedule", "call", "start"]
+    method: Literal[
+        "enqueue", "enqueue_many", "enqueue_batch", "enqueue_batch_with", "schedule", "call", "start"
+    ]
     """The method that was called."""
     kind: str
     """The kind of the tasks."""
@@ -68,8 +71,8 @@ class Middleware:
         self._handler: list[Around] = []
 
     def around_enqueue(self, function: F) -> F:
-        """Adds a function that takes an `Enqueue`. It runs around `enqueue`, `enqueue_many`, `enqueue_batch` and `schedule` of a
-        pool, and around `enqueue`, `call` and `start` of a job. If it raises before its `yield`, nothing is added.
+        """Adds a function that takes an `Enqueue`. It runs around `enqueue`, `enqueue_many`, `enqueue_batch`, `enqueue_batch_with` and
+        `schedule` of a pool, and around `enqueue`, `call` and `start` of a job. If it raises before its `yield`, nothing is added.
 
         It ends before `call` waits for the child. Each run of a task passes it again, though only the first adds the child."""
         self._enqueue.append(_as_context(function))

@@ -124,7 +124,8 @@ fn method(
             on = receiver[..1],
             returned,
             body,
-            many = operation.adds_many()
+            many = operation.adds_many(),
+            has_then_options = operation.options.as_deref() == Some("ThenOptions")
         );
     }
     let _ = writeln!(out, "\n{docs}func ({receiver}) {name}({}) {returned} {{\n{body}}}", takes.join(", "));
