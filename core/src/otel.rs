@@ -8,41 +8,93 @@
 //! let pool = ponos::Ponos::open("memory://").await?.pool("mails").await?;
 //! let handlers = Handlers::new().on("welcome", async |_: Job| Ok::<_, String>(()));
 //! let _worker = pool.work(ponos::otel::instrument(&pool, handlers)).await?;
-//! let enqueue = |headers| {
-//!     let mut options = TaskOptions::default();
-//!     options.headers = headers;
-//!     pool.enqueue_with("welcome", "ann", options)
-//! };
-//! ponos::otel::send(pool.name(), enqueue).await?.result().await?;
+//! let add = |options| pool.enqueue_with("welcome", "ann", options);
+//! ponos::otel::enqueue(&pool, "welcome", 1, TaskOptions::default(), add).await?.result().await?;
 //! # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-use std::collections::HashMap;
+mod headers;
+mod span;
+
+use std::any::type_name;
 use std::fmt::Display;
 
 use bytes::Bytes;
-use opentelemetry::trace::{FutureExt, SpanKind, Status, TraceContextExt, Tracer};
-use opentelemetry::{Context, KeyValue, global};
+use opentelemetry::KeyValue;
 
-use crate::pool::{Handlers, Job, Next, Pool};
-use crate::stream::{Event, Stream};
+use self::headers::extract;
+use self::span::Span;
+use crate::error::{Error, Result};
+use crate::pool::{Handlers, Job, Next, Pool, TaskOptions};
+use crate::stream::{Delivery, Event, Message, PublishOptions, Stream};
+
+const ID: &str = "messaging.message.id";
+const KIND: &str = "messaging.ponos.kind";
 
 /// Gives each handler a span, in the trace in which its task was enqueued.
 #[must_use]
 pub fn instrument(pool: &Pool, handlers: Handlers) -> Handlers {
     let name = pool.name().to_owned();
     handlers.around(move |job: Job, next: Next| {
-        let own = [
-            KeyValue::new("messaging.message.id", job.id()),
-            KeyValue::new("messaging.ponos.kind", job.kind().to_owned()),
+        let attributes = vec![
+            KeyValue::new(ID, job.id()),
+            KeyValue::new(KIND, job.kind().to_owned()),
             KeyValue::new("messaging.ponos.attempt", i64::from(job.attempt())),
         ];
-        let context = start(&extract(job.headers()), SpanKind::Consumer, &name, own);
-        run(context, next.run(job))
+        let creation = extract(job.headers()).with_value(job.clone());
+        let span = Span::process(&name, &creation, attributes);
+        // Middleware gets only the text of a handler's error.
+        span.run(next.run(job), |_| "_OTHER")
     })
 }
 
+/// Runs a call that adds `count` tasks in a span. `call` gets `options` with a trace context: their own, or else that of the span.
+///
+/// # Errors
+/// That of `call`.
+pub async fn enqueue<T, F: Future<Output = Result<T>>>(
+    pool: &Pool,
+    kind: &str,
+    count: usize,
+    mut options: TaskOptions,
+    call: impl FnOnce(TaskOptions) -> F,
+) -> Result<T> {
+    let attributes = vec![KeyValue::new(KIND, kind.to_owned())];
+    let span = Span::send(pool.name(), count, [&mut options.headers], attributes);
+    span.run(call(options), kind_of).await
+}
+
+/// Runs a publish in a span. `call` gets `options` with a trace context: their own, or else that of the span.
+///
+/// # Errors
+/// That of `call`.
+pub async fn send_with<T, F: Future<Output = Result<T>>>(
+    stream: &Stream,
+    mut options: PublishOptions,
+    call: impl FnOnce(PublishOptions) -> F,
+) -> Result<T> {
+    let span = Span::send(stream.name(), 1, [&mut options.headers], Vec::new());
+    span.run(call(options), kind_of).await
+}
+
+/// Runs the publish of a batch in a span. `call` gets `messages`, each with a trace context: its own, or else that of the span.
+///
+/// # Errors
+/// That of `call`.
+pub async fn send_batch<T, F: Future<Output = Result<T>>>(
+    stream: &Stream,
+    mut messages: Vec<Message>,
+    call: impl FnOnce(Vec<Message>) -> F,
+) -> Result<T> {
+    let count = messages.len();
+    let headers = messages.iter_mut().map(|message| &mut message.options.headers);
+    let span = Span::send(stream.name(), count, headers, Vec::new());
+    span.run(call(messages), kind_of).await
+}
+
 /// Runs an enqueue or a publish to the pool or stream of this name in a span. `call` gets the headers to add.
+///
+/// It sees neither the caller's headers nor the kind of an error: [`enqueue`], [`send_with`] and [`send_batch`] do.
 ///
 /// # Errors
 /// That of `call`.
@@ -50,13 +102,12 @@ pub async fn send<T, E: Display, F: Future<Output = Result<T, E>>>(
     name: &str,
     call: impl FnOnce(Vec<(String, Bytes)>) -> F,
 ) -> Result<T, E> {
-    let (context, mut carrier) =
-        (start(&Context::current(), SpanKind::Producer, name, []), HashMap::<String, String>::new());
-    global::get_text_map_propagator(|propagator| propagator.inject_context(&context, &mut carrier));
-    run(context, call(carrier.into_iter().map(|(name, value)| (name, value.into())).collect())).await
+    let mut headers = Vec::new();
+    let span = Span::send(name, 1, [&mut headers], Vec::new());
+    span.run(call(headers), |_| type_name::<E>()).await
 }
 
-/// Runs the work on an event in a span, in the trace of its publisher.
+/// Runs the work on an event of a reader in a span, in the trace of its publisher. For one of a group, use [`process_delivery`].
 ///
 /// # Errors
 /// That of `work`.
@@ -65,38 +116,29 @@ pub async fn process<T, E: Display>(
     event: &Event,
     work: impl Future<Output = Result<T, E>>,
 ) -> Result<T, E> {
-    let own = [KeyValue::new("messaging.message.id", event.id().to_string())];
-    let context = start(&extract(event.headers()), SpanKind::Consumer, stream.name(), own);
-    run(context, work).await
+    let span = event_span(stream, event, Vec::new());
+    span.run(work, |_| type_name::<E>()).await
 }
 
-fn extract<'a>(headers: impl Iterator<Item = (&'a str, impl AsRef<[u8]>)>) -> Context {
-    let carrier: HashMap<String, String> = headers
-        .map(|(name, value)| (name.to_owned(), String::from_utf8_lossy(value.as_ref()).into()))
-        .collect();
-    global::get_text_map_propagator(|propagator| propagator.extract_with_context(&Context::new(), &carrier))
+/// As [`process`], for an event of a group. The span has the name of the group.
+///
+/// # Errors
+/// That of `work`.
+pub async fn process_delivery<T, E: Display>(
+    stream: &Stream,
+    delivery: &Delivery,
+    work: impl Future<Output = Result<T, E>>,
+) -> Result<T, E> {
+    let group = KeyValue::new("messaging.consumer.group.name", delivery.sink().group().to_owned());
+    let span = event_span(stream, delivery, vec![group]);
+    span.run(work, |_| type_name::<E>()).await
 }
 
-fn start(parent: &Context, kind: SpanKind, name: &str, own: impl IntoIterator<Item = KeyValue>) -> Context {
-    let (tracer, operation) =
-        (global::tracer("ponos"), if kind == SpanKind::Producer { "send" } else { "process" });
-    let attributes = [
-        KeyValue::new("messaging.system", "ponos"),
-        KeyValue::new("messaging.operation.name", operation),
-        KeyValue::new("messaging.operation.type", operation),
-        KeyValue::new("messaging.destination.name", name.to_owned()),
-    ];
-    let span = tracer.span_builder(format!("{operation} {name}")).with_kind(kind);
-    parent.with_span(
-        span.with_attributes(attributes.into_iter().chain(own)).start_with_context(&tracer, parent),
-    )
+fn event_span(stream: &Stream, event: &Event, mut attributes: Vec<KeyValue>) -> Span {
+    attributes.push(KeyValue::new(ID, event.id().to_string()));
+    Span::process(stream.name(), &extract(event.headers()), attributes)
 }
 
-async fn run<T, E: Display>(context: Context, work: impl Future<Output = Result<T, E>>) -> Result<T, E> {
-    let outcome = work.with_context(context.clone()).await;
-    if let Err(error) = &outcome {
-        context.span().set_status(Status::error(error.to_string()));
-    }
-    context.span().end();
-    outcome
+fn kind_of(error: &Error) -> &'static str {
+    error.kind().as_str()
 }
