@@ -7,19 +7,16 @@ package otelponos
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	ponos "github.com/ponos-dev/ponos-go"
-	"go.opentelemetry.io/otel"
+	"github.com/ponos-dev/ponos-go/internal/tracing"
 	"go.opentelemetry.io/otel/attribute"
-	"go.opentelemetry.io/otel/codes"
-	"go.opentelemetry.io/otel/propagation"
-	"go.opentelemetry.io/otel/trace"
 )
 
 const (
 	idKey      = attribute.Key("messaging.message.id")
+	groupKey   = attribute.Key("messaging.consumer.group.name")
 	kindKey    = attribute.Key("messaging.ponos.kind")
 	attemptKey = attribute.Key("messaging.ponos.attempt")
 )
@@ -28,76 +25,61 @@ const (
 func Instrument[T any](pool *ponos.Pool[T]) *ponos.Pool[T] {
 	return pool.With(ponos.Middleware[T]{
 		Enqueue: func(ctx context.Context, request ponos.EnqueueRequest[T], next ponos.EnqueueNext) error {
-			ctx, span := start(ctx, "send", trace.SpanKindProducer, pool.Name(), kindKey.String(request.Kind))
-			defer span.End()
-			return record(span, next(ctx, inject(ctx, request.Options, ponos.TaskHeader[string])...))
+			given, others := splitHeaders(request.Options)
+			enqueue := func(ctx context.Context, traced []headers) error {
+				return next(ctx, joinHeaders(others, traced[0], ponos.TaskHeader[[]byte])...)
+			}
+			return send(ctx, pool.Name(), len(request.Payloads), []headers{given}, enqueue, kindKey.String(request.Kind))
 		},
 		Handler: func(next ponos.TaskHandler[T]) ponos.TaskHandler[T] {
-			return func(ctx context.Context, job *ponos.Job[T]) (T, error) {
-				ctx, span := start(extract(ctx, job.Headers()), "process", trace.SpanKindConsumer, pool.Name(),
+			return func(ctx context.Context, job *ponos.Job[T]) (result T, err error) {
+				handle := func(ctx context.Context) (err error) {
+					result, err = next(ctx, job)
+					return err
+				}
+				err = process(ctx, pool.Name(), job.Headers(), handle,
 					idKey.String(job.ID()), kindKey.String(job.Kind()), attemptKey.Int(job.Attempt()))
-				defer span.End()
-				result, err := next(ctx, job)
-				return result, record(span, err)
+				return result, err
 			}
 		},
 	})
 }
 
-// Send publishes an event in a span.
+// Send publishes an event in a span. The event keeps a trace context that its headers have, or else gets that of the span.
 func Send[T any](ctx context.Context, stream *ponos.Stream[T], topic string, payload T, options ...ponos.PublishOption) (ponos.Published, error) {
-	ctx, span := start(ctx, "send", trace.SpanKindProducer, stream.Name())
-	defer span.End()
-	published, err := stream.Publish(ctx, topic, payload, inject(ctx, options, ponos.Header[string])...)
-	return published, record(span, err)
+	var published ponos.Published
+	given, others := splitHeaders(options)
+	err := send(ctx, stream.Name(), 1, []headers{given}, func(ctx context.Context, traced []headers) (err error) {
+		published, err = stream.Publish(ctx, topic, payload, joinHeaders(others, traced[0], ponos.Header[[]byte])...)
+		return err
+	})
+	return published, err
 }
 
-// Process runs the work on an event in a span, in the trace of its publisher.
+// SendBatch publishes events in one span. Each keeps a trace context that its headers have, or else gets that of the span.
+func SendBatch[T any](ctx context.Context, stream *ponos.Stream[T], messages []ponos.Message[T], options ...ponos.PublishCondition) ([]ponos.Published, error) {
+	var published []ponos.Published
+	given := make([]headers, len(messages))
+	for at, message := range messages {
+		given[at] = message.Headers
+	}
+	err := send(ctx, stream.Name(), len(messages), given, func(ctx context.Context, traced []headers) (err error) {
+		batch := slices.Clone(messages)
+		for at := range batch {
+			batch[at].Headers = traced[at]
+		}
+		published, err = stream.PublishBatch(ctx, batch, options...)
+		return err
+	})
+	return published, err
+}
+
+// Process runs the work on an event of a reader in a span, in the trace of its publisher. For one of a group, use [ProcessDelivery].
 func Process[T any](ctx context.Context, stream *ponos.Stream[T], event ponos.Item[T], work func(context.Context) error) error {
-	ctx, span := start(extract(ctx, event.Headers), "process", trace.SpanKindConsumer, stream.Name(), idKey.String(string(event.ID)))
-	defer span.End()
-	return record(span, work(ctx))
+	return process(ctx, stream.Name(), event.Headers, work, idKey.String(string(event.ID)))
 }
 
-func start(ctx context.Context, operation string, kind trace.SpanKind, name string, own ...attribute.KeyValue) (context.Context, trace.Span) {
-	return otel.Tracer("ponos").Start(ctx, operation+" "+name, trace.WithSpanKind(kind), trace.WithAttributes(own...), trace.WithAttributes(
-		attribute.String("messaging.system", "ponos"),
-		attribute.String("messaging.operation.name", operation),
-		attribute.String("messaging.operation.type", operation),
-		attribute.String("messaging.destination.name", name),
-	))
-}
-
-func record(span trace.Span, err error) error {
-	if err != nil && !errors.Is(err, ponos.ErrSuspended) { // a task that waits has not failed
-		span.RecordError(err)
-		span.SetStatus(codes.Error, err.Error())
-	}
-	return err
-}
-
-func propagator() propagation.TextMapPropagator {
-	if global := otel.GetTextMapPropagator(); len(global.Fields()) > 0 {
-		return global
-	}
-	return propagation.NewCompositeTextMapPropagator(propagation.TraceContext{}, propagation.Baggage{})
-}
-
-// inject returns the options with the headers of the context.
-func inject[O any](ctx context.Context, options []O, header func(name, value string) O) []O {
-	carrier, all := propagation.MapCarrier{}, slices.Clone(options)
-	propagator().Inject(ctx, carrier)
-	for name, value := range carrier {
-		all = append(all, header(name, value))
-	}
-	return all
-}
-
-func extract(ctx context.Context, headers []ponos.HeaderField) context.Context {
-	carrier := propagation.MapCarrier{}
-	for _, header := range headers {
-		carrier[header.Name] = string(header.Value)
-	}
-	// Work without a trace does not join that in which the worker was started.
-	return propagator().Extract(trace.ContextWithSpanContext(ctx, trace.SpanContext{}), carrier)
+// ProcessDelivery is [Process] for an event of a group. The span has the name of the group.
+func ProcessDelivery[T any](ctx context.Context, stream *ponos.Stream[T], event ponos.Delivery[T], work func(context.Context) error) error {
+	return process(ctx, stream.Name(), event.Headers, work, idKey.String(string(event.ID)), groupKey.String(tracing.Group(event)))
 }

@@ -2,6 +2,9 @@
 
 /** The number of an object of the core. The core releases the object when this is garbage-collected. */
 export class Handle {
+  /** Of a consumer: the name of its group, for traces. */
+  declare group?: string;
+
   constructor(readonly number: number) {
     unused.register(this, number);
   }

@@ -3,37 +3,43 @@
 
 import {
   type Attributes,
+  type Context,
   context,
+  type Link,
   propagation,
   ROOT_CONTEXT,
+  type Span,
   SpanKind,
+  type SpanOptions,
   SpanStatusCode,
   trace,
 } from "@opentelemetry/api";
-import type { Pool } from "./index.js";
+import { PonosError } from "./error.js";
+import { NATIVE } from "./held.js";
+import type { EventHeaders, Message, Pool } from "./index.js";
+import { Delivery } from "./sink.js";
 
 interface Named {
   readonly name: string;
 }
 
 /** A job or an event. */
-interface Message {
+interface Received {
   readonly id: string;
   readonly headers: Iterable<readonly [name: string, value: Uint8Array]>;
 }
+
+type Pairs = (readonly [name: string, value: string | Uint8Array])[];
 
 const decoder = new TextDecoder();
 
 /** Gives each enqueue of a pool a span, and each handler of the workers that start later. */
 export function instrument<T>(pool: Pool<T>): Pool<T> {
   pool.use({
-    enqueue({ kind, options }, next) {
-      const own = options.headers ?? {};
-      const pairs = Symbol.iterator in own ? [...own] : Object.entries(own);
-      const add = (headers: Record<string, string>) =>
-        next({ ...options, headers: new Map([...pairs, ...Object.entries(headers)]) });
-      return send(pool, add, { "messaging.ponos.kind": kind });
-    },
+    enqueue: ({ kind, payloads, options }, next) =>
+      sending(pool, payloads.length, [options.headers], { "messaging.ponos.kind": kind }, ([headers]) =>
+        next({ ...options, headers }),
+      ),
     handle: (job, next) =>
       processing(pool, job, next, {
         "messaging.ponos.kind": job.kind,
@@ -43,64 +49,146 @@ export function instrument<T>(pool: Pool<T>): Pool<T> {
   return pool;
 }
 
-/** Runs `publish` in a span, with the headers to publish with. */
+/** Runs `publish` in a span, with the headers to publish with. If the event has headers of its own, use {@link sendWith}. */
 export function send<R>(
   stream: Named,
   publish: (headers: Record<string, string>) => R | Promise<R>,
   attributes: Attributes = {},
 ): Promise<R> {
-  return inSpan("send", stream, attributes, () => {
-    const headers = {};
-    propagation.inject(context.active(), headers);
-    return publish(headers);
-  });
+  return sending(stream, 1, [undefined], attributes, () => publish(currentHeaders()));
+}
+
+/** Runs `publish` in a span. It gets `headers` with a trace context: their own, or else that of the span. */
+export function sendWith<R>(
+  stream: Named,
+  headers: EventHeaders | undefined,
+  publish: (headers: EventHeaders) => R | Promise<R>,
+  attributes: Attributes = {},
+): Promise<R> {
+  return sending(stream, 1, [headers], attributes, ([traced = []]) => publish(traced));
+}
+
+/** Runs `publish` in a span. It gets the messages, each with a trace context: its own, or else that of the span. */
+export async function sendBatch<T, R>(
+  stream: Named,
+  messages: Iterable<Message<T>>,
+  publish: (messages: Message<T>[]) => R | Promise<R>,
+  attributes: Attributes = {},
+): Promise<R> {
+  const batch = [...messages];
+  const given = batch.map((message) => message.headers);
+  return sending(stream, batch.length, given, attributes, (traced) =>
+    publish(batch.map((message, at) => ({ ...message, headers: traced[at] }))),
+  );
 }
 
 /** Runs the work on an event in a span, in the trace of its publisher. */
 function processing<R>(
   stream: Named,
-  event: Message,
+  event: Received,
   work: () => R | Promise<R>,
-  attributes: Attributes = {},
+  own: Attributes = {},
 ): Promise<R> {
-  const carrier = Object.fromEntries(
-    Array.from(event.headers, ([name, value]) => [name, decoder.decode(value)]),
-  );
-  // From the root: work without a trace does not join that in which the worker was started.
-  return context.with(propagation.extract(ROOT_CONTEXT, carrier), () =>
-    inSpan("process", stream, { "messaging.message.id": event.id, ...attributes }, work),
-  );
+  const attributes: Attributes = { "messaging.message.id": event.id, ...own };
+  if (event instanceof Delivery) attributes["messaging.consumer.group.name"] = event[NATIVE].group;
+  const creation = extract([...event.headers]);
+  // The current span is not the parent, so a link keeps the way to it.
+  const links = [linkTo(creation), linkTo(context.active())].filter((link) => link !== undefined);
+  const options = { kind: SpanKind.CONSUMER, links, attributes };
+  return context.with(creation, () => inSpan("process", stream, options, work));
 }
 
 export { processing as process };
 
+/** Runs `work` in the span of `count` messages. That links to the headers that have a context, and writes its own into the others. */
+async function sending<R>(
+  destination: Named,
+  count: number,
+  given: (EventHeaders | undefined)[],
+  own: Attributes,
+  work: (traced: Pairs[]) => R | Promise<R>,
+): Promise<R> {
+  const all = given.map(pairsOf);
+  const found = all.map((headers) => linkTo(extract(headers)));
+  const links = found.filter((link) => link !== undefined);
+  // Only a span whose context travels with a message is a producer.
+  const kind = links.length === all.length ? SpanKind.CLIENT : SpanKind.PRODUCER;
+  const attributes = count === 1 ? own : { "messaging.batch.message_count": count, ...own };
+  return inSpan("send", destination, { kind, links, attributes }, () =>
+    work(all.map((headers, at) => (found[at] ? headers : inject(headers)))),
+  );
+}
+
 function inSpan<R>(
   operation: "send" | "process",
   { name }: Named,
-  own: Attributes,
+  options: SpanOptions,
   work: () => R | Promise<R>,
 ): Promise<R> {
-  const kind = operation === "send" ? SpanKind.PRODUCER : SpanKind.CONSUMER;
   const attributes = {
     "messaging.system": "ponos",
     "messaging.operation.name": operation,
     "messaging.operation.type": operation,
     "messaging.destination.name": name,
-    ...own,
+    ...options.attributes,
   };
   return trace
     .getTracer("ponos")
-    .startActiveSpan(`${operation} ${name}`, { kind, attributes }, async (span) => {
+    .startActiveSpan(`${operation} ${name}`, { ...options, attributes }, async (span) => {
       try {
         return await work();
       } catch (error) {
-        // A task that waits has not failed.
-        if (error instanceof Error && "code" in error && error.code === "PONOS_SUSPENDED") throw error;
-        if (error instanceof Error) span.recordException(error);
-        span.setStatus({ code: SpanStatusCode.ERROR, message: error instanceof Error ? error.message : "" });
+        record(span, error);
         throw error;
       } finally {
         span.end();
       }
     });
+}
+
+function record(span: Span, error: unknown): void {
+  // A task that waits has not failed.
+  if (error instanceof PonosError && error.kind === "suspended") return;
+  if (error instanceof Error) span.recordException(error);
+  span.setAttribute("error.type", errorType(error));
+  span.setStatus({ code: SpanStatusCode.ERROR, message: error instanceof Error ? error.message : "" });
+}
+
+function errorType(error: unknown): string {
+  if (error instanceof PonosError) return error.kind;
+  if (!(error instanceof Error)) return "_OTHER";
+  // A subclass that sets no name inherits "Error".
+  return error.name === "Error" ? error.constructor.name || error.name : error.name;
+}
+
+function linkTo(to: Context): Link | undefined {
+  const span = trace.getSpanContext(to);
+  return span && trace.isSpanContextValid(span) ? { context: span } : undefined;
+}
+
+function pairsOf(headers: EventHeaders | undefined): Pairs {
+  const given = headers ?? {};
+  return Symbol.iterator in given ? [...given] : Object.entries(given);
+}
+
+function extract(headers: Pairs): Context {
+  const carrier: Record<string, string> = Object.create(null);
+  for (const [name, value] of headers)
+    carrier[name] ??= value instanceof Uint8Array ? decoder.decode(value) : String(value);
+  // From the root: work without a trace does not join that in which the worker was started.
+  return propagation.extract(ROOT_CONTEXT, carrier);
+}
+
+/** Adds the current context. The caller's baggage needs no span, so it stays. */
+function inject(headers: Pairs): Pairs {
+  const added = new Map(Object.entries(currentHeaders()));
+  if (headers.some(([name]) => name === "baggage")) added.delete("baggage");
+  const kept = headers.filter(([name]) => !added.has(name));
+  return [...kept, ...added];
+}
+
+function currentHeaders(): Record<string, string> {
+  const headers = {};
+  propagation.inject(context.active(), headers);
+  return headers;
 }

@@ -132,6 +132,13 @@ impl Delivery {
         slf.as_super().get().codec().waits
     }
 
+    /// The name of its group, for traces.
+    #[getter]
+    #[pyo3(name = "_group")]
+    fn group(&self) -> String {
+        self.given.read().sink().group().to_owned()
+    }
+
     /// How often it has been delivered, this time included.
     #[getter]
     fn count(&self) -> u32 {

@@ -17,12 +17,12 @@ from ponos import otel
 HERE = Path(__file__).parent
 
 
-def node_project(folder):
+def node_project(folder, program="handler.mjs"):
     """The installed package beside the SDK. The tests of the package itself run without that."""
     modules = folder / "node_modules"
     shutil.copytree(Path(os.environ["PONOS_INSTALLED"]) / "node/node_modules/@ponos", modules / "@ponos")
     (modules / "@opentelemetry").symlink_to(HERE.parents[1] / "bindings-node/node_modules/@opentelemetry")
-    return shutil.copy(HERE / "handler.mjs", folder)
+    return shutil.copy(HERE / program, folder)
 
 
 def as_printed(span):

@@ -184,10 +184,11 @@ export class Stream<T> extends Named<T> {
    * }
    */
   sink(group: string, options: Options.SinkOptions = {}): Opening<Sink<T>, SinkItem<T>> {
-    return opening(
-      async () =>
-        new Sink(await call(this[NATIVE], "stream.sink", [group], options), this[VALUES], options.signal),
-    );
+    return opening(async () => {
+      const native = await call<Handle>(this[NATIVE], "stream.sink", [group], options);
+      native.group = group;
+      return new Sink(native, this[VALUES], options.signal);
+    });
   }
 
   /**
@@ -217,6 +218,7 @@ export class Stream<T> extends Named<T> {
     const { onError, ...given } = options;
     const known = callable({ event: handler });
     const native = await call<Handle>(this[NATIVE], "stream.serve", [group], given);
+    native.group = group;
     return new Serving(native, this[VALUES], "serving", known, options);
   }
 

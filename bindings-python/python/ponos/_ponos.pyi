@@ -220,6 +220,7 @@ class Delivery(DeliveryCalls, StreamEvent[_V]):
     def _ask(self, op: str, *args: object) -> _V:
         """Asks its sink about it."""
     _waits: bool
+    _group: str
     count: int
 
 @final

@@ -5,20 +5,30 @@ The context travels in headers, written by the global propagator, so a trace con
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager
-from typing import Any, Protocol, TypeVar, cast
+from dataclasses import replace
+from typing import Any, Protocol, TypeVar, cast, overload
 
 from opentelemetry import context, propagate, trace
-from opentelemetry.trace import Span, SpanKind
+from opentelemetry.context import Context
+from opentelemetry.trace import Link, Span, SpanKind, StatusCode
 
-from . import App, Enqueue, Job, Middleware, StreamEvent, __version__
+from . import App, Enqueue, Job, Message, Middleware, StreamEvent, __version__, cancellation
+from ._generated.errors import SuspendedError
+from .encode import Headers
+from .error import PonosError
+from .hosting import is_suspended
 
-__all__ = ["instrument", "process", "send"]
+__all__ = ["instrument", "process", "send", "send_batch"]
 
 P = TypeVar("P")
+V = TypeVar("V")
 
 _tracer = trace.get_tracer("ponos", __version__)
+
+#: The key of a handler's job in its context. The spans within the handler ask that job whether it is suspended.
+_JOB = context.create_key("ponos.job")
 
 
 class _Stream(Protocol):
@@ -38,8 +48,9 @@ def instrument(pool: P) -> P:
         if call.method == "schedule":
             yield
             return
-        with _send(name, {"messaging.ponos.kind": call.kind}) as headers:
-            call.options["headers"] = {**dict(call.options.get("headers") or {}), **headers}
+        given = call.options.get("headers")
+        with _send(name, len(call.payloads), [given], {"messaging.ponos.kind": call.kind}) as [headers]:
+            call.options["headers"] = headers
             yield
 
     @middleware.around_handler
@@ -49,48 +60,139 @@ def instrument(pool: P) -> P:
             "messaging.ponos.kind": job.kind,
             "messaging.ponos.attempt": job.attempt,
         }
-        return _process(name, job.headers, about)
+        creation = context.set_value(_JOB, job, _extract(job.headers))
+        return _process(name, creation, about)
 
     return pool if isinstance(pool, App) else middleware.wrap(pool)
 
 
-def send(stream: _Stream) -> AbstractContextManager[dict[str, str]]:
-    """A span for a publish. It gives the headers to publish with."""
-    return _send(stream.name, {})
+@overload
+def send(stream: _Stream) -> AbstractContextManager[dict[str, str]]: ...
+@overload
+def send(stream: _Stream, headers: Headers | None) -> AbstractContextManager[Headers]: ...
+def send(stream: _Stream, headers: Headers | None = None) -> AbstractContextManager[Headers]:
+    """A span for a publish. It gives `headers` with a trace context: their own, or else that of the span."""
+    return _send_one(stream.name, headers)
+
+
+@contextmanager
+def send_batch(stream: _Stream, messages: Iterable[Message[V]]) -> Iterator[list[Message[V]]]:
+    """A span for `publish_batch`. It gives the messages, each with a trace context: its own, or else that of the span."""
+    batch = list(messages)
+    with _send(stream.name, len(batch), [message.headers for message in batch], {}) as traced:
+        yield [replace(message, headers=headers) for message, headers in zip(batch, traced, strict=True)]
 
 
 def process(stream: _Stream, event: StreamEvent[Any]) -> AbstractContextManager[Span]:
     """A span for the work on an event, in the trace of its publisher."""
-    return _process(stream.name, event.headers, {"messaging.message.id": event.id})
+    about = {"messaging.message.id": event.id}
+    if group := getattr(event, "_group", None):
+        about["messaging.consumer.group.name"] = group
+    return _process(stream.name, _extract(event.headers), about)
 
 
+@contextmanager
+def _send_one(name: str, headers: Headers | None) -> Iterator[Headers]:
+    with _send(name, 1, [headers], {}) as [traced]:
+        yield traced
+
+
+@contextmanager
+def _send(
+    name: str, count: int, given: Sequence[Headers | None], about: Mapping[str, Any]
+) -> Iterator[list[Headers]]:
+    """The span of `count` messages. It links to the headers that have a context, and writes its own into the others."""
+    copies = [dict(headers or {}) for headers in given]
+    found = [_link(_extract(headers)) for headers in copies]
+    # Only a span whose context travels with a message is a producer.
+    kind = SpanKind.CLIENT if all(found) else SpanKind.PRODUCER
+    if count != 1:
+        about = {**about, "messaging.batch.message_count": count}
+    with _span("send", kind, name, found, about):
+        yield [headers if link else _inject(headers) for headers, link in zip(copies, found, strict=True)]
+
+
+@contextmanager
+def _process(name: str, creation: Context, about: Mapping[str, Any]) -> Iterator[Span]:
+    # The current span is not the parent, so a link keeps the way to it.
+    links = [_link(creation), _link(context.get_current())]
+    token = context.attach(creation)
+    try:
+        with _span("process", SpanKind.CONSUMER, name, links, about) as span:
+            yield span
+    finally:
+        context.detach(token)
+
+
+@contextmanager
 def _span(
-    operation: str, kind: SpanKind, name: str, about: Mapping[str, Any]
-) -> AbstractContextManager[Span]:
+    operation: str, kind: SpanKind, name: str, links: Iterable[Link | None], about: Mapping[str, Any]
+) -> Iterator[Span]:
     attributes = {
         "messaging.system": "ponos",
         "messaging.operation.name": operation,
         "messaging.operation.type": operation,
         "messaging.destination.name": name,
+        **about,
     }
-    return _tracer.start_as_current_span(f"{operation} {name}", kind=kind, attributes={**attributes, **about})
-
-
-@contextmanager
-def _send(name: str, about: Mapping[str, Any]) -> Iterator[dict[str, str]]:
-    with _span("send", SpanKind.PRODUCER, name, about):
-        headers: dict[str, str] = {}
-        propagate.inject(headers)
-        yield headers
-
-
-@contextmanager
-def _process(name: str, headers: Mapping[str, bytes], about: Mapping[str, Any]) -> Iterator[Span]:
-    carrier = {key: value.decode(errors="replace") for key, value in headers.items()}
-    # From an empty context: work without a trace does not join that in which the worker was started.
-    token = context.attach(propagate.extract(carrier, context.Context()))
-    try:
-        with _span("process", SpanKind.CONSUMER, name, about) as span:
+    with _tracer.start_as_current_span(
+        f"{operation} {name}",
+        kind=kind,
+        attributes=attributes,
+        links=[link for link in links if link],
+        # OpenTelemetry would miss a cancellation, which is how a time limit ends a handler.
+        record_exception=False,
+        set_status_on_exception=False,
+    ) as span:
+        try:
             yield span
-    finally:
-        context.detach(token)
+        except BaseException as error:
+            if _is_failure(error):
+                span.record_exception(error)
+                span.set_attribute("error.type", _error_type(error))
+                span.set_status(StatusCode.ERROR, str(error))
+            raise
+
+
+def _is_failure(error: BaseException) -> bool:
+    """A task that waits has not failed, nor has a generator that is closed."""
+    if isinstance(error, (SuspendedError, GeneratorExit)):
+        return False
+    job = cast("Job[Any] | None", context.get_value(_JOB))
+    if job is None:
+        return True
+    # A child process cannot ask the core. There a suspended run looks fenced.
+    return not is_suspended(job) if hasattr(job, "_ask") else cancellation() != "fenced"
+
+
+def _error_type(error: BaseException) -> str:
+    if isinstance(error, PonosError):
+        return error.kind
+    of = type(error)
+    return f"{of.__module__}.{of.__qualname__}".removeprefix("builtins.")
+
+
+def _link(to: Context) -> Link | None:
+    span = trace.get_current_span(to).get_span_context()
+    return Link(span) if span.is_valid else None
+
+
+def _extract(headers: Headers) -> Context:
+    carrier = {name: _text(value) for name, value in headers.items()}
+    # From an empty context: work without a trace does not join that in which the worker was started.
+    return propagate.extract(carrier, Context())
+
+
+def _text(value: object) -> str:
+    """A value of a wrong type is left to the call, whose error says what is wrong."""
+    is_binary = isinstance(value, (bytes, bytearray, memoryview))
+    return str(cast(bytes, value), errors="replace") if is_binary else str(value)
+
+
+def _inject(headers: Headers) -> Headers:
+    """Adds the current context. The caller's baggage needs no span, so it stays."""
+    carrier: dict[str, str] = {}
+    propagate.inject(carrier)
+    if "baggage" in headers:
+        carrier.pop("baggage", None)
+    return {**headers, **carrier}

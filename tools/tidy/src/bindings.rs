@@ -9,8 +9,9 @@ use crate::tree;
 const PYTHON_APP: (&str, usize) = ("bindings-python/python/ponos/app/", 1_850);
 
 /// The adapters to OpenTelemetry, and the most lines of code of each. They are optional applications of a binding, which never loads them.
+/// Each has the rules for links and errors itself, because it works on the types of its language's OpenTelemetry.
 const TRACING: ([&str; 3], usize) =
-    (["bindings-python/python/ponos/otel.py", "bindings-node/ts/otel.ts", "bindings-go/otelponos/"], 100);
+    (["bindings-python/python/ponos/otel.py", "bindings-node/ts/otel.ts", "bindings-go/otelponos/"], 220);
 
 /// The drivers of the scenarios, and the most lines that each may have. They call every operation by its name; what they call it
 /// with, and what they answer, is brought into form once for all, in `tests/src/driver/forms`.

@@ -5399,6 +5399,7 @@ if TYPE_CHECKING:
             """Asks its sink about it."""
 
         _waits: bool
+        _group: str
         count: int
 else:
     from ..._ponos import Delivery
