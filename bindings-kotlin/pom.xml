@@ -44,6 +44,13 @@
       <artifactId>jna</artifactId>
       <version>5.19.1</version>
     </dependency>
+    <!-- Only for the package ponos.otel. It brings the API of OpenTelemetry. -->
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-extension-kotlin</artifactId>
+      <version>1.58.0</version>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>

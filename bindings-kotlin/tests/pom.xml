@@ -51,6 +51,16 @@
       <artifactId>junit-platform-console-standalone</artifactId>
       <version>6.1.3</version>
     </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-extension-kotlin</artifactId>
+      <version>1.58.0</version>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-testing</artifactId>
+      <version>1.58.0</version>
+    </dependency>
   </dependencies>
 
   <build>

@@ -6638,7 +6638,7 @@ public class Worker internal constructor(
 public class Delivery<out T : Any> internal constructor(
     raw: List<Any?>,
     codec: Codec<out T>,
-    private val handle: Handle,
+    internal val handle: Handle,
     internal val ticket: ByteArray,
     /** How often it has been delivered, this time included. */
     public val count: Int,
