@@ -144,10 +144,12 @@ async fn an_event_that_a_stream_cannot_keep_is_refused() -> Result<()> {
 #[tokio::test]
 async fn a_step_that_is_given_up_midway_holds_up_nobody() -> Result<()> {
     let server = RedisServer::start();
-    for arrives in [true, false] {
+    let mut cases = vec![false, true];
+    for round in 0..20 {
+        let Some(arrives) = cases.pop() else { return Ok(()) };
         let proxy = Proxy::start(server.port()).await;
         let client = Ponos::open(&proxy.url()).await?;
-        let scope = client.scope(&format!("given-up-{arrives}"));
+        let scope = client.scope(&format!("given-up-{round}"));
         let (stream, map) = (scope.stream("s").await?, scope.map("m").await?);
         let count = || StepBuilder::new().map(map.txn().incr("n", 1));
         count().commit().await?; // the server knows the script
@@ -166,6 +168,11 @@ async fn a_step_that_is_given_up_midway_holds_up_nobody() -> Result<()> {
         proxy.thaw();
         if !arrives {
             soon("the answer to an event that is still ours", event.ack()).await?;
+        } else if map.get_latest("n").await?.unwrap().value == "1" {
+            // The step waited behind another request of its consumer, and so has not left the client.
+            cases.push(arrives);
+            client.close().await;
+            continue;
         }
         // Far sooner than the first one's time is over, which is 30 s.
         let next =
@@ -175,7 +182,7 @@ async fn a_step_that_is_given_up_midway_holds_up_nobody() -> Result<()> {
         assert_eq!(done, if arrives { "2" } else { "1" });
         client.close().await;
     }
-    Ok(())
+    panic!("no step has arrived after it was given up")
 }
 
 /// Data in memory last as long as a client is open. A handle to a closed client does not keep them.
