@@ -63,7 +63,7 @@ bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|durable|rings|
 
 soak: ## run the long randomised tests: [ARGS=…]
 	@PONOS_POOL_SEEDS=10000 cargo test --release -p ponos-pool-model random_commands
-	@PONOS_WHY_SEEDS=3000 tools/sim.sh test --profile long why::
+	@PONOS_WHY_SEEDS=3000 tools/sim.sh test --profile long why:: causes::
 	@PONOS_SCRIPT_SEEDS=600 cargo test --release -p ponos --test integration pool_script::
 	@PONOS_QUIET=1 PONOS_KILLS=10 cargo test --release -p ponos --test integration soon::failover:: -- --nocapture
 	@PONOS_QUIET=1 cargo test --release -p ponos --test integration -- --nocapture --test-threads 1 handover:: work_goes_on_soon

@@ -842,10 +842,11 @@ func (p *Pool[T]) Work(ctx context.Context, handlers map[string]TaskHandler[T], 
 // The error is always nil.
 func (p *Pool[T]) Close() error { return tell(context.Background(), p.handle, "pool.close") }
 
-// Info returns the settings of the pool, and for each kind how many tasks are in each state.
+// Info returns the settings of the pool, for each kind how many tasks are in each state, and why tasks wait.
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
-// Cost: twelve round trips and one for each long queue, however many tasks there are.
+// Cost: about ten round trips, and one for each long queue. Tasks that run, or wait for their key or for other tasks,
+// are read one by one: up to 20,000 of each sort.
 func (p *Pool[T]) Info(ctx context.Context) (PoolInfo, error) {
 	return do(ctx, p.handle, "pool.info", readPoolInfo)
 }
@@ -859,6 +860,25 @@ func (p *Pool[T]) Info(ctx context.Context) (PoolInfo, error) {
 // the search without a scan.
 func (p *Pool[T]) Find(ctx context.Context, options FindOptions) (TaskPage, error) {
 	return do(ctx, p.handle, "pool.find", readTaskPage, options.record())
+}
+
+// ErrorGroups groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group
+// is first.
+//
+// Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: it reads all these tasks with their errors: four round trips for each 250.
+func (p *Pool[T]) ErrorGroups(ctx context.Context, options ErrorGroupOptions) ([]ErrorGroup, error) {
+	return do(ctx, p.handle, "pool.error_groups", all(readErrorGroup), options.record())
+}
+
+// History returns the numbers of the pool over the last day, oldest first: one sample a minute for the last hour, and
+// four an hour before that. Its workers store them, so there are none of a time without workers, or in which nothing
+// changed.
+//
+// Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: one round trip.
+func (p *Pool[T]) History(ctx context.Context) ([]PoolSample, error) {
+	return do(ctx, p.handle, "pool.history", all(readPoolSample))
 }
 
 // Events returns the next page of the pool's feed: the tasks that became done, dead, parked or cancelled, in the order
@@ -887,6 +907,14 @@ func (p *Pool[T]) Limits(ctx context.Context) ([]LimitInfo, error) {
 	return do(ctx, p.handle, "pool.limits", all(readLimitInfo))
 }
 
+// ScheduleRuns returns the last five runs of a schedule that have ended or are parked, oldest first. One that was no
+// longer kept at the next tick is left out.
+//
+// Errors*, *cost: as ScheduleInfo.
+func (p *Pool[T]) ScheduleRuns(ctx context.Context, name string, options ...TenantOption) ([]ScheduleRun, error) {
+	return do(ctx, p.handle, "pool.schedule_runs", all(readScheduleRun), name, named(options))
+}
+
 // SchedulePayload returns the payload of a schedule's tasks.
 //
 // Errors: [ErrNotFound] if there is no such schedule; [ErrClosed], [ErrTimeout], [ErrUnavailable].
@@ -899,8 +927,8 @@ func (p *Pool[T]) SchedulePayload(ctx context.Context, name string, options ...T
 	return p.of("pool.schedule_payload").Decode(reply)
 }
 
-// ResumeWhere retries the dead and parked tasks that match, oldest first. With the state "retrying" or "delayed", it
-// runs those now.
+// ResumeWhere retries the dead and parked tasks that match, oldest first, or with that state the cancelled ones. With
+// the state "retrying" or "delayed", it runs those now.
 // Consistency: not atomic. Tasks that are enqueued or fail again meanwhile are left alone.
 // Cost: that of Find, and a round trip for about 20 changes.
 func (p *Pool[T]) ResumeWhere(ctx context.Context, options BulkOptions) (BulkResult, error) {
@@ -1012,7 +1040,8 @@ func (t *Task[T]) Result(ctx context.Context) (T, error) {
 	return t.of("task.result").Decode(reply)
 }
 
-// Cancel cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried.
+// Cancel cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried. If
+// the last worker of the pool has died with it, this waits for a lease to be sure of that.
 func (t *Task[T]) Cancel(ctx context.Context) error {
 	return tell(ctx, t.handle, "task.cancel")
 }
@@ -1037,9 +1066,17 @@ func (t *Task[T]) Headers(ctx context.Context) ([]HeaderField, error) {
 // Attempts returns its attempts, oldest first: the last 20 that have failed, and the one that runs or has succeeded.
 //
 // Errors: [ErrNotFound] if it has ended long ago; [ErrClosed], [ErrTimeout], [ErrUnavailable].
-// Cost: two round trips.
+// Cost: four round trips.
 func (t *Task[T]) Attempts(ctx context.Context) ([]Attempt, error) {
 	return do(ctx, t.handle, "task.attempts", all(readAttempt))
+}
+
+// Logs returns what its handlers have written with Log: the newest 32 KiB, for as long as the task is kept.
+//
+// Errors: [ErrNotFound] if it has ended long ago; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: two round trips.
+func (t *Task[T]) Logs(ctx context.Context) (TaskLog, error) {
+	return do(ctx, t.handle, "task.logs", readTaskLog)
 }
 
 // RunNow ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A
@@ -1053,7 +1090,7 @@ func (t *Task[T]) RunNow(ctx context.Context) error {
 // Delete deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks that
 // wait for it.
 //
-// Errors: [ErrConflict] if it runs.
+// Errors: [ErrConflict] if it runs and is not cancelled.
 func (t *Task[T]) Delete(ctx context.Context) error {
 	return tell(ctx, t.handle, "task.delete")
 }
@@ -1821,12 +1858,30 @@ func (s *Stream[T]) Events(ctx context.Context, start Choice, max int) ([]Stored
 	return do(ctx, s.handle, "stream.events", all(readStoredEvent), chosen(start), max)
 }
 
-// Group returns the options and the position of a group.
+// Group returns the options, the position and the consumers of a group, and why its events wait.
+//
+// Errors: [ErrNotFound] if there is no such group.
+// Cost: three round trips.
+func (s *Stream[T]) Group(ctx context.Context, group string) (GroupDetails, error) {
+	return do(ctx, s.handle, "stream.group", readGroupDetails, group)
+}
+
+// History returns the numbers of a group over the last day, oldest first: one sample a minute for the last hour, and
+// four an hour before that. Its consumers store them, so there are none of a time without consumers, or in which
+// nothing changed.
 //
 // Errors: [ErrNotFound] if there is no such group.
 // Cost: two round trips.
-func (s *Stream[T]) Group(ctx context.Context, group string) (GroupDetails, error) {
-	return do(ctx, s.handle, "stream.group", readGroupDetails, group)
+func (s *Stream[T]) History(ctx context.Context, group string) ([]GroupSample, error) {
+	return do(ctx, s.handle, "stream.history", all(readGroupSample), group)
+}
+
+// PreviewSeek says how many events Seek would drop, and how many it would deliver again. It changes nothing.
+//
+// Errors: [ErrNotFound] if there is no such group.
+// Cost: a few round trips.
+func (s *Stream[T]) PreviewSeek(ctx context.Context, group string, start Choice) (SeekPreview, error) {
+	return do(ctx, s.handle, "stream.preview_seek", readSeekPreview, group, chosen(start))
 }
 
 // Pending lists the oldest Max events that a group has taken and not settled.
@@ -2033,6 +2088,16 @@ func (j *Job[T]) Results(ctx context.Context) ([]*T, error) {
 // Cost: one round trip, which concurrent calls share.
 func (j *Job[T]) Progress(ctx context.Context, text string) error {
 	return tell(ctx, j.handle, "job.progress", text)
+}
+
+// Log adds a line to the log of the task, which Logs of the task and its page in the dashboard show. A line is cut
+// after 2,000 bytes.
+//
+// Errors: [ErrFenced] if another worker has the task by now: stop.
+// Consistency: the line is sent at once, and is stored before the task ends. A crash loses at most the last line.
+// Cost: one write; the call waits only for earlier lines.
+func (j *Job[T]) Log(ctx context.Context, text string) error {
+	return tell(ctx, j.handle, "job.log", text)
 }
 
 // Enqueue adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has

@@ -47,7 +47,7 @@ type BulkOptions struct {
 	Key string
 	// TaskID: the id of a task, or the own id that it was enqueued with.
 	TaskID string
-	// Error: a part of a line of their last error, in upper or lower case. The indented lines of a stack are not searched.
+	// Error: a part of a line of their last error, in upper or lower case. The frames of a stack are not searched.
 	Error string
 	// Payload: a part of their payload as it is stored. A task that is done has none.
 	Payload string
@@ -66,6 +66,11 @@ type BulkOptions struct {
 	DryRun bool
 	// All: the filter may be empty. So a value that is missing by mistake does not change the whole pool.
 	All bool
+	// ErrorPattern: the pattern of their last error, as ErrorGroups gives it.
+	ErrorPattern string
+	// AtMost: if more tasks match or would be cancelled with them, the call fails with [ErrLimited] and changes nothing. So
+	// a value that is missing by mistake does little harm.
+	AtMost *int
 }
 
 func (o BulkOptions) record() *record {
@@ -84,6 +89,8 @@ func (o BulkOptions) record() *record {
 	given.add("scan", unless(o.Scan, 0))
 	given.add("dry_run", unless(o.DryRun, false))
 	given.add("all", unless(o.All, false))
+	given.add("error_pattern", unless(o.ErrorPattern, ""))
+	given.add("at_most", pointee(o.AtMost))
 	return given
 }
 
@@ -136,6 +143,25 @@ func (o DefineOptions) record() *record {
 	return given
 }
 
+// ErrorGroupOptions: which tasks to group by their errors.
+type ErrorGroupOptions struct {
+
+	// State: their state. Default: "dead", "parked" and "retrying".
+	State TaskState
+	// Kind: their kind.
+	Kind string
+	// Tenant: their tenant.
+	Tenant string
+}
+
+func (o ErrorGroupOptions) record() *record {
+	given := new(record)
+	given.add("state", unless(string(o.State), ""))
+	given.add("kind", unless(o.Kind, ""))
+	given.add("tenant", unless(o.Tenant, ""))
+	return given
+}
+
 // FeedOptions: where the feed of a pool goes on.
 type FeedOptions struct {
 
@@ -165,7 +191,7 @@ type FindOptions struct {
 	Key string
 	// TaskID: the id of a task, or the own id that it was enqueued with.
 	TaskID string
-	// Error: a part of a line of their last error, in upper or lower case. The indented lines of a stack are not searched.
+	// Error: a part of a line of their last error, in upper or lower case. The frames of a stack are not searched.
 	Error string
 	// Payload: a part of their payload as it is stored. A task that is done has none.
 	Payload string
@@ -182,6 +208,8 @@ type FindOptions struct {
 	Scan int
 	// Max: how many tasks a page has at most. Default: 100.
 	Max int
+	// ErrorPattern: the pattern of their last error, as ErrorGroups gives it.
+	ErrorPattern string
 }
 
 func (o FindOptions) record() *record {
@@ -199,6 +227,7 @@ func (o FindOptions) record() *record {
 	given.add("cursor", unless(o.Cursor, ""))
 	given.add("scan", unless(o.Scan, 0))
 	given.add("max", unless(o.Max, 0))
+	given.add("error_pattern", unless(o.ErrorPattern, ""))
 	return given
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "1def68c1f4f199c6"
+var schema = "bc6730581f33c6a1"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -378,6 +378,11 @@ const (
 	CauseSignal WaitCause = "signal"
 	// CauseChild: its handler waits for a child task.
 	CauseChild WaitCause = "child"
+	// CauseHung: its handler hangs, or the handlers that fill its workers or its limit do: they are silent for far longer
+	// than others take.
+	CauseHung WaitCause = "hung"
+	// CauseWorkerStuck: the event loop of its worker or consumer is blocked.
+	CauseWorkerStuck WaitCause = "worker_stuck"
 )
 
 // Behind says: what happens if a stream is full and a group has not acknowledged the oldest events.
@@ -519,6 +524,10 @@ type Attempt struct {
 	Outcome AttemptOutcome
 	// Error: its error, with the stack if the handler's language has one.
 	Error string
+	// Host: the machine or pod of its worker, if that has died under it or still lives.
+	Host string
+	// Pid: the id of that worker's process; 0 if it is not known.
+	Pid int
 }
 
 func readAttempt(a *answer) (r Attempt) {
@@ -531,6 +540,8 @@ func readAttempt(a *answer) (r Attempt) {
 	r.Worker = a.text()
 	r.Outcome = AttemptOutcome(a.text())
 	r.Error = a.text()
+	r.Host = a.text()
+	r.Pid = int(a.u64())
 	return r
 }
 
@@ -581,6 +592,35 @@ func readBatch(a *answer) (r Batch) {
 	return r
 }
 
+// BlockedTasks is the tasks of one kind and tenant that wait for one cause.
+type BlockedTasks struct {
+	// Kind: their kind.
+	Kind string
+	// Tenant: their tenant; empty if they have none.
+	Tenant string
+	// Tasks: the number of these tasks.
+	Tasks uint64
+	// Oldest: the wait of the oldest.
+	Oldest time.Duration
+	// OldestTask: the id of that task.
+	OldestTask string
+	// Why: why it waits.
+	Why Why
+}
+
+func readBlockedTasks(a *answer) (r BlockedTasks) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Kind = a.text()
+	r.Tenant = a.text()
+	r.Tasks = a.u64()
+	r.Oldest = a.duration()
+	r.OldestTask = a.text()
+	r.Why = readWhy(a)
+	return r
+}
+
 // BulkResult is the result of a bulk change.
 type BulkResult struct {
 	// Matched: how many tasks have matched in this call.
@@ -593,6 +633,9 @@ type BulkResult struct {
 	Total uint64
 	// Cursor: where the next call goes on, if Scan has stopped this one.
 	Cursor string
+	// Followers: in a dry run, how many other tasks would be cancelled because they come After these. They count for
+	// AtMost.
+	Followers uint64
 }
 
 func readBulkResult(a *answer) (r BulkResult) {
@@ -604,6 +647,7 @@ func readBulkResult(a *answer) (r BulkResult) {
 	r.Scanned = a.u64()
 	r.Total = a.u64()
 	r.Cursor = a.text()
+	r.Followers = a.u64()
 	return r
 }
 
@@ -671,6 +715,42 @@ func readCheckpointInfo(a *answer) (r CheckpointInfo) {
 	r.Child = a.text()
 	r.Error = a.text()
 	r.Value = readBytes(a)
+	return r
+}
+
+// ConsumerInfo is a consumer of a group, as it has reported up to five seconds ago. One that has had no events reports
+// nothing.
+type ConsumerInfo struct {
+	// ID: its id.
+	ID string
+	// Host: the name of its machine or pod.
+	Host string
+	// Pid: the id of its process.
+	Pid int
+	// Running: how many events its program works on.
+	Running uint64
+	// Pace: how many events it answers in a minute.
+	Pace uint64
+	// BlockedSince: since when its event loop is blocked, if it is.
+	BlockedSince time.Time
+	// Dropped: how many events it has dropped, because they used up MaxDeliver and the group has no dead letter.
+	Dropped uint64
+	// LastDropped: when it has dropped the last of them.
+	LastDropped time.Time
+}
+
+func readConsumerInfo(a *answer) (r ConsumerInfo) {
+	if a.list() < 0 {
+		return r
+	}
+	r.ID = a.text()
+	r.Host = a.text()
+	r.Pid = int(a.u64())
+	r.Running = a.u64()
+	r.Pace = a.u64()
+	r.BlockedSince = a.time()
+	r.Dropped = a.u64()
+	r.LastDropped = a.time()
 	return r
 }
 
@@ -793,6 +873,36 @@ func readEntry(a *answer) (r Entry) {
 // Items are those of Value, in order, if that is a list or set; else nil.
 func (r Entry) Items() [][]byte { return split(r.Value, r.Shape) }
 
+// ErrorGroup is the tasks of one kind and state whose errors are alike.
+type ErrorGroup struct {
+	// Kind: their kind.
+	Kind string
+	// State: their state.
+	State TaskState
+	// ErrorPattern: the first line of their errors, with "…" for numbers, ids and addresses. A filter takes it as
+	// ErrorPattern.
+	ErrorPattern string
+	// Tasks: the number of these tasks.
+	Tasks uint64
+	// LatestTask: the id of the one that has failed last.
+	LatestTask string
+	// Latest: when that has ended, or was last started.
+	Latest time.Time
+}
+
+func readErrorGroup(a *answer) (r ErrorGroup) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Kind = a.text()
+	r.State = TaskState(a.text())
+	r.ErrorPattern = a.text()
+	r.Tasks = a.u64()
+	r.LatestTask = a.text()
+	r.Latest = a.time()
+	return r
+}
+
 // Finding is the result of checking one setting of one server.
 type Finding struct {
 	// Server: the server's address.
@@ -842,6 +952,12 @@ type GroupDetails struct {
 	Paused bool
 	// Position: up to which event it has settled all.
 	Position EventID
+	// Causes: each cause for which its events wait, with their number; the first to remove comes first.
+	Causes []Why
+	// Oldest: how long ago the oldest event that it has not settled was published.
+	Oldest time.Duration
+	// Consumers: its living consumers.
+	Consumers []ConsumerInfo
 }
 
 func readGroupDetails(a *answer) (r GroupDetails) {
@@ -858,6 +974,9 @@ func readGroupDetails(a *answer) (r GroupDetails) {
 	r.DeadLetter = a.text()
 	r.Paused = a.flag()
 	r.Position = EventID(a.text())
+	r.Causes = all(readWhy)(a)
+	r.Oldest = a.duration()
+	r.Consumers = all(readConsumerInfo)(a)
 	return r
 }
 
@@ -871,7 +990,7 @@ type GroupInfo struct {
 	Pending uint64
 	// OldestPending: for how long the oldest of these has been with its consumer; nothing if there is none.
 	OldestPending time.Duration
-	// Consumers: how many consumers it has: those with a heartbeat in the last five seconds.
+	// Consumers: how many consumers it has: those with a heartbeat within their lease.
 	Consumers int
 }
 
@@ -884,6 +1003,32 @@ func readGroupInfo(a *answer) (r GroupInfo) {
 	r.Pending = a.u64()
 	r.OldestPending = a.duration()
 	r.Consumers = int(a.u64())
+	return r
+}
+
+// GroupSample is the numbers of a consumer group at one moment.
+type GroupSample struct {
+	// At: the moment.
+	At time.Time
+	// PublishedTotal: how many events were ever published to the stream.
+	PublishedTotal uint64
+	// Lag: how many events no consumer had taken.
+	Lag uint64
+	// Pending: how many were taken and not settled.
+	Pending uint64
+	// LongestHeld: the longest time for which a consumer had held one of these.
+	LongestHeld time.Duration
+}
+
+func readGroupSample(a *answer) (r GroupSample) {
+	if a.list() < 0 {
+		return r
+	}
+	r.At = a.time()
+	r.PublishedTotal = a.u64()
+	r.Lag = a.u64()
+	r.Pending = a.u64()
+	r.LongestHeld = a.duration()
 	return r
 }
 
@@ -943,13 +1088,22 @@ type KindInfo struct {
 	CrashedTotal uint64
 	// DeadTotal: how many tasks were given up as dead letters.
 	DeadTotal uint64
-	// Oldest: the longest wait of the due tasks at the front of the queues, and of those on dead workers. With priorities,
-	// or very many tenants or keys, another task may have waited longer: Backlog is exact.
+	// Oldest: the longest wait of a task that is due, or on a dead worker.
 	Oldest time.Duration
 	// OldestTask: the id of that task; if none is due, of one that waits for other tasks.
 	OldestTask string
 	// Waiting: how many are suspended: they sleep, or wait for a signal or a child task.
 	Waiting uint64
+	// OldestRunning: how long its oldest running task has run. Residents do not count.
+	OldestRunning time.Duration
+	// OldestRunningTask: the id of that task; if some hang, of the oldest of those.
+	OldestRunningTask string
+	// Hung: how many running tasks seem to hang: they are silent for far longer than others have taken.
+	Hung uint64
+	// RecentFailures: how many of RecentRuns have failed.
+	RecentFailures uint64
+	// RecentRuns: the last runs, up to 32, of each worker on which one has failed within ten minutes.
+	RecentRuns uint64
 }
 
 func readKindInfo(a *answer) (r KindInfo) {
@@ -974,6 +1128,11 @@ func readKindInfo(a *answer) (r KindInfo) {
 	r.Oldest = a.duration()
 	r.OldestTask = a.text()
 	r.Waiting = a.u64()
+	r.OldestRunning = a.duration()
+	r.OldestRunningTask = a.text()
+	r.Hung = a.u64()
+	r.RecentFailures = a.u64()
+	r.RecentRuns = a.u64()
 	return r
 }
 
@@ -1038,6 +1197,26 @@ func readListing(a *answer) (r Listing) {
 	}
 	r.Objects = all(readObjectInfo)(a)
 	r.Unreachable = all((*answer).text)(a)
+	return r
+}
+
+// LogLine is a line of a task's log.
+type LogLine struct {
+	// At: when it was written.
+	At time.Time
+	// Attempt: the number of the attempt that has written it.
+	Attempt int
+	// Text: its text.
+	Text string
+}
+
+func readLogLine(a *answer) (r LogLine) {
+	if a.list() < 0 {
+		return r
+	}
+	r.At = a.time()
+	r.Attempt = int(a.u64())
+	r.Text = a.text()
 	return r
 }
 
@@ -1196,7 +1375,8 @@ type PendingEvent struct {
 	Key string
 	// Consumer: the consumer that works on it or has prefetched it; absent while it waits for its next delivery.
 	Consumer string
-	// Error: the start of the error of its last failed handler. A group keeps up to 32 errors.
+	// Error: the first line of the error of its last failed handler. Beyond 16 different errors, it says that the text is
+	// not kept.
 	Error string
 	// Deliveries: how often it has been delivered.
 	Deliveries int
@@ -1238,6 +1418,12 @@ type PoolInfo struct {
 	Kinds []KindInfo
 	// Waiting: the tasks that are suspended, by kind, group and version.
 	Waiting []WaitingTasks
+	// Blocked: the tasks that are due or follow others, by kind, tenant and cause. Those that have waited longest are
+	// first.
+	Blocked []BlockedTasks
+	// Unexamined: how many tasks Blocked and the ages may leave out. It is 0 unless more than 10,000 run, or wait for their
+	// key, for other tasks, for a timer or among other priorities.
+	Unexamined uint64
 }
 
 func readPoolInfo(a *answer) (r PoolInfo) {
@@ -1250,6 +1436,46 @@ func readPoolInfo(a *answer) (r PoolInfo) {
 	r.Paused = a.flag()
 	r.Kinds = all(readKindInfo)(a)
 	r.Waiting = all(readWaitingTasks)(a)
+	r.Blocked = all(readBlockedTasks)(a)
+	r.Unexamined = a.u64()
+	return r
+}
+
+// PoolSample is the numbers of a pool at one moment, summed over its kinds.
+type PoolSample struct {
+	// At: the moment.
+	At time.Time
+	// Queued: the number of queued tasks.
+	Queued uint64
+	// Running: the number of running tasks.
+	Running uint64
+	// Retrying: the number of tasks that waited for a retry.
+	Retrying uint64
+	// Oldest: the longest wait.
+	Oldest time.Duration
+	// EnqueuedTotal: how many tasks were ever enqueued.
+	EnqueuedTotal uint64
+	// DoneTotal: how many have succeeded.
+	DoneTotal uint64
+	// FailedTotal: how many attempts have failed.
+	FailedTotal uint64
+	// CrashedTotal: how many attempts have ended by the death of their worker.
+	CrashedTotal uint64
+}
+
+func readPoolSample(a *answer) (r PoolSample) {
+	if a.list() < 0 {
+		return r
+	}
+	r.At = a.time()
+	r.Queued = a.u64()
+	r.Running = a.u64()
+	r.Retrying = a.u64()
+	r.Oldest = a.duration()
+	r.EnqueuedTotal = a.u64()
+	r.DoneTotal = a.u64()
+	r.FailedTotal = a.u64()
+	r.CrashedTotal = a.u64()
 	return r
 }
 
@@ -1339,6 +1565,8 @@ type RingEvent struct {
 	// Lost: the partitions whose keys may be lost, because most of their owners were. An event has them before a read can
 	// miss such a key, and Moved has them when the hand-over has ended. Owners tells the partition of a key.
 	Lost *[]int
+	// At: when this peer has seen it, in milliseconds since 1970.
+	At time.Time
 }
 
 func readRingEvent(a *answer) (r RingEvent) {
@@ -1350,6 +1578,7 @@ func readRingEvent(a *answer) (r RingEvent) {
 	r.Address = a.text()
 	r.Reason = a.text()
 	r.Lost = numbers(a)
+	r.At = a.time()
 	return r
 }
 
@@ -1462,6 +1691,50 @@ func readScheduleInfo(a *answer) (r ScheduleInfo) {
 	r.Every = a.duration()
 	r.Zone = a.text()
 	r.DeclaredBy = a.text()
+	return r
+}
+
+// ScheduleRun is how a run of a schedule has ended.
+type ScheduleRun struct {
+	// Task: the id of its task.
+	Task string
+	// State: the state of that: done, dead, parked or cancelled.
+	State TaskState
+	// Ended: when it got that state.
+	Ended time.Time
+}
+
+func readScheduleRun(a *answer) (r ScheduleRun) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Task = a.text()
+	r.State = TaskState(a.text())
+	r.Ended = a.time()
+	return r
+}
+
+// SeekPreview is the effect that a seek would have.
+type SeekPreview struct {
+	// Dropped: the number of unsettled events that the group would never get.
+	Dropped uint64
+	// Repeated: the number of settled events that it would get again.
+	Repeated uint64
+	// IsExact: whether these numbers are exact. With topics, or with order by key, they are upper bounds.
+	IsExact bool
+	// Position: the place that they are for. Seek behind it, so that events which are published meanwhile do not move that
+	// place.
+	Position EventID
+}
+
+func readSeekPreview(a *answer) (r SeekPreview) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Dropped = a.u64()
+	r.Repeated = a.u64()
+	r.IsExact = a.flag()
+	r.Position = EventID(a.text())
 	return r
 }
 
@@ -1697,6 +1970,10 @@ type TaskInfo struct {
 	Started time.Time
 	// Ended: when it has ended, or was parked.
 	Ended time.Time
+	// Size: about how many bytes its payload has, or had.
+	Size int
+	// Cancelling: whether it was cancelled, and its handler has not returned yet.
+	Cancelling bool
 }
 
 func readTaskInfo(a *answer) (r TaskInfo) {
@@ -1721,6 +1998,25 @@ func readTaskInfo(a *answer) (r TaskInfo) {
 	r.Due = a.time()
 	r.Started = a.time()
 	r.Ended = a.time()
+	r.Size = int(a.u64())
+	r.Cancelling = a.flag()
+	return r
+}
+
+// TaskLog is the lines that the handlers of a task have written.
+type TaskLog struct {
+	// Lines: the newest lines, oldest first.
+	Lines []LogLine
+	// Dropped: the number of older lines that were dropped.
+	Dropped uint64
+}
+
+func readTaskLog(a *answer) (r TaskLog) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Lines = all(readLogLine)(a)
+	r.Dropped = a.u64()
 	return r
 }
 
@@ -1734,6 +2030,8 @@ type TaskPage struct {
 	Scanned uint64
 	// Total: about how many it has to look at in all.
 	Total uint64
+	// Caveat: which tasks the filter cannot find, if there are such.
+	Caveat string
 }
 
 func readTaskPage(a *answer) (r TaskPage) {
@@ -1744,6 +2042,7 @@ func readTaskPage(a *answer) (r TaskPage) {
 	r.Cursor = a.text()
 	r.Scanned = a.u64()
 	r.Total = a.u64()
+	r.Caveat = a.text()
 	return r
 }
 
@@ -1881,6 +2180,8 @@ type WorkerInfo struct {
 	Running int
 	// Started: when it joined.
 	Started time.Time
+	// BlockedSince: since when its event loop is blocked, if it is.
+	BlockedSince time.Time
 }
 
 func readWorkerInfo(a *answer) (r WorkerInfo) {
@@ -1899,6 +2200,7 @@ func readWorkerInfo(a *answer) (r WorkerInfo) {
 	r.Concurrency = int(a.u64())
 	r.Running = int(a.u64())
 	r.Started = a.time()
+	r.BlockedSince = a.time()
 	return r
 }
 

@@ -277,11 +277,20 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "pool.close" => &Operation { name: "pool.close", writes: false, local: false, begin: pool_close },
         "pool.info" => &Operation { name: "pool.info", writes: false, local: false, begin: pool_info },
         "pool.find" => &Operation { name: "pool.find", writes: false, local: false, begin: pool_find },
+        "pool.error_groups" => {
+            &Operation { name: "pool.error_groups", writes: false, local: false, begin: pool_error_groups }
+        }
+        "pool.history" => {
+            &Operation { name: "pool.history", writes: false, local: false, begin: pool_history }
+        }
         "pool.events" => &Operation { name: "pool.events", writes: false, local: false, begin: pool_events },
         "pool.why_key" => {
             &Operation { name: "pool.why_key", writes: false, local: false, begin: pool_why_key }
         }
         "pool.limits" => &Operation { name: "pool.limits", writes: false, local: false, begin: pool_limits },
+        "pool.schedule_runs" => {
+            &Operation { name: "pool.schedule_runs", writes: false, local: false, begin: pool_schedule_runs }
+        }
         "pool.schedule_payload" => &Operation {
             name: "pool.schedule_payload",
             writes: false,
@@ -334,6 +343,7 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "task.attempts" => {
             &Operation { name: "task.attempts", writes: false, local: false, begin: task_attempts }
         }
+        "task.logs" => &Operation { name: "task.logs", writes: false, local: false, begin: task_logs },
         "task.run_now" => {
             &Operation { name: "task.run_now", writes: true, local: false, begin: task_run_now }
         }
@@ -581,6 +591,15 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "stream.group" => {
             &Operation { name: "stream.group", writes: false, local: false, begin: stream_group }
         }
+        "stream.history" => {
+            &Operation { name: "stream.history", writes: false, local: false, begin: stream_history }
+        }
+        "stream.preview_seek" => &Operation {
+            name: "stream.preview_seek",
+            writes: false,
+            local: false,
+            begin: stream_preview_seek,
+        },
         "stream.pending" => {
             &Operation { name: "stream.pending", writes: false, local: false, begin: stream_pending }
         }
@@ -655,6 +674,7 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "job.progress" => {
             &Operation { name: "job.progress", writes: true, local: false, begin: job_progress }
         }
+        "job.log" => &Operation { name: "job.log", writes: true, local: false, begin: job_log },
         "job.enqueue" => &Operation { name: "job.enqueue", writes: true, local: false, begin: job_enqueue },
         "job.remember" => {
             &Operation { name: "job.remember", writes: true, local: false, begin: job_remember }
@@ -1436,6 +1456,17 @@ fn pool_find(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.find(options)))
 }
 
+fn pool_error_groups(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let options = args.options()?;
+    Ok(waits(on.error_groups(options)))
+}
+
+fn pool_history(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    Ok(waits(on.history()))
+}
+
 fn pool_events(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     let options = args.options()?;
@@ -1452,6 +1483,13 @@ fn pool_why_key(on: &Object, args: &mut Args) -> Result<Begun> {
 fn pool_limits(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     Ok(waits(on.limits()))
+}
+
+fn pool_schedule_runs(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let name = args.take("the name")?;
+    let options = args.options()?;
+    Ok(waits(on.schedule_runs(name, options)))
 }
 
 fn pool_schedule_payload(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -1581,6 +1619,11 @@ fn task_headers(on: &Object, _: &mut Args) -> Result<Begun> {
 fn task_attempts(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     Ok(waits(on.attempts()))
+}
+
+fn task_logs(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    Ok(waits(on.logs()))
 }
 
 fn task_run_now(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -2195,6 +2238,19 @@ fn stream_group(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.group(group)))
 }
 
+fn stream_history(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Stream = target(on)?;
+    let group = args.take("the group")?;
+    Ok(waits(on.history(group)))
+}
+
+fn stream_preview_seek(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Stream = target(on)?;
+    let group = args.take("the group")?;
+    let start = args.take("the start")?;
+    Ok(waits(on.preview_seek(group, start)))
+}
+
 fn stream_pending(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Stream = target(on)?;
     let group = args.take("the group")?;
@@ -2419,6 +2475,12 @@ fn job_progress(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let text = args.take("the text")?;
     Ok(waits(on.progress(text)))
+}
+
+fn job_log(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let text = args.take("the text")?;
+    Ok(waits(on.log(text)))
 }
 
 fn job_enqueue(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -2663,6 +2725,19 @@ impl Options for api::BatchOptions {
 }
 
 impl Options for api::BulkOptions {
+    const CONDITIONS: &'static [&'static str] = &[
+        "state",
+        "kind",
+        "tenant",
+        "key",
+        "task_id",
+        "error",
+        "payload",
+        "worker",
+        "since",
+        "until",
+        "error_pattern",
+    ];
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
         ("state", None),
         ("kind", None),
@@ -2678,10 +2753,18 @@ impl Options for api::BulkOptions {
         ("scan", None),
         ("dry_run", None),
         ("all", None),
+        ("error_pattern", None),
+        ("at_most", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
-        Ok(Self { filter: Options::read(args)?, dry_run: args.option("dry_run")?, all: args.option("all")? })
+        Ok(Self {
+            filter: Options::read(args)?,
+            dry_run: args.option("dry_run")?,
+            all: args.option("all")?,
+            error_pattern: args.option("error_pattern")?,
+            at_most: args.option("at_most")?,
+        })
     }
 }
 
@@ -2809,6 +2892,15 @@ impl Options for api::EditOptions {
     }
 }
 
+impl Options for api::ErrorGroupOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("state", None), ("kind", None), ("tenant", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { state: args.option("state")?, kind: args.option("kind")?, tenant: args.option("tenant")? })
+    }
+}
+
 impl Options for api::ExecuteOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] =
         &[("answers", None), ("level", None), ("fanout", None), ("timeout", None)];
@@ -2880,10 +2972,15 @@ impl Options for api::FindOptions {
         ("cursor", None),
         ("scan", None),
         ("max", None),
+        ("error_pattern", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
-        Ok(Self { filter: Options::read(args)?, max: args.option("max")? })
+        Ok(Self {
+            filter: Options::read(args)?,
+            max: args.option("max")?,
+            error_pattern: args.option("error_pattern")?,
+        })
     }
 }
 
@@ -3118,6 +3215,7 @@ impl Options for api::OwnersOptions {
 }
 
 impl Options for api::PauseOptions {
+    const CONDITIONS: &'static [&'static str] = &["kind", "tenant"];
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("kind", None), ("tenant", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3218,6 +3316,7 @@ impl Options for api::ReaderOptions {
 }
 
 impl Options for api::RedriveOptions {
+    const CONDITIONS: &'static [&'static str] = &["event"];
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("event", None), ("max", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3768,6 +3867,8 @@ impl From<ponos::pool::Attempt> for Plain {
             of.worker.into(),
             of.outcome.into(),
             of.error.into(),
+            of.host.into(),
+            of.pid.into(),
         ])
     }
 }
@@ -3794,6 +3895,19 @@ impl From<api::Batch> for Plain {
     }
 }
 
+impl From<ponos::pool::BlockedTasks> for Plain {
+    fn from(of: ponos::pool::BlockedTasks) -> Self {
+        Self::List(vec![
+            of.kind.into(),
+            of.tenant.into(),
+            of.tasks.into(),
+            of.oldest.into(),
+            of.oldest_task.into(),
+            of.why.into(),
+        ])
+    }
+}
+
 impl From<ponos::pool::BulkResult> for Plain {
     fn from(of: ponos::pool::BulkResult) -> Self {
         Self::List(vec![
@@ -3802,6 +3916,7 @@ impl From<ponos::pool::BulkResult> for Plain {
             of.scanned.into(),
             of.total.into(),
             of.cursor.into(),
+            of.followers.into(),
         ])
     }
 }
@@ -3825,6 +3940,21 @@ impl From<ponos::pool::CheckpointInfo> for Plain {
             of.child.into(),
             of.error.into(),
             Self::Bytes(of.value),
+        ])
+    }
+}
+
+impl From<ponos::stream::ConsumerInfo> for Plain {
+    fn from(of: ponos::stream::ConsumerInfo) -> Self {
+        Self::List(vec![
+            of.id.into(),
+            of.host.into(),
+            of.pid.into(),
+            of.running.into(),
+            of.pace.into(),
+            of.blocked_since.into(),
+            of.dropped.into(),
+            of.last_dropped.into(),
         ])
     }
 }
@@ -3872,6 +4002,19 @@ impl From<ponos::Entry> for Plain {
     }
 }
 
+impl From<ponos::pool::ErrorGroup> for Plain {
+    fn from(of: ponos::pool::ErrorGroup) -> Self {
+        Self::List(vec![
+            of.kind.into(),
+            of.state.into(),
+            of.error_pattern.into(),
+            of.tasks.into(),
+            of.latest_task.into(),
+            of.latest.into(),
+        ])
+    }
+}
+
 impl From<ponos::Finding> for Plain {
     fn from(of: ponos::Finding) -> Self {
         Self::List(vec![
@@ -3903,6 +4046,9 @@ impl From<ponos::stream::GroupDetails> for Plain {
             of.dead_letter.into(),
             of.paused.into(),
             of.position.into(),
+            Self::List(of.causes.into_iter().map(Into::into).collect()),
+            of.oldest.into(),
+            Self::List(of.consumers.into_iter().map(Into::into).collect()),
         ])
     }
 }
@@ -3915,6 +4061,18 @@ impl From<ponos::stream::GroupInfo> for Plain {
             of.pending.into(),
             of.oldest_pending.into(),
             of.consumers.into(),
+        ])
+    }
+}
+
+impl From<ponos::stream::GroupSample> for Plain {
+    fn from(of: ponos::stream::GroupSample) -> Self {
+        Self::List(vec![
+            of.at.into(),
+            of.published_total.into(),
+            of.lag.into(),
+            of.pending.into(),
+            of.longest_held.into(),
         ])
     }
 }
@@ -3946,6 +4104,11 @@ impl From<ponos::pool::KindInfo> for Plain {
             of.oldest.into(),
             of.oldest_task.into(),
             of.waiting.into(),
+            of.oldest_running.into(),
+            of.oldest_running_task.into(),
+            of.hung.into(),
+            of.recent_failures.into(),
+            of.recent_runs.into(),
         ])
     }
 }
@@ -3975,6 +4138,12 @@ impl From<ponos::Listing> for Plain {
             Self::List(of.objects.into_iter().map(Into::into).collect()),
             Self::List(of.unreachable.into_iter().map(Into::into).collect()),
         ])
+    }
+}
+
+impl From<ponos::pool::LogLine> for Plain {
+    fn from(of: ponos::pool::LogLine) -> Self {
+        Self::List(vec![of.at.into(), of.attempt.into(), of.text.into()])
     }
 }
 
@@ -4060,6 +4229,24 @@ impl From<ponos::pool::PoolInfo> for Plain {
             of.paused.into(),
             Self::List(of.kinds.into_iter().map(Into::into).collect()),
             Self::List(of.waiting.into_iter().map(Into::into).collect()),
+            Self::List(of.blocked.into_iter().map(Into::into).collect()),
+            of.unexamined.into(),
+        ])
+    }
+}
+
+impl From<ponos::pool::PoolSample> for Plain {
+    fn from(of: ponos::pool::PoolSample) -> Self {
+        Self::List(vec![
+            of.at.into(),
+            of.queued.into(),
+            of.running.into(),
+            of.retrying.into(),
+            of.oldest.into(),
+            of.enqueued_total.into(),
+            of.done_total.into(),
+            of.failed_total.into(),
+            of.crashed_total.into(),
         ])
     }
 }
@@ -4099,6 +4286,7 @@ impl From<ponos::ring::RingEvent> for Plain {
             of.address.into(),
             of.reason.into(),
             Self::List(of.lost.into_iter().map(Into::into).collect()),
+            of.at.into(),
         ])
     }
 }
@@ -4142,6 +4330,18 @@ impl From<api::ScheduleInfo> for Plain {
             of.zone.into(),
             of.declared_by.into(),
         ])
+    }
+}
+
+impl From<ponos::pool::ScheduleRun> for Plain {
+    fn from(of: ponos::pool::ScheduleRun) -> Self {
+        Self::List(vec![of.task.into(), of.state.into(), of.ended.into()])
+    }
+}
+
+impl From<ponos::stream::SeekPreview> for Plain {
+    fn from(of: ponos::stream::SeekPreview) -> Self {
+        Self::List(vec![of.dropped.into(), of.repeated.into(), of.is_exact.into(), of.position.into()])
     }
 }
 
@@ -4239,7 +4439,15 @@ impl From<api::TaskInfo> for Plain {
             of.due.into(),
             of.started.into(),
             of.ended.into(),
+            of.size.into(),
+            of.cancelling.into(),
         ])
+    }
+}
+
+impl From<ponos::pool::TaskLog> for Plain {
+    fn from(of: ponos::pool::TaskLog) -> Self {
+        Self::List(vec![Self::List(of.lines.into_iter().map(Into::into).collect()), of.dropped.into()])
     }
 }
 
@@ -4250,6 +4458,7 @@ impl From<api::TaskPage> for Plain {
             of.cursor.into(),
             of.scanned.into(),
             of.total.into(),
+            of.caveat.into(),
         ])
     }
 }
@@ -4314,6 +4523,7 @@ impl From<api::WorkerInfo> for Plain {
             of.concurrency.into(),
             of.running.into(),
             of.started.into(),
+            of.blocked_since.into(),
         ])
     }
 }
@@ -4540,6 +4750,8 @@ impl Word for ponos::WaitCause {
         ("sleep", Self::Sleep),
         ("signal", Self::Signal),
         ("child", Self::Child),
+        ("hung", Self::Hung),
+        ("worker_stuck", Self::WorkerStuck),
     ];
 }
 

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "1def68c1f4f199c6";
+pub(crate) const SCHEMA: &str = "bc6730581f33c6a1";
 
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
@@ -41,6 +41,7 @@ pub(crate) const NAMES: &[&str] = &[
     "all",
     "answers",
     "any_worker",
+    "at_most",
     "at_once",
     "buffer",
     "burst",
@@ -56,6 +57,7 @@ pub(crate) const NAMES: &[&str] = &[
     "defaults",
     "dry_run",
     "error",
+    "error_pattern",
     "event",
     "expect_last",
     "fanout",

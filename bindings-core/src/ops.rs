@@ -42,6 +42,7 @@ pub(crate) fn begin(on: &Object, op: &str, args: Vec<Plain>) -> Result<Begun> {
     let operation = find(op).ok_or_else(|| Error::internal(format!("there is no operation {op:?}")))?;
     let mut args = Args::new(args);
     let begun = (operation.begin)(on, &mut args)?;
+    args.warn_of_missing(op, on);
     args.end()?;
     Ok(match begun {
         Begun::Waits(work) if is_bulk(op) => Begun::Waits(Box::pin(async move {

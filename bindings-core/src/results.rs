@@ -9,9 +9,10 @@ use ponos::{Bytes, Delivery, Entry, Error, Event, EventId, Key, Shape};
 
 use crate::api::{
     Announcement, Attempt, Backlog, Channel, ChannelEvent, ChannelPeer, CheckpointInfo, Client, Command,
-    Finding, Job, LimitInfo, Limiter, Log, Map, MergedReader, Multistore, Owners, PendingEvent, Pool, PubSub,
-    Reader, Reads, Ring, RingEvent, ScheduleInfo, Serving, SetResult, Sink, Store, StoreEntry, StoredEvent,
-    Stream, Subscription, Task, TaskCount, TaskInfo, TopicEvent, WaitingTasks, Watcher, Worker, WorkerInfo,
+    ErrorGroup, Finding, GroupSample, Job, LimitInfo, Limiter, Log, Map, MergedReader, Multistore, Owners,
+    PendingEvent, Pool, PoolSample, PubSub, Reader, Reads, Ring, RingEvent, ScheduleInfo, ScheduleRun,
+    Serving, SetResult, Sink, Store, StoreEntry, StoredEvent, Stream, Subscription, Task, TaskCount,
+    TaskInfo, TopicEvent, WaitingTasks, Watcher, Worker, WorkerInfo,
 };
 use crate::args::{Headers, Sum, Timestamp};
 use crate::errors::told;
@@ -292,15 +293,19 @@ lists!(
     ChannelEvent,
     ChannelPeer,
     CheckpointInfo,
+    ErrorGroup,
     Finding,
+    GroupSample,
     LimitInfo,
     Option<Bytes>,
     Owners,
     PendingEvent,
+    PoolSample,
     Published,
     Record,
     RingEvent,
     ScheduleInfo,
+    ScheduleRun,
     SetResult,
     StoreEntry,
     StoredEvent,

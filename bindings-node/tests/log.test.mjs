@@ -60,3 +60,14 @@ test("a loss is on standard error without any setup, unless the log is turned of
   assert.match(await errorsOf(""), /^ponos: the server has lost .* name="prices" losses=1\n$/);
   assert.equal(await errorsOf("setLogger();"), "");
 });
+
+test("a condition of a bulk change that is undefined is named in a warning", async () => {
+  const warning = new Promise((resolve) => setLogger(({ message }) => resolve(message), "warn"));
+  const client = await open("memory://conditions");
+  const pool = await client.pool("mails");
+  await pool.enqueue("send", new Uint8Array());
+  await assert.rejects(pool.deleteWhere({ state: "queued", taskId: undefined, atMost: 0 }), /1 task/);
+  assert.match(await warning, /^taskId is given without a value/);
+  setLogger();
+  await client.close();
+});

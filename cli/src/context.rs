@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ponos::{ErrorKind, Listing, Ponos, Pool, PoolOptions, Scope};
+use ponos::{ErrorKind, Listing, ObjectInfo, Ponos, Pool, PoolOptions, Scope};
 use ponos_macros::boxed;
 use serde_json::Value;
 use tokio::sync::OnceCell;
@@ -74,7 +74,17 @@ impl Context {
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             opened => return Ok(opened?),
         }
+        Ok(open(client.scope(&self.find(kind, name).await?.scope)).await?)
+    }
+
+    /// The object that a name means: that in the scope of its own name, or else the only one.
+    #[boxed]
+    pub(crate) async fn find(&self, kind: &str, name: &str) -> Outcome<ObjectInfo> {
         let Listing { mut objects, unreachable, .. } = self.listing().await?;
+        let is_own = |it: &&ObjectInfo| (it.kind.as_str(), &*it.scope, &*it.name) == (kind, name, name);
+        if let Some(object) = objects.iter().find(is_own) {
+            return Ok(object.clone());
+        }
         if !unreachable.is_empty() && self.scope.is_none() {
             let message = format!(
                 "a shard that does not answer may have the {kind} {name:?}: name its scope with --scope"
@@ -83,16 +93,18 @@ impl Context {
         }
         let namesake = objects.iter().find(|it| it.name == name).map(|it| it.kind.as_str());
         objects.retain(|object| object.kind.as_str() == kind);
-        let scopes: Vec<&str> = objects.iter().filter(|it| it.name == name).map(|it| &*it.scope).collect();
-        match scopes[..] {
+        let named: Vec<&ObjectInfo> = objects.iter().filter(|it| it.name == name).collect();
+        match named[..] {
             [] if let Some(other) = namesake => {
                 Err(ponos::Error::not_found(format!("{name:?} is a {other}, not a {kind}")).into())
             }
             [] => Err(spelling::unknown(kind, name, objects.iter().map(|it| &*it.name)).into()),
-            [scope] => Ok(open(client.scope(scope)).await?),
+            [only] => Ok(only.clone()),
             [one, other, ..] => Err(Failure::usage(format!(
-                "{} scopes have a {kind} {name:?}: choose one with --scope, such as {one:?} or {other:?}",
-                scopes.len()
+                "{} scopes have a {kind} {name:?}: choose one with --scope, such as {:?} or {:?}",
+                named.len(),
+                one.scope,
+                other.scope
             ))),
         }
     }

@@ -123,12 +123,13 @@ async fn accept<F: Future<Output = Response> + Send + 'static>(
             accepted = listener.accept(), if connections.len() < MAX_CONNECTIONS => accepted,
             Some(_) = connections.join_next() => continue,
         };
-        let Ok((socket, _)) = accepted else {
+        let Ok((socket, peer)) = accepted else {
             tokio::time::sleep(ACCEPT_PAUSE).await;
             continue;
         };
         let answer = answer.clone();
-        let service = service_fn(move |request| {
+        let service = service_fn(move |mut request: Request| {
+            request.extensions_mut().insert(peer.ip());
             let response = answer(request);
             async { Ok::<_, Infallible>(response.await) }
         });

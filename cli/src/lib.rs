@@ -9,6 +9,7 @@
 mod command;
 mod context;
 mod dashboard;
+mod doctor;
 mod exporter;
 mod failure;
 mod http;
@@ -16,8 +17,10 @@ mod log;
 mod password;
 mod pool;
 mod program;
+mod ring_client;
 mod sidecar;
 mod spelling;
+mod survey;
 mod terminal;
 mod times;
 mod view;

@@ -15,7 +15,9 @@ pub(crate) fn closest<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) 
 
 /// The error for a name that is not among the `known` ones. `what` is "pool", "schedule" and so on.
 pub(crate) fn unknown<'a>(what: &str, name: &str, known: impl IntoIterator<Item = &'a str>) -> Error {
-    let known: Vec<&str> = known.into_iter().collect();
+    let mut known: Vec<&str> = known.into_iter().collect();
+    known.sort_unstable();
+    known.dedup();
     let hint = match closest(name, known.iter().copied()) {
         Some(closest) => format!("; did you mean {closest:?}?"),
         None if (1..=LISTED).contains(&known.len()) => format!(", only: {}", known.join(", ")),

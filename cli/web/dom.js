@@ -4,11 +4,15 @@
 /** @typedef {Content[]} Contents */
 /** @typedef {Record<string, string | number | boolean | null | undefined | ((event: any) => unknown)>} Attributes */
 
+/** Shows the characters that would turn the text behind them around. @param {string} text */
+export const harmless = (text) =>
+  text.replace(/[\u202a-\u202e\u2066-\u2069]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16)}`);
+
 /** @type {(content: Content) => Node[]} */
 function nodes(content) {
   if (Array.isArray(content)) return content.flatMap(nodes);
   if (content instanceof Node) return [content];
-  return content || content === 0 ? [new Text(String(content))] : [];
+  return content || content === 0 ? [new Text(harmless(String(content)))] : [];
 }
 
 /** @type {<E extends Element>(element: E, attributes: Attributes, content: Content) => E} */

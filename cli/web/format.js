@@ -42,6 +42,12 @@ export function relative(moment) {
   return age > 0 ? `${duration(age)} ago` : `in ${duration(-age)}`;
 }
 
+/** All times are shown in UTC, as filters and the command take them. @param {number} moment */
+export const utc = (moment) => `${new Date(moment).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+
+/** The id that a program gave its task. The tenant, which is part of the full id, is shown beside it. @param {string} id */
+export const ownId = (id) => id.replace(/^t(:[^.]*)?\./, "");
+
 /** The start of the first line. @param {string | null} text */
 export function excerpt(text) {
   const start = text?.slice(0, 120).split("\n")[0] ?? "";

@@ -20,8 +20,11 @@ export const field = (label, name, attributes) =>
   );
 
 /** @type {(label: string, text: string) => Element} */
-export const payloadField = (label, text) =>
-  html("label", {}, label, html("textarea", { name: "new_payload", rows: 8, spellcheck: "false" }, text));
+export function payloadField(label, text) {
+  const input = html("textarea", { name: "new_payload", rows: 8, spellcheck: "false" });
+  input.value = text;
+  return html("label", {}, label, input);
+}
 
 /** @type {(label: string, classes?: string) => HTMLButtonElement} */
 export const submit = (label, classes = "") => html("button", { class: `primary ${classes}` }, label);
@@ -29,7 +32,7 @@ export const submit = (label, classes = "") => html("button", { class: `primary 
 /** @param {HTMLFormElement} form */
 export const valuesOf = (form) => /** @type {Values} */ (Object.fromEntries(new FormData(form)));
 
-/** @type {(classes: string, send: (values: Values) => unknown, ...content: Content[]) => Element} */
+/** @type {(classes: string, send: (values: Values) => unknown, ...content: Content[]) => HTMLFormElement} */
 export function form(classes, send, ...content) {
   const element = html("form", { class: classes }, content);
   element.onsubmit = (event) => {

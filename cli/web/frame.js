@@ -5,11 +5,12 @@
 /** @import { Page } from "./page.js" */
 import { settings } from "./api.js";
 import { div, html, part, span, update } from "./dom.js";
-import { short } from "./format.js";
+import { utc } from "./format.js";
 import { valuesOf } from "./forms.js";
 import { onKey, showKeys } from "./keyboard.js";
 import { address, go } from "./page.js";
-import { identity, latest, ofType } from "./readings.js";
+import { SEVERITY_TONES } from "./pages/problems.js";
+import { identity, latest, ofType, problemsOf } from "./readings.js";
 import { badge, fullName } from "./widgets.js";
 
 const THEME = "ponos-theme";
@@ -39,23 +40,27 @@ export function showMenu(isOpen) {
   part("#menu").ariaExpanded = String(isOpen);
 }
 
-/** @type {(href: string, isOpen: boolean, label: string, mark?: Content) => Element} */
-const entry = (href, isOpen, label, mark) =>
-  html("a", { href, "aria-current": isOpen && "page" }, span("", label), mark);
+/** @type {(href: string, isOpen: boolean, label: string, sign?: Content) => Element} */
+const entry = (href, isOpen, label, sign) =>
+  html("a", { href, "aria-current": isOpen && "page" }, span("", label), sign);
+
+/** @param {View[]} problems */
+const mark = (problems) =>
+  problems.length > 0 && span(`badge ${SEVERITY_TONES[problems[0].severity]}`, problems.length);
 
 /** @param {Page} page */
 export function drawObjects(page) {
   const open = identity({ type: page.path.split("/")[0], ...page.object });
-  const object = (/** @type {View} */ { type, scope, name, dead }) =>
+  const object = (/** @type {View} */ { type, scope, name }) =>
     entry(
       address(type, { scope, name }),
       identity({ type, scope, name }) === open,
       fullName({ scope, name }),
-      dead > 0 && span("badge red", `${short(dead)} dead`),
+      mark(problemsOf({ type, scope, name })),
     );
   update(
     part("#objects"),
-    settings.engine && entry("#/", page.path === "", "Overview"),
+    settings.engine && entry("#/", page.path === "", "Overview", mark(latest?.problems ?? [])),
     settings.ring && entry("#/ring", page.path === "ring" || !settings.engine, "Ring"),
     ["pool", "stream", "map"].map(
       (type) => ofType(type).length > 0 && [html("h2", {}, `${type}s`), ofType(type).map(object)],
@@ -65,7 +70,7 @@ export function drawObjects(page) {
 
 /** @param {string} trouble why the last reading has failed; empty if it has not */
 export function drawStatus(trouble) {
-  const age = latest && ` The numbers are from ${new Date(latest.read_at).toLocaleTimeString()}.`;
+  const age = latest && ` The numbers are from ${utc(latest.read_at)}.`;
   update(part("#trouble"), trouble && div("notice red", `${trouble}.`, age));
   update(part("#mode"), settings.read_only && badge("read-only"), badge(trouble ? "stale" : "live"));
   part("#search").hidden = !settings.engine;

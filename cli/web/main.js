@@ -2,10 +2,11 @@
 
 /** @import { Content } from "./dom.js" */
 import { read, settings } from "./api.js";
-import { div, part, replace } from "./dom.js";
+import { div, harmless, part, replace } from "./dom.js";
 import { message } from "./format.js";
 import { drawObjects, drawStatus, setUpFrame, showMenu } from "./frame.js";
 import { Page } from "./page.js";
+import { errorsPage } from "./pages/errors.js";
 import { groupPage } from "./pages/group.js";
 import { kindsPage } from "./pages/kinds.js";
 import { limitsPage } from "./pages/limits.js";
@@ -17,6 +18,7 @@ import { searchPage } from "./pages/search.js";
 import { streamPage } from "./pages/stream.js";
 import { taskPage } from "./pages/task.js";
 import { tasksPage } from "./pages/tasks.js";
+import { tenantsPage } from "./pages/tenants.js";
 import { workersPage } from "./pages/workers.js";
 import { takeReading } from "./readings.js";
 import { refreshTimes } from "./widgets.js";
@@ -30,6 +32,8 @@ const PAGES = {
   pool: kindsPage,
   "pool/tasks": tasksPage,
   "pool/task": taskPage,
+  "pool/errors": errorsPage,
+  "pool/tenants": tenantsPage,
   "pool/workers": workersPage,
   "pool/limits": limitsPage,
   "pool/schedules": schedulesPage,
@@ -45,7 +49,7 @@ function open() {
   page.close();
   page = new Page(location.hash);
   for (const dialog of document.querySelectorAll("dialog")) dialog.close();
-  document.title = [page.query.id, page.query.name, "Ponos"].filter(Boolean).join(" · ");
+  document.title = harmless([page.query.id, page.query.name, "Ponos"].filter(Boolean).join(" · "));
   replace(
     part("main"),
     Object.hasOwn(PAGES, page.path) ? PAGES[page.path](page) : div("empty", "There is no such page."),

@@ -1,17 +1,16 @@
-// The readings of the overview since this tab was opened. Charts and rates come from them.
+// The readings of the overview since this tab was opened. They continue the stored samples.
 
 /** @import { Query, View } from "./api.js" */
 import { read } from "./api.js";
 
-/** @typedef {{ read_at: number, objects: View[], omitted: number, unreachable: string[] }} Reading */
-/** @typedef {[time: number, value: number]} Point */
+/** @typedef {{ read_at: number, objects: View[], problems: View[], omitted: number, unreachable: string[] }} Reading */
 
 const KEPT_MS = 10 * 60_000;
 /** Readings that are closer together give erratic rates. */
 const CLOSEST_MS = 800;
 
 /** @type {{ time: number, objects: Map<string, View> }[]} */
-let history = [];
+export let readings = [];
 /** @type {Reading | undefined} */
 export let latest;
 
@@ -27,31 +26,25 @@ export async function takeReading(open) {
   const reading = await read("overview", open);
   const time = reading.read_at;
   latest = reading;
-  history = history.filter((old) => old.time > time - KEPT_MS && old.time < time - CLOSEST_MS);
-  history.push({ time, objects: new Map(reading.objects.map((object) => [identity(object), object])) });
+  readings = readings.filter((old) => old.time > time - KEPT_MS && old.time < time - CLOSEST_MS);
+  readings.push({ time, objects: new Map(reading.objects.map((object) => [identity(object), object])) });
 }
 
 /** @param {string} type */
 export const ofType = (type) => latest?.objects.filter((object) => object.type === type) ?? [];
 
 /** @type {(type: string, object: View) => View | undefined} */
-export const summary = (type, object) => history.at(-1)?.objects.get(identity({ ...object, type }));
+export const summary = (type, object) => readings.at(-1)?.objects.get(identity({ ...object, type }));
 
-/** A measure of some objects over time. @type {(objects: View[], measure: (then: View[]) => number) => Point[]} */
-export function levels(objects, measure) {
-  const ids = objects.map(identity);
-  return history.map((then) => [then.time, measure(ids.flatMap((id) => then.objects.get(id) ?? []))]);
-}
+/** The problems of one object, worst first. @param {View} object */
+export const problemsOf = (object) =>
+  latest?.problems.filter((problem) => identity(problem) === identity(object)) ?? [];
 
-/** How fast a total has risen, per second. @type {(objects: View[], total: string) => Point[]} */
-export function rates(objects, total) {
-  const ids = objects.map(identity);
-  return history.slice(1).map((after, at) => {
-    const before = history[at];
-    // An object that has just appeared, or whose totals began again, adds nothing.
-    const rises = ids.map((id) =>
-      Math.max(0, after.objects.get(id)?.[total] - before.objects.get(id)?.[total] || 0),
-    );
-    return [after.time, (1000 * rises.reduce((all, rise) => all + rise, 0)) / (after.time - before.time)];
-  });
+/** How fast a total has risen between the last two readings, per second. @type {(object: View, total: string) => number | undefined} */
+export function currentRate(object, total) {
+  const [before, after] = readings.slice(-2);
+  if (!after) return undefined;
+  // An object that has just appeared, or whose total began again, has not risen.
+  const rise = after.objects.get(identity(object))?.[total] - before.objects.get(identity(object))?.[total];
+  return (1000 * Math.max(0, rise || 0)) / (after.time - before.time);
 }

@@ -5,7 +5,7 @@ import { div, html, span } from "./dom.js";
 import { count, message } from "./format.js";
 import { button } from "./widgets.js";
 
-/** @typedef {{ cursor: string | null, scanned?: number, total?: number }} Position */
+/** @typedef {{ cursor: string | null, scanned?: number, total?: number, caveat?: string | null }} Position */
 
 /** A search rests when it has found this many more. */
 const PAGE = 50;
@@ -40,8 +40,13 @@ export class Scan {
     return this.#position.cursor === null;
   }
 
-  async more() {
-    const [run, enough] = [Symbol(), this.rows.length + PAGE];
+  /** A note on the tasks that the search cannot find. */
+  get caveat() {
+    return this.#position.caveat;
+  }
+
+  async more(wanted = PAGE) {
+    const [run, enough] = [Symbol(), this.rows.length + wanted];
     [this.#run, this.#error] = [run, ""];
     while (!this.isComplete && this.rows.length < enough && !this.#error) {
       this.draw();

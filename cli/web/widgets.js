@@ -2,10 +2,15 @@
 
 /** @import { View } from "./api.js" */
 /** @import { Attributes, Content } from "./dom.js" */
+/** @import { Page } from "./page.js" */
 import { div, html, span, update } from "./dom.js";
-import { capital, count, excerpt, indented, relative } from "./format.js";
+import { capital, count, excerpt, indented, relative, size, utc } from "./format.js";
+import { address } from "./page.js";
 
-/** @typedef {[heading: string, cell: (row: View) => Content, style?: "name" | "number" | "prose" | "actions" | "check"]} Column */
+/** @typedef {[heading: string | Element, cell: (row: View) => Content, style?: "name" | "name marked" | "number" | "prose" | "brief" | "actions" | "check"]} Column */
+
+/** Of a longer payload, only the start is shown at first. */
+const LONGEST_BLOCK = 20_000;
 
 /** The colours of states, outcomes and causes. All others are grey. */
 const TONES = {
@@ -26,7 +31,26 @@ const TONES = {
     "rate_limit",
     "running_limit",
   ],
-  red: ["dead", "failed", "crashed", "given_up", "no_worker", "worker_lost", "silent", "suspected", "stale"],
+  red: [
+    "dead",
+    "failed",
+    "crashed",
+    "given_up",
+    "no_worker",
+    "worker_lost",
+    "silent",
+    "suspected",
+    "stale",
+    "hung",
+    "worker_stuck",
+    "failing",
+    "blocked",
+    "unreachable",
+    "unreadable",
+    "crashes",
+    "schedule_failed",
+    "schedule_missed",
+  ],
 };
 
 /** @param {string} word */
@@ -47,7 +71,7 @@ export const button = (label, onclick, classes) =>
 
 /** @param {number | null} moment */
 export const time = (moment) =>
-  moment && html("time", { title: new Date(moment).toString(), "data-ms": moment }, relative(moment));
+  moment && html("time", { title: utc(moment), "data-ms": moment }, relative(moment));
 
 /** Keeps "5 s ago" true in lists that do not refresh themselves. */
 export function refreshTimes() {
@@ -95,7 +119,13 @@ export function table(rows, columns, none) {
   if (rows.length === 0) return div("empty", none);
   const all = columns.map(([label, cell, style]) => ({
     head: html("th", { class: style, scope: "col" }, label),
-    cells: rows.map((row) => html("td", { class: style, "data-label": label }, cell(row))),
+    cells: rows.map((row) =>
+      html(
+        "td",
+        { class: style, "data-label": label instanceof Element ? label.textContent : label },
+        cell(row),
+      ),
+    ),
   }));
   const shown = all.filter(({ cells }) => cells.some((cell) => cell.hasChildNodes()));
   const heads = shown.map(({ head }) => head);
@@ -104,6 +134,15 @@ export function table(rows, columns, none) {
     "scrolls",
     html("table", {}, html("thead", {}, html("tr", {}, heads)), html("tbody", {}, lines)),
   );
+}
+
+/** The first rows, and a link to all. @type {(page: Page, rows: View[], most: number) => [View[], Content]} */
+export function shortened(page, rows, most) {
+  if (page.query.all || rows.length <= most) return [rows, null];
+  return [
+    rows.slice(0, most),
+    link(address(page.path, { ...page.query, all: true }), `Show all ${count(rows.length)}`),
+  ];
 }
 
 /** A column of counts. @type {(field: string, href?: (row: View) => string) => Column} */
@@ -116,7 +155,7 @@ export function counts(field, href) {
 }
 
 /** @type {(data: any) => string} */
-function dataText(data) {
+export function dataText(data) {
   if (typeof data === "string") return data;
   return typeof data.base64 === "string" ? `base64:${data.base64}` : JSON.stringify(data);
 }
@@ -124,7 +163,15 @@ function dataText(data) {
 /** A payload, a result or a value, in full. @param {any} data */
 export function dataBlock(data) {
   if (data.hidden === true) return span("muted", "hidden");
-  return data === "" ? span("muted", "empty") : html("pre", {}, indented(dataText(data)));
+  if (data === "") return span("muted", "empty");
+  const text = dataText(data);
+  if (text.length <= LONGEST_BLOCK) return html("pre", {}, indented(text));
+  const block = html("pre", {}, text.slice(0, LONGEST_BLOCK), "…");
+  const rest = button(`Show all ${size(text.length)}`, () => {
+    update(block, indented(text));
+    rest.remove();
+  });
+  return div("stack", block, rest);
 }
 
 /** The same on one line, which opens if there is more. @param {any} data */

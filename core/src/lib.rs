@@ -29,6 +29,7 @@ pub mod border;
 mod client;
 #[cfg_attr(not(feature = "testkit"), doc(hidden))]
 pub mod engine;
+mod host;
 pub mod map;
 #[cfg_attr(not(feature = "testkit"), doc(hidden))]
 pub mod model;

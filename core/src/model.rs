@@ -2,7 +2,8 @@
 
 pub(crate) use ponos_model::name;
 pub use ponos_model::{
-    backoff, call, clock, format, hash, lease, map, number, op_id, stream, suspect, topology, why,
+    activity, backoff, call, clock, format, hash, lease, map, number, op_id, samples, stream, suspect,
+    topology, why,
 };
 pub use ponos_pool_model::pool;
 pub use ponos_ring_model as ring;

@@ -1,10 +1,12 @@
 //! Tests in simulated time. `tools/sim.sh test` builds them so that a seed repeats its run.
 
+mod causes;
 mod day;
 mod durable;
 mod failover;
 mod handlers;
 mod idle;
+mod reports;
 mod right_server;
 mod ring;
 mod ring_promises;

@@ -27,6 +27,8 @@ const WEEK: Duration = Duration::from_secs(7 * 86_400);
 /// All work that can go on has ended by then.
 const SETTLED: Duration = Duration::from_secs(8);
 const KINDS: [&str; 3] = ["a", "b", "c"];
+/// In the place of an id, it releases all tasks.
+const ALL: &str = "*";
 
 struct World {
     pool: Pool,
@@ -58,7 +60,9 @@ impl World {
             async move {
                 sleep(Duration::from_millis(200)).await;
                 match job.payload() {
-                    b"hang" => drop(released.wait_for(|released| released.contains(&job.id())).await),
+                    b"hang" => {
+                        drop(released.wait_for(|ids| ids.contains(&job.id()) || ids.contains(ALL)).await);
+                    }
                     b"fail" if job.attempt() == 1 => return Err("it fails"),
                     b"open" => {
                         tokens.lock().insert(job.id(), job.token());
@@ -150,6 +154,8 @@ impl World {
             }
             WaitCause::RateLimit => pool.limit(&whose, Limit { rate: None, ..limit.unwrap() }).await.unwrap(),
             WaitCause::Running => self.released.send_modify(|released| _ = released.insert(task.id())),
+            // The operator mends the service that the handlers wait for.
+            WaitCause::Hung => self.released.send_modify(|released| _ = released.insert(ALL.to_owned())),
             WaitCause::NoWorker | WaitCause::WorkerLost => {
                 self.work(pool, &[&task.info().await.unwrap().kind], 64).await;
             }
@@ -222,5 +228,5 @@ fn every_waiting_task_has_a_cause_and_goes_on_when_that_is_removed() {
         println!("seed {seed}");
         seen.extend(stage(seed, 2, &[], async |net| run(net, seed).await));
     }
-    assert_eq!(seen.len(), 13, "each cause occurs: {seen:?}");
+    assert_eq!(seen.len(), 14, "each cause occurs: {seen:?}");
 }

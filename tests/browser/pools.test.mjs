@@ -21,7 +21,7 @@ test("a dead task is found among 100,000, and a long search shows progress and c
   await press(page, "Stop");
   await press(page, "Find more");
   await page.getByText(/^2,\d{3} of 100,003 searched/).waitFor({ state: "detached" });
-  await follow(page, "t.b");
+  await follow(page, /^b$/);
   await sees(section(page, "Attempts"), "mailbox is full");
 });
 
@@ -70,7 +70,7 @@ test("tasks are searched, opened, selected and retried by keyboard alone", async
   };
   await section(page, "Pools").waitFor();
   await page.keyboard.type("/b\n");
-  await sees(page, "t.b");
+  await sees(section(page, "Tasks with this id"), /^b$/);
   await page.keyboard.type("j\n");
   await tabTo("dead tasks");
   await sees(page, "2 found");

@@ -32,7 +32,7 @@ test("markup in names, payloads and errors shows as text, and fits a dark phone"
     await open(page, path);
     await showsText(name);
   }
-  await follow(section(page, "Tasks"), /^t\./);
+  await follow(section(page, "Tasks"), "onerror");
   for (const name of ["Payload", "Attempts"]) await showsText(name);
   assert.match(
     await page.evaluate(() => getComputedStyle(document.body).backgroundColor),
@@ -50,7 +50,7 @@ test("under a prefix, only the right login sees a read-only dashboard, without i
   for (const [link, name] of [
     ["mails", "Kinds"],
     ["Tasks", "Tasks"],
-    ["t.a", "Details"],
+    [/^a$/, "Details"],
   ]) {
     await follow(page, link);
     await sees(section(page, name), "send");

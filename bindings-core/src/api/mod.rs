@@ -63,6 +63,7 @@
 //! | | `node_name`, `rust_name` | its class there |
 //! | options | `verbatim` | errors do not translate their names |
 //! | | `reusable` | programs keep them or pass them on, so they need a type |
+//! | | `conditions = "kind tenant"` | these narrow a change. One that is given without a value is no condition, and a warning names it |
 //! | | `go_option = "SetOption"` | Go takes functions of this type. New sets have none, and are structs |
 //! | option | `zero_matters` | zero, false or empty differs from absent; a time below zero is zero |
 //! | | `bound` | a limit of a sum, with the type of that sum |
@@ -80,11 +81,14 @@
 //! | | `go_name`, `go_prefix` | Go's type, and the prefix of its constants if that is another |
 //! | operation, object, options, record | `by_hand = "python node go"` | these bindings have a form of their own for it |
 
-pub use ponos::pool::{Attempt, Backlog, BulkResult, CatchUp, CheckpointInfo, Moves, Overlap, WaitingTasks};
-pub use ponos::ring::{RingEvent, RingStatus};
+pub use ponos::pool::{
+    Backlog, BlockedTasks, CatchUp, CheckpointInfo, ErrorGroup, LogLine, Moves, Overlap, PoolSample,
+    ScheduleRun, TaskLog, WaitingTasks,
+};
+pub use ponos::ring::RingStatus;
 pub use ponos::stream::{
-    Gap, GroupDetails, GroupInfo, Item, Merged, PendingEvent, Published, Redriven, ServeCounts, Start,
-    StreamInfo,
+    ConsumerInfo, Gap, GroupInfo, GroupSample, Item, Merged, PendingEvent, Published, Redriven, SeekPreview,
+    ServeCounts, Start, StreamInfo,
 };
 pub use ponos::{
     Counted, Durability, Event as MapEvent, Finding, Listing, ObjectInfo, Persistence, Severity, Transfer,
@@ -109,8 +113,12 @@ pub use ponos::Reason;
 pub use ponos::Shape;
 #[cfg_attr(apigen, go_prefix = "Cause")]
 pub use ponos::WaitCause;
+#[cfg_attr(apigen, added_from = "host")]
+pub use ponos::pool::Attempt;
 #[cfg_attr(apigen, go_prefix = "Attempt")]
 pub use ponos::pool::AttemptOutcome;
+#[cfg_attr(apigen, added_from = "followers")]
+pub use ponos::pool::BulkResult;
 #[cfg_attr(apigen, go_prefix = "Checkpoint")]
 pub use ponos::pool::CheckpointKind;
 #[cfg_attr(apigen, go_prefix = "Checkpoint")]
@@ -125,10 +133,14 @@ pub use ponos::pool::TaskState;
 pub use ponos::ring::MemberInfo;
 #[cfg_attr(apigen, added_from = "previous")]
 pub use ponos::ring::Owners;
+#[cfg_attr(apigen, added_from = "at")]
+pub use ponos::ring::RingEvent;
 #[cfg_attr(apigen, go_prefix = "Ring")]
 pub use ponos::ring::RingEventKind;
 #[cfg_attr(apigen, go_name = "StopReason", go_prefix = "Stop")]
 pub use ponos::stream::CancelLevel;
+#[cfg_attr(apigen, added_from = "causes")]
+pub use ponos::stream::GroupDetails;
 #[cfg_attr(apigen, go_name = "Behind")]
 pub use ponos::stream::WhenBehind;
 
@@ -170,7 +182,8 @@ pub use pool::{
 };
 pub use pool_info::{ScheduleInfo, TaskInfo};
 pub use pool_operator::{
-    BulkOptions, FeedOptions, FilterOptions, FindOptions, LimitInfo, PauseOptions, TaskPage,
+    BulkOptions, ErrorGroupOptions, FeedOptions, FilterOptions, FindOptions, LimitInfo, PauseOptions,
+    TaskPage,
 };
 pub use ring::{
     Consistency, CounterOptions, ExecuteOptions, JoinOptions, Kept, LookupOptions, OwnersOptions, PutOptions,

@@ -344,6 +344,8 @@ pub struct WorkerInfo {
     pub running: usize,
     /// When it joined.
     pub started: Option<Deadline>,
+    /// Since when its event loop is blocked, if it is.
+    pub blocked_since: Option<Deadline>,
 }
 
 /// # Writes
@@ -675,6 +677,7 @@ impl Pool {
             concurrency: info.concurrency,
             running: info.running,
             started: info.started,
+            blocked_since: info.blocked_since,
         };
         Ok(self.0.workers().await?.into_iter().map(of).collect())
     }
@@ -762,14 +765,16 @@ impl Task {
 ///
 /// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
 impl Task {
-    /// Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried.
+    /// Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried. If the last
+    /// worker of the pool has died with it, this waits for a lease to be sure of that.
     pub async fn cancel(self) -> Result<()> {
         self.0.cancel().await
     }
 
-    /// Starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it may also be "waiting".
+    /// Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget checkpoints, it may also be
+    /// "waiting". A cancelled task has lost its checkpoints, and begins anew.
     ///
-    /// *Errors*: `Conflict` if it was not given up; `Invalid` for the name of a checkpoint that it does not have.
+    /// *Errors*: `Conflict` in another state, and for a cancelled task that is a resident, followed others or keeps its checkpoints; `Invalid` for the name of a checkpoint that it does not have.
     #[cfg_attr(apigen, by_hand = "go")]
     pub async fn resume(self, options: ResumeOptions) -> Result<()> {
         self.0.resume_with(None, options.core()).await

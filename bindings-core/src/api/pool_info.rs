@@ -71,6 +71,10 @@ pub struct TaskInfo {
     pub started: Option<Deadline>,
     /// When it has ended, or was parked.
     pub ended: Option<Deadline>,
+    /// About how many bytes its payload has, or had.
+    pub size: usize,
+    /// Whether it was cancelled, and its handler has not returned yet.
+    pub cancelling: bool,
 }
 
 impl TaskInfo {
@@ -94,6 +98,8 @@ impl TaskInfo {
             due: info.due,
             started: info.started,
             ended: info.ended,
+            size: info.size,
+            cancelling: info.cancelling,
         }
     }
 }

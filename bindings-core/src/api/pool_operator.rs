@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use ponos::border::quoted;
-use ponos::pool::{Attempt, BulkResult, PoolInfo, TaskFilter, TaskState, Whose};
+use ponos::pool::{
+    Attempt, BulkResult, ErrorGroup, PoolInfo, PoolSample, ScheduleRun, TaskFilter, TaskLog, TaskState, Whose,
+};
 use ponos::{Error, Result, Why};
 
 use super::{Pool, Task, TaskInfo, TenantOptions};
@@ -22,7 +24,7 @@ pub struct FilterOptions {
     pub key: Option<String>,
     /// The id of a task, or the own id that it was enqueued with.
     pub task_id: Option<String>,
-    /// A part of a line of their last error, in upper or lower case. The indented lines of a stack are not searched.
+    /// A part of a line of their last error, in upper or lower case. The frames of a stack are not searched.
     pub error: Option<String>,
     /// A part of their payload as it is stored. A task that is done has none.
     pub payload: Option<String>,
@@ -46,10 +48,27 @@ pub struct FindOptions {
     pub filter: FilterOptions,
     /// How many tasks a page has at most. Default: 100.
     pub max: Option<usize>,
+    /// The pattern of their last error, as `error_groups` gives it.
+    pub error_pattern: Option<String>,
+}
+
+/// Which tasks to group by their errors.
+#[derive(Default)]
+pub struct ErrorGroupOptions {
+    /// Their state. Default: "dead", "parked" and "retrying".
+    pub state: Option<TaskState>,
+    /// Their kind.
+    pub kind: Option<String>,
+    /// Their tenant.
+    pub tenant: Option<String>,
 }
 
 /// Which tasks to change.
 #[derive(Default)]
+#[cfg_attr(
+    apigen,
+    conditions = "state kind tenant key task_id error payload worker since until error_pattern"
+)]
 pub struct BulkOptions {
     /// The filter.
     pub filter: FilterOptions,
@@ -57,6 +76,11 @@ pub struct BulkOptions {
     pub dry_run: bool,
     /// The filter may be empty. So a value that is missing by mistake does not change the whole pool.
     pub all: bool,
+    /// The pattern of their last error, as `error_groups` gives it.
+    pub error_pattern: Option<String>,
+    /// If more tasks match or would be cancelled with them, the call fails with `Limited` and changes nothing. So a value that is missing by mistake does little harm.
+    #[cfg_attr(apigen, zero_matters)]
+    pub at_most: Option<usize>,
 }
 
 /// Where the feed of a pool goes on.
@@ -70,6 +94,7 @@ pub struct FeedOptions {
 
 /// What is paused or resumed: a kind, a tenant, or without either the whole pool.
 #[derive(Default)]
+#[cfg_attr(apigen, conditions = "kind tenant")]
 pub struct PauseOptions {
     /// The kind.
     pub kind: Option<String>,
@@ -78,6 +103,7 @@ pub struct PauseOptions {
 }
 
 /// Some tasks of a search or of the feed.
+#[cfg_attr(apigen, added_from = "caveat")]
 pub struct TaskPage {
     /// The tasks.
     pub tasks: Vec<TaskInfo>,
@@ -87,6 +113,8 @@ pub struct TaskPage {
     pub scanned: u64,
     /// About how many it has to look at in all.
     pub total: u64,
+    /// Which tasks the filter cannot find, if there are such.
+    pub caveat: Option<String>,
 }
 
 /// A limit or a pause that is set. Without a tenant, a kind and a key it is that of the pool.
@@ -118,9 +146,10 @@ pub struct LimitInfo {
 }
 
 impl Pool {
-    /// Returns the settings of the pool, and for each kind how many tasks are in each state.
+    /// Returns the settings of the pool, for each kind how many tasks are in each state, and why tasks wait.
     ///
-    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: twelve round trips and one for each long queue, however many tasks there are.
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: about ten round trips, and one for each long queue. Tasks that run, or wait
+    /// for their key or for other tasks, are read one by one: up to 20,000 of each sort.
     pub async fn info(self) -> Result<PoolInfo> {
         self.0.info().await
     }
@@ -131,7 +160,25 @@ impl Pool {
     /// may come twice or not at all. *Cost*: two to four round trips for each 250 tasks that it looks at. A state, a full id, and the time
     /// of an end narrow the search without a scan.
     pub async fn find(self, options: FindOptions) -> Result<TaskPage> {
-        self.0.find(&options.filter.core(true), options.max.unwrap_or(100)).await.map(TaskPage::new)
+        let mut filter = options.filter.core();
+        filter.error_pattern = options.error_pattern;
+        self.0.find(&filter, options.max.unwrap_or(100)).await.map(TaskPage::new)
+    }
+
+    /// Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group is first.
+    ///
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: it reads all these tasks with their errors: four round trips for each 250.
+    pub async fn error_groups(self, options: ErrorGroupOptions) -> Result<Vec<ErrorGroup>> {
+        let ErrorGroupOptions { state, kind, tenant } = options;
+        self.0.error_groups(&FilterOptions { state, kind, tenant, ..FilterOptions::default() }.core()).await
+    }
+
+    /// Returns the numbers of the pool over the last day, oldest first: one sample a minute for the last hour, and four an hour before
+    /// that. Its workers store them, so there are none of a time without workers, or in which nothing changed.
+    ///
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    pub async fn history(self) -> Result<Vec<PoolSample>> {
+        self.0.history().await
     }
 
     /// Returns the next page of the pool's feed: the tasks that became done, dead, parked or cancelled, in the order of time.
@@ -157,6 +204,14 @@ impl Pool {
         Ok(self.0.limits().await?.into_iter().map(LimitInfo::new).collect())
     }
 
+    /// Returns the last five runs of a schedule that have ended or are parked, oldest first. One that was no longer kept at the next
+    /// tick is left out.
+    ///
+    /// *Errors*, *cost*: as `schedule_info`.
+    pub async fn schedule_runs(self, name: String, options: TenantOptions) -> Result<Vec<ScheduleRun>> {
+        self.of(options).schedule_runs(&name).await
+    }
+
     /// Returns the payload of a schedule's tasks.
     ///
     /// *Errors*: `NotFound` if there is no such schedule; `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
@@ -169,26 +224,30 @@ impl Pool {
 ///
 /// *Errors*: `Invalid` for a bad name, state or cursor, or an empty filter; `Closed`, `Timeout`, `Unavailable`.
 impl Pool {
-    /// Retries the dead and parked tasks that match, oldest first. With the state "retrying" or "delayed", it runs those now.
+    /// Retries the dead and parked tasks that match, oldest first, or with that state the cancelled ones. With the state "retrying"
+    /// or "delayed", it runs those now.
     ///
     /// *Consistency*: not atomic. Tasks that are enqueued or fail again meanwhile are left alone. *Cost*: that of `find`, and a round
     /// trip for about 20 changes.
     pub async fn resume_where(self, options: BulkOptions) -> Result<BulkResult> {
-        self.0.resume_where(&options.filter.core(options.all), options.dry_run).await
+        let dry_run = options.dry_run;
+        self.0.resume_where(&options.core(), dry_run).await
     }
 
     /// Cancels the tasks that match and have not ended.
     ///
     /// *Consistency*: as `resume_where`.
     pub async fn cancel_where(self, options: BulkOptions) -> Result<BulkResult> {
-        self.0.cancel_where(&options.filter.core(options.all), options.dry_run).await
+        let dry_run = options.dry_run;
+        self.0.cancel_where(&options.core(), dry_run).await
     }
 
     /// Deletes the tasks that match. The filter needs an id, or a state other than "running".
     ///
     /// *Consistency*: as `resume_where`.
     pub async fn delete_where(self, options: BulkOptions) -> Result<BulkResult> {
-        self.0.delete_where(&options.filter.core(options.all), options.dry_run).await
+        let dry_run = options.dry_run;
+        self.0.delete_where(&options.core(), dry_run).await
     }
 
     /// Pauses the pool, a kind or a tenant. Its limits stay as they are, and setting them does not end the pause.
@@ -250,9 +309,16 @@ impl Task {
 
     /// Returns its attempts, oldest first: the last 20 that have failed, and the one that runs or has succeeded.
     ///
-    /// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    /// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: four round trips.
     pub async fn attempts(self) -> Result<Vec<Attempt>> {
         self.0.attempts().await
+    }
+
+    /// Returns what its handlers have written with `log`: the newest 32 KiB, for as long as the task is kept.
+    ///
+    /// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    pub async fn logs(self) -> Result<TaskLog> {
+        self.0.logs().await
     }
 }
 
@@ -270,16 +336,25 @@ impl Task {
 
     /// Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks that wait for it.
     ///
-    /// *Errors*: `Conflict` if it runs.
+    /// *Errors*: `Conflict` if it runs and is not cancelled.
     pub async fn delete(self) -> Result<()> {
         self.0.delete().await
     }
 }
 
+impl BulkOptions {
+    fn core(self) -> TaskFilter {
+        let mut filter = self.filter.core();
+        filter.all = self.all;
+        filter.error_pattern = self.error_pattern;
+        filter.at_most = self.at_most.map(|most| most as u64);
+        filter
+    }
+}
+
 impl FilterOptions {
-    fn core(self, all: bool) -> TaskFilter {
+    fn core(self) -> TaskFilter {
         let mut filter = TaskFilter::default();
-        filter.all = all;
         (filter.state, filter.kind, filter.tenant, filter.key) =
             (self.state, self.kind, self.tenant, self.key);
         (filter.id, filter.error, filter.payload) = (self.task_id, self.error, self.payload);
@@ -303,7 +378,7 @@ impl PauseOptions {
 impl TaskPage {
     fn new(page: ponos::pool::TaskPage) -> Self {
         let tasks = page.tasks.into_iter().map(|(task, info)| TaskInfo::new(&task, info)).collect();
-        Self { tasks, cursor: page.cursor, scanned: page.scanned, total: page.total }
+        Self { tasks, cursor: page.cursor, scanned: page.scanned, total: page.total, caveat: page.caveat }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ponos::model::map::value::Deadline;
-use ponos::stream::{GroupDetails, PendingEvent, Redriven, Start};
+use ponos::stream::{GroupDetails, GroupSample, PendingEvent, Redriven, SeekPreview, Start};
 use ponos::{Bytes, EventId, Result, Why};
 
 use super::Stream;
@@ -49,6 +49,7 @@ pub struct WhyOptions {
 
 /// Which dead letters are sent again.
 #[derive(Default)]
+#[cfg_attr(apigen, conditions = "event")]
 pub struct RedriveOptions {
     /// Only that of this event: the id in its header "ponos-id". Default: all of the group.
     pub event: Option<EventId>,
@@ -78,11 +79,26 @@ impl Stream {
         Ok(self.0.events(start, max).await?.into_iter().map(stored).collect())
     }
 
-    /// Returns the options and the position of a group.
+    /// Returns the options, the position and the consumers of a group, and why its events wait.
     ///
-    /// *Errors*: `NotFound` if there is no such group. *Cost*: two round trips.
+    /// *Errors*: `NotFound` if there is no such group. *Cost*: three round trips.
     pub async fn group(self, group: String) -> Result<GroupDetails> {
         self.0.group(&group).await
+    }
+
+    /// Returns the numbers of a group over the last day, oldest first: one sample a minute for the last hour, and four an hour before
+    /// that. Its consumers store them, so there are none of a time without consumers, or in which nothing changed.
+    ///
+    /// *Errors*: `NotFound` if there is no such group. *Cost*: two round trips.
+    pub async fn history(self, group: String) -> Result<Vec<GroupSample>> {
+        self.0.history(&group).await
+    }
+
+    /// Says how many events `seek` would drop, and how many it would deliver again. It changes nothing.
+    ///
+    /// *Errors*: `NotFound` if there is no such group. *Cost*: a few round trips.
+    pub async fn preview_seek(self, group: String, start: Start) -> Result<SeekPreview> {
+        self.0.preview_seek(&group, start).await
     }
 
     /// Lists the oldest `max` events that a group has taken and not settled.

@@ -171,6 +171,14 @@ impl Job {
         self.0.job()?.progress(text).await
     }
 
+    /// Adds a line to the log of the task, which `logs` of the task and its page in the dashboard show. A line is cut after 2,000 bytes.
+    ///
+    /// *Errors*: `Fenced` if another worker has the task by now: stop. *Consistency*: the line is sent at once, and is stored before the
+    /// task ends. A crash loses at most the last line. *Cost*: one write; the call waits only for earlier lines.
+    pub async fn log(self, text: String) -> Result<()> {
+        self.0.job()?.log(&text).await
+    }
+
     /// Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has the same tenant, if the
     /// options name none.
     ///

@@ -10,7 +10,7 @@ use ponos::border::quoted;
 use ponos::{Bytes, Error, Result};
 
 use crate::language::{Language, spoken};
-use crate::plain::{Misuse, Plain};
+use crate::plain::{Misuse, Object, Plain};
 
 pub use kinds::{Asker, CallEnd, Defaults, Headers, Max, Sum, Take, Tickets, Timestamp};
 pub(crate) use txn::condition;
@@ -61,12 +61,19 @@ pub(crate) trait Options: Sized {
     /// The flags whose name is that of a time in another set. Here the name has no unit.
     const FLAGS: &'static [&'static str] = &[];
 
+    /// The options that narrow a change.
+    const CONDITIONS: &'static [&'static str] = &[];
+
     /// Reads them in that order.
     fn read(args: &mut Args) -> Result<Self>;
 }
 
 /// Arguments in order; what is left out at the end is not given.
-pub(crate) struct Args(std::vec::IntoIter<Plain>);
+pub(crate) struct Args {
+    rest: std::vec::IntoIter<Plain>,
+    /// The conditions that were given without a value.
+    missing: Vec<String>,
+}
 
 /// The error for an argument of a wrong type.
 #[must_use]
@@ -77,11 +84,11 @@ pub fn mistyped(name: &str, wanted: &str, given: &Plain) -> Error {
 
 impl Args {
     pub(crate) fn new(list: Vec<Plain>) -> Self {
-        Self(list.into_iter())
+        Self { rest: list.into_iter(), missing: Vec::new() }
     }
 
     pub(crate) fn next(&mut self) -> Plain {
-        self.0.next().unwrap_or_default()
+        self.rest.next().unwrap_or_default()
     }
 
     /// An argument that has to be given.
@@ -100,6 +107,7 @@ impl Args {
     /// Options may come as a list, or as a record for languages that name them by an object, instead of in their order.
     pub(crate) fn options<O: Options>(&mut self) -> Result<O> {
         let hidden = if spoken() == Language::Go { 0 } else { O::HIDDEN };
+        self.note_missing(O::CONDITIONS);
         self.name(&O::NAMES[..O::NAMES.len() - hidden], O::FLAGS)?;
         O::read(self)
     }
@@ -107,7 +115,7 @@ impl Args {
     /// What is left is what nobody has asked for, and so nobody knows.
     pub(crate) fn end(mut self) -> Result<()> {
         self.name(&[], &[])?;
-        match self.0.find(|rest| !matches!(rest, Plain::Nil)) {
+        match self.rest.find(|rest| !matches!(rest, Plain::Nil)) {
             None => Ok(()),
             Some(rest) => {
                 let message = format!("there is no argument for {}", rest.show());
@@ -116,11 +124,28 @@ impl Args {
         }
     }
 
+    fn note_missing(&mut self, conditions: &[&str]) {
+        let Some(Plain::Record(fields)) = self.rest.as_slice().first() else { return };
+        let is_condition = |name: &str| conditions.iter().any(|known| spoken().calls(known, name));
+        let missing = fields.iter().filter(|(name, value)| matches!(value, Plain::Nil) && is_condition(name));
+        self.missing.extend(missing.map(|(name, _)| name.to_string()));
+    }
+
+    /// A condition without a value has meant "no condition" in a release. But the caller has probably lost the value on the way.
+    pub(crate) fn warn_of_missing(&self, call: &str, on: &Object) {
+        for name in &self.missing {
+            tracing::warn!(
+                target: "ponos::filter", call, name = on.name(),
+                "{name} is given without a value, so it is no condition and the change is wider: check the value, or leave it out"
+            );
+        }
+    }
+
     fn name(&mut self, names: &[(&str, Option<&str>)], flags: &[&str]) -> Result<()> {
-        let Some(Plain::List(_) | Plain::Record(_)) = self.0.as_slice().first() else { return Ok(()) };
+        let Some(Plain::List(_) | Plain::Record(_)) = self.rest.as_slice().first() else { return Ok(()) };
         let fields = match self.next() {
             Plain::List(options) => {
-                self.0 = options.into_iter();
+                self.rest = options.into_iter();
                 return Ok(());
             }
             Plain::Record(fields) => fields,
@@ -146,7 +171,7 @@ impl Args {
             }
             list[at] = value;
         }
-        self.0 = list.into_iter();
+        self.rest = list.into_iter();
         Ok(())
     }
 }

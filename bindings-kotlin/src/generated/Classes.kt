@@ -2915,11 +2915,13 @@ public class Pool<T : Any> internal constructor(
     }
 
     /**
-     * Returns the settings of the pool, and for each kind how many tasks are in each state.
+     * Returns the settings of the pool, for each kind how many tasks are in each state, and why tasks
+     * wait.
      *
      * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
      *
-     * Cost: twelve round trips and one for each long queue, however many tasks there are.
+     * Cost: about ten round trips, and one for each long queue. Tasks that run, or wait for their key or
+     * for other tasks, are read one by one: up to 20,000 of each sort.
      */
     public suspend fun info(): PoolInfo {
         val answer = handle.call("pool.info")
@@ -2943,8 +2945,8 @@ public class Pool<T : Any> internal constructor(
      * @param tenant Their tenant.
      * @param key Their key.
      * @param taskId The id of a task, or the own id that it was enqueued with.
-     * @param error A part of a line of their last error, in upper or lower case. The indented lines of a
-     * stack are not searched.
+     * @param error A part of a line of their last error, in upper or lower case. The frames of a stack are
+     * not searched.
      * @param payload A part of their payload as it is stored. A task that is done has none.
      * @param worker The id of the worker that runs them, or has done them.
      * @param since The earliest time at which they have ended or were parked, or else were enqueued.
@@ -2953,6 +2955,7 @@ public class Pool<T : Any> internal constructor(
      * @param scan After about how many tasks the call returns with a cursor, also if none has matched. So
      * a caller can show progress and stop. Default: no limit.
      * @param max How many tasks a page has at most. Default: 100.
+     * @param errorPattern The pattern of their last error, as `errorGroups` gives it.
      */
     public suspend fun find(
         state: TaskState? = null,
@@ -2968,6 +2971,7 @@ public class Pool<T : Any> internal constructor(
         cursor: String? = null,
         scan: Int? = null,
         max: Int? = null,
+        errorPattern: String? = null,
     ): TaskPage {
         val options = listOf<Any?>(
             state,
@@ -2983,9 +2987,50 @@ public class Pool<T : Any> internal constructor(
             cursor,
             scan,
             max,
+            errorPattern,
         )
         val answer = handle.call("pool.find", options)
         return answer.asTaskPage()
+    }
+
+    /**
+     * Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest
+     * group is first.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: it reads all these tasks with their errors: four round trips for each 250.
+     *
+     * @param state Their state. Default: "dead", "parked" and "retrying".
+     * @param kind Their kind.
+     * @param tenant Their tenant.
+     */
+    public suspend fun errorGroups(
+        state: TaskState? = null,
+        kind: String? = null,
+        tenant: String? = null,
+    ): List<ErrorGroup> {
+        val options = listOf<Any?>(
+            state,
+            kind,
+            tenant,
+        )
+        val answer = handle.call("pool.error_groups", options)
+        return answer.asListOf { it.asErrorGroup() }
+    }
+
+    /**
+     * Returns the numbers of the pool over the last day, oldest first: one sample a minute for the last
+     * hour, and four an hour before that. Its workers store them, so there are none of a time without
+     * workers, or in which nothing changed.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun history(): List<PoolSample> {
+        val answer = handle.call("pool.history")
+        return answer.asListOf { it.asPoolSample() }
     }
 
     /**
@@ -3050,6 +3095,26 @@ public class Pool<T : Any> internal constructor(
     }
 
     /**
+     * Returns the last five runs of a schedule that have ended or are parked, oldest first. One that was
+     * no longer kept at the next tick is left out.
+     *
+     * Errors*, *cost: as `scheduleInfo`.
+     *
+     * @param tenant The tenant that it belongs to. Each tenant has its own keys and names. Default: the
+     * one without a tenant, or else that of the only tenant that has this key or name.
+     */
+    public suspend fun scheduleRuns(
+        name: String,
+        tenant: String? = null,
+    ): List<ScheduleRun> {
+        val options = listOf<Any?>(
+            tenant,
+        )
+        val answer = handle.call("pool.schedule_runs", name, options)
+        return answer.asListOf { it.asScheduleRun() }
+    }
+
+    /**
      * Returns the payload of a schedule's tasks.
      *
      * Errors: [PonosException.NotFound] if there is no such schedule; [PonosException.Closed],
@@ -3072,8 +3137,8 @@ public class Pool<T : Any> internal constructor(
     }
 
     /**
-     * Retries the dead and parked tasks that match, oldest first. With the state "retrying" or "delayed",
-     * it runs those now.
+     * Retries the dead and parked tasks that match, oldest first, or with that state the cancelled ones.
+     * With the state "retrying" or "delayed", it runs those now.
      *
      * Consistency: not atomic. Tasks that are enqueued or fail again meanwhile are left alone.
      *
@@ -3084,8 +3149,8 @@ public class Pool<T : Any> internal constructor(
      * @param tenant Their tenant.
      * @param key Their key.
      * @param taskId The id of a task, or the own id that it was enqueued with.
-     * @param error A part of a line of their last error, in upper or lower case. The indented lines of a
-     * stack are not searched.
+     * @param error A part of a line of their last error, in upper or lower case. The frames of a stack are
+     * not searched.
      * @param payload A part of their payload as it is stored. A task that is done has none.
      * @param worker The id of the worker that runs them, or has done them.
      * @param since The earliest time at which they have ended or were parked, or else were enqueued.
@@ -3096,6 +3161,10 @@ public class Pool<T : Any> internal constructor(
      * @param dryRun The tasks are only counted.
      * @param all The filter may be empty. So a value that is missing by mistake does not change the whole
      * pool.
+     * @param errorPattern The pattern of their last error, as `errorGroups` gives it.
+     * @param atMost If more tasks match or would be cancelled with them, the call fails with
+     * [PonosException.Limited] and changes nothing. So a value that is missing by mistake does little
+     * harm.
      */
     public suspend fun resumeWhere(
         state: TaskState? = null,
@@ -3112,6 +3181,8 @@ public class Pool<T : Any> internal constructor(
         scan: Int? = null,
         dryRun: Boolean = false,
         all: Boolean = false,
+        errorPattern: String? = null,
+        atMost: Int? = null,
     ): BulkResult {
         val options = listOf<Any?>(
             state,
@@ -3128,6 +3199,8 @@ public class Pool<T : Any> internal constructor(
             scan,
             dryRun,
             all,
+            errorPattern,
+            atMost,
         )
         val answer = handle.call("pool.resume_where", options)
         return answer.asBulkResult()
@@ -3143,8 +3216,8 @@ public class Pool<T : Any> internal constructor(
      * @param tenant Their tenant.
      * @param key Their key.
      * @param taskId The id of a task, or the own id that it was enqueued with.
-     * @param error A part of a line of their last error, in upper or lower case. The indented lines of a
-     * stack are not searched.
+     * @param error A part of a line of their last error, in upper or lower case. The frames of a stack are
+     * not searched.
      * @param payload A part of their payload as it is stored. A task that is done has none.
      * @param worker The id of the worker that runs them, or has done them.
      * @param since The earliest time at which they have ended or were parked, or else were enqueued.
@@ -3155,6 +3228,10 @@ public class Pool<T : Any> internal constructor(
      * @param dryRun The tasks are only counted.
      * @param all The filter may be empty. So a value that is missing by mistake does not change the whole
      * pool.
+     * @param errorPattern The pattern of their last error, as `errorGroups` gives it.
+     * @param atMost If more tasks match or would be cancelled with them, the call fails with
+     * [PonosException.Limited] and changes nothing. So a value that is missing by mistake does little
+     * harm.
      */
     public suspend fun cancelWhere(
         state: TaskState? = null,
@@ -3171,6 +3248,8 @@ public class Pool<T : Any> internal constructor(
         scan: Int? = null,
         dryRun: Boolean = false,
         all: Boolean = false,
+        errorPattern: String? = null,
+        atMost: Int? = null,
     ): BulkResult {
         val options = listOf<Any?>(
             state,
@@ -3187,6 +3266,8 @@ public class Pool<T : Any> internal constructor(
             scan,
             dryRun,
             all,
+            errorPattern,
+            atMost,
         )
         val answer = handle.call("pool.cancel_where", options)
         return answer.asBulkResult()
@@ -3202,8 +3283,8 @@ public class Pool<T : Any> internal constructor(
      * @param tenant Their tenant.
      * @param key Their key.
      * @param taskId The id of a task, or the own id that it was enqueued with.
-     * @param error A part of a line of their last error, in upper or lower case. The indented lines of a
-     * stack are not searched.
+     * @param error A part of a line of their last error, in upper or lower case. The frames of a stack are
+     * not searched.
      * @param payload A part of their payload as it is stored. A task that is done has none.
      * @param worker The id of the worker that runs them, or has done them.
      * @param since The earliest time at which they have ended or were parked, or else were enqueued.
@@ -3214,6 +3295,10 @@ public class Pool<T : Any> internal constructor(
      * @param dryRun The tasks are only counted.
      * @param all The filter may be empty. So a value that is missing by mistake does not change the whole
      * pool.
+     * @param errorPattern The pattern of their last error, as `errorGroups` gives it.
+     * @param atMost If more tasks match or would be cancelled with them, the call fails with
+     * [PonosException.Limited] and changes nothing. So a value that is missing by mistake does little
+     * harm.
      */
     public suspend fun deleteWhere(
         state: TaskState? = null,
@@ -3230,6 +3315,8 @@ public class Pool<T : Any> internal constructor(
         scan: Int? = null,
         dryRun: Boolean = false,
         all: Boolean = false,
+        errorPattern: String? = null,
+        atMost: Int? = null,
     ): BulkResult {
         val options = listOf<Any?>(
             state,
@@ -3246,6 +3333,8 @@ public class Pool<T : Any> internal constructor(
             scan,
             dryRun,
             all,
+            errorPattern,
+            atMost,
         )
         val answer = handle.call("pool.delete_where", options)
         return answer.asBulkResult()
@@ -3454,18 +3543,19 @@ public class Task<T : Any> internal constructor(
 
     /**
      * Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not
-     * retried.
+     * retried. If the last worker of the pool has died with it, this waits for a lease to be sure of that.
      */
     public suspend fun cancel() {
         handle.call("task.cancel")
     }
 
     /**
-     * Starts it again after it was given up or parked, with all its retries. If it is to forget
-     * checkpoints, it may also be "waiting".
+     * Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget
+     * checkpoints, it may also be "waiting". A cancelled task has lost its checkpoints, and begins anew.
      *
-     * Errors: [PonosException.Conflict] if it was not given up; [PonosException.Invalid] for the name of a
-     * checkpoint that it does not have.
+     * Errors: [PonosException.Conflict] in another state, and for a cancelled task that is a resident,
+     * followed others or keeps its checkpoints; [PonosException.Invalid] for the name of a checkpoint that
+     * it does not have.
      *
      * @param forget It forgets these.
      * @param forgetFrom It forgets this one, and all that were stored after it.
@@ -3546,11 +3636,25 @@ public class Task<T : Any> internal constructor(
      * Errors: [PonosException.NotFound] if it has ended long ago; [PonosException.Closed],
      * [PonosException.Timeout], [PonosException.Unavailable].
      *
-     * Cost: two round trips.
+     * Cost: four round trips.
      */
     public suspend fun attempts(): List<Attempt> {
         val answer = handle.call("task.attempts")
         return answer.asListOf { it.asAttempt() }
+    }
+
+    /**
+     * Returns what its handlers have written with `log`: the newest 32 KiB, for as long as the task is
+     * kept.
+     *
+     * Errors: [PonosException.NotFound] if it has ended long ago; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun logs(): TaskLog {
+        val answer = handle.call("task.logs")
+        return answer.asTaskLog()
     }
 
     /**
@@ -3567,7 +3671,7 @@ public class Task<T : Any> internal constructor(
      * Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are
      * tasks that wait for it.
      *
-     * Errors: [PonosException.Conflict] if it runs.
+     * Errors: [PonosException.Conflict] if it runs and is not cancelled.
      */
     public suspend fun delete() {
         handle.call("task.delete")
@@ -5414,17 +5518,48 @@ public class Stream<T : Any> internal constructor(
     }
 
     /**
-     * Returns the options and the position of a group.
+     * Returns the options, the position and the consumers of a group, and why its events wait.
      *
      * Errors: [PonosException.NotFound] if there is no such group.
      *
-     * Cost: two round trips.
+     * Cost: three round trips.
      */
     public suspend fun group(
         group: String,
     ): GroupDetails {
         val answer = handle.call("stream.group", group)
         return answer.asGroupDetails()
+    }
+
+    /**
+     * Returns the numbers of a group over the last day, oldest first: one sample a minute for the last
+     * hour, and four an hour before that. Its consumers store them, so there are none of a time without
+     * consumers, or in which nothing changed.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group.
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun history(
+        group: String,
+    ): List<GroupSample> {
+        val answer = handle.call("stream.history", group)
+        return answer.asListOf { it.asGroupSample() }
+    }
+
+    /**
+     * Says how many events `seek` would drop, and how many it would deliver again. It changes nothing.
+     *
+     * Errors: [PonosException.NotFound] if there is no such group.
+     *
+     * Cost: a few round trips.
+     */
+    public suspend fun previewSeek(
+        group: String,
+        start: Start,
+    ): SeekPreview {
+        val answer = handle.call("stream.preview_seek", group, start.raw)
+        return answer.asSeekPreview()
     }
 
     /**
@@ -5835,6 +5970,23 @@ public class PonosJob<T : Any> internal constructor(
         text: String,
     ) {
         handle.call("job.progress", text)
+    }
+
+    /**
+     * Adds a line to the log of the task, which `logs` of the task and its page in the dashboard show. A
+     * line is cut after 2,000 bytes.
+     *
+     * Errors: [PonosException.Fenced] if another worker has the task by now: stop.
+     *
+     * Consistency: the line is sent at once, and is stored before the task ends. A crash loses at most the
+     * last line.
+     *
+     * Cost: one write; the call waits only for earlier lines.
+     */
+    public suspend fun log(
+        text: String,
+    ) {
+        handle.call("job.log", text)
     }
 
     /**

@@ -147,6 +147,10 @@ public data class Attempt internal constructor(
     val outcome: AttemptOutcome,
     /** Its error, with the stack if the handler's language has one. */
     val error: String?,
+    /** The machine or pod of its worker, if that has died under it or still lives. */
+    val host: String?,
+    /** The id of that worker's process; 0 if it is not known. */
+    val pid: Int,
 )
 
 internal fun Any?.asAttempt(): Attempt {
@@ -158,6 +162,8 @@ internal fun Any?.asAttempt(): Attempt {
         worker = raw[3].asText(),
         outcome = raw[4].asEnum<AttemptOutcome>(),
         error = raw[5]?.asText(),
+        host = raw[6]?.asText(),
+        pid = raw[7].asCount(),
     )
 }
 
@@ -210,6 +216,35 @@ internal fun Any?.asBatch(): Batch {
     )
 }
 
+/** The tasks of one kind and tenant that wait for one cause. */
+@ConsistentCopyVisibility
+public data class BlockedTasks internal constructor(
+    /** Their kind. */
+    val kind: String,
+    /** Their tenant; empty if they have none. */
+    val tenant: String,
+    /** The number of these tasks. */
+    val tasks: Long,
+    /** The wait of the oldest. */
+    val oldest: Duration,
+    /** The id of that task. */
+    val oldestTask: String,
+    /** Why it waits. */
+    val why: Why,
+)
+
+internal fun Any?.asBlockedTasks(): BlockedTasks {
+    val raw = asFields()
+    return BlockedTasks(
+        kind = raw[0].asText(),
+        tenant = raw[1].asText(),
+        tasks = raw[2].asUnsigned(),
+        oldest = raw[3].asDuration(),
+        oldestTask = raw[4].asText(),
+        why = raw[5].asWhy(),
+    )
+}
+
 /** The result of a bulk change. */
 @ConsistentCopyVisibility
 public data class BulkResult internal constructor(
@@ -223,6 +258,11 @@ public data class BulkResult internal constructor(
     val total: Long,
     /** Where the next call goes on, if `scan` has stopped this one. */
     val cursor: String?,
+    /**
+     * In a dry run, how many other tasks would be cancelled because they come `after` these. They count
+     * for `atMost`.
+     */
+    val followers: Long,
 )
 
 internal fun Any?.asBulkResult(): BulkResult {
@@ -233,6 +273,7 @@ internal fun Any?.asBulkResult(): BulkResult {
         scanned = raw[2].asUnsigned(),
         total = raw[3].asUnsigned(),
         cursor = raw[4]?.asText(),
+        followers = raw[5].asUnsigned(),
     )
 }
 
@@ -300,6 +341,44 @@ internal fun Any?.asCheckpointInfo(): CheckpointInfo {
         child = raw[7]?.asText(),
         error = raw[8]?.asText(),
         value = raw[9].asBytes(),
+    )
+}
+
+/**
+ * A consumer of a group, as it has reported up to five seconds ago. One that has had no events reports
+ * nothing.
+ */
+@ConsistentCopyVisibility
+public data class ConsumerInfo internal constructor(
+    /** Its id. */
+    val id: String,
+    /** The name of its machine or pod. */
+    val host: String,
+    /** The id of its process. */
+    val pid: Int,
+    /** How many events its program works on. */
+    val running: Long,
+    /** How many events it answers in a minute. */
+    val pace: Long,
+    /** Since when its event loop is blocked, if it is. */
+    val blockedSince: Instant?,
+    /** How many events it has dropped, because they used up `maxDeliver` and the group has no dead letter. */
+    val dropped: Long,
+    /** When it has dropped the last of them. */
+    val lastDropped: Instant?,
+)
+
+internal fun Any?.asConsumerInfo(): ConsumerInfo {
+    val raw = asFields()
+    return ConsumerInfo(
+        id = raw[0].asText(),
+        host = raw[1].asText(),
+        pid = raw[2].asCount(),
+        running = raw[3].asUnsigned(),
+        pace = raw[4].asUnsigned(),
+        blockedSince = raw[5]?.asInstant(),
+        dropped = raw[6].asUnsigned(),
+        lastDropped = raw[7]?.asInstant(),
     )
 }
 
@@ -454,6 +533,38 @@ internal fun fieldsOfEntry(
     shape: Any?,
 ): List<Any?> = listOf(value, revision, expires, shape)
 
+/** The tasks of one kind and state whose errors are alike. */
+@ConsistentCopyVisibility
+public data class ErrorGroup internal constructor(
+    /** Their kind. */
+    val kind: String,
+    /** Their state. */
+    val state: TaskState,
+    /**
+     * The first line of their errors, with "…" for numbers, ids and addresses. A filter takes it as
+     * `errorPattern`.
+     */
+    val errorPattern: String,
+    /** The number of these tasks. */
+    val tasks: Long,
+    /** The id of the one that has failed last. */
+    val latestTask: String,
+    /** When that has ended, or was last started. */
+    val latest: Instant?,
+)
+
+internal fun Any?.asErrorGroup(): ErrorGroup {
+    val raw = asFields()
+    return ErrorGroup(
+        kind = raw[0].asText(),
+        state = raw[1].asEnum<TaskState>(),
+        errorPattern = raw[2].asText(),
+        tasks = raw[3].asUnsigned(),
+        latestTask = raw[4].asText(),
+        latest = raw[5]?.asInstant(),
+    )
+}
+
 /** The result of checking one setting of one server. */
 @ConsistentCopyVisibility
 public data class Finding internal constructor(
@@ -517,6 +628,12 @@ public data class GroupDetails internal constructor(
     val paused: Boolean,
     /** Up to which event it has settled all. */
     val position: String,
+    /** Each cause for which its events wait, with their number; the first to remove comes first. */
+    val causes: List<Why>,
+    /** How long ago the oldest event that it has not settled was published. */
+    val oldest: Duration,
+    /** Its living consumers. */
+    val consumers: List<ConsumerInfo>,
 )
 
 internal fun Any?.asGroupDetails(): GroupDetails {
@@ -532,6 +649,9 @@ internal fun Any?.asGroupDetails(): GroupDetails {
         deadLetter = raw[7]?.asText(),
         paused = raw[8].asBoolean(),
         position = raw[9].asText(),
+        causes = raw[10].asListOf { it.asWhy() },
+        oldest = raw[11].asDuration(),
+        consumers = raw[12].asListOf { it.asConsumerInfo() },
     )
 }
 
@@ -546,7 +666,7 @@ public data class GroupInfo internal constructor(
     val pending: Long,
     /** For how long the oldest of these has been with its consumer; nothing if there is none. */
     val oldestPending: Duration?,
-    /** How many consumers it has: those with a heartbeat in the last five seconds. */
+    /** How many consumers it has: those with a heartbeat within their lease. */
     val consumers: Int,
 )
 
@@ -558,6 +678,32 @@ internal fun Any?.asGroupInfo(): GroupInfo {
         pending = raw[2].asUnsigned(),
         oldestPending = raw[3]?.asDuration(),
         consumers = raw[4].asCount(),
+    )
+}
+
+/** The numbers of a consumer group at one moment. */
+@ConsistentCopyVisibility
+public data class GroupSample internal constructor(
+    /** The moment. */
+    val at: Instant?,
+    /** How many events were ever published to the stream. */
+    val publishedTotal: Long,
+    /** How many events no consumer had taken. */
+    val lag: Long,
+    /** How many were taken and not settled. */
+    val pending: Long,
+    /** The longest time for which a consumer had held one of these. */
+    val longestHeld: Duration,
+)
+
+internal fun Any?.asGroupSample(): GroupSample {
+    val raw = asFields()
+    return GroupSample(
+        at = raw[0]?.asInstant(),
+        publishedTotal = raw[1].asUnsigned(),
+        lag = raw[2].asUnsigned(),
+        pending = raw[3].asUnsigned(),
+        longestHeld = raw[4].asDuration(),
     )
 }
 
@@ -620,15 +766,22 @@ public data class KindInfo internal constructor(
     val crashedTotal: Long,
     /** How many tasks were given up as dead letters. */
     val deadTotal: Long,
-    /**
-     * The longest wait of the due tasks at the front of the queues, and of those on dead workers. With
-     * priorities, or very many tenants or keys, another task may have waited longer: `backlog` is exact.
-     */
+    /** The longest wait of a task that is due, or on a dead worker. */
     val oldest: Duration,
     /** The id of that task; if none is due, of one that waits for other tasks. */
     val oldestTask: String?,
     /** How many are suspended: they sleep, or wait for a signal or a child task. */
     val waiting: Long,
+    /** How long its oldest running task has run. Residents do not count. */
+    val oldestRunning: Duration,
+    /** The id of that task; if some hang, of the oldest of those. */
+    val oldestRunningTask: String?,
+    /** How many running tasks seem to hang: they are silent for far longer than others have taken. */
+    val hung: Long,
+    /** How many of `recentRuns` have failed. */
+    val recentFailures: Long,
+    /** The last runs, up to 32, of each worker on which one has failed within ten minutes. */
+    val recentRuns: Long,
 )
 
 internal fun Any?.asKindInfo(): KindInfo {
@@ -652,6 +805,11 @@ internal fun Any?.asKindInfo(): KindInfo {
         oldest = raw[15].asDuration(),
         oldestTask = raw[16]?.asText(),
         waiting = raw[17].asUnsigned(),
+        oldestRunning = raw[18].asDuration(),
+        oldestRunningTask = raw[19]?.asText(),
+        hung = raw[20].asUnsigned(),
+        recentFailures = raw[21].asUnsigned(),
+        recentRuns = raw[22].asUnsigned(),
     )
 }
 
@@ -716,6 +874,26 @@ internal fun Any?.asListing(): Listing {
     return Listing(
         objects = raw[0].asListOf { it.asObjectInfo() },
         unreachable = raw[1].asListOf { it.asText() },
+    )
+}
+
+/** A line of a task's log. */
+@ConsistentCopyVisibility
+public data class LogLine internal constructor(
+    /** When it was written. */
+    val at: Instant?,
+    /** The number of the attempt that has written it. */
+    val attempt: Int,
+    /** Its text. */
+    val text: String,
+)
+
+internal fun Any?.asLogLine(): LogLine {
+    val raw = asFields()
+    return LogLine(
+        at = raw[0]?.asInstant(),
+        attempt = raw[1].asCount(),
+        text = raw[2].asText(),
     )
 }
 
@@ -877,7 +1055,10 @@ public data class PendingEvent internal constructor(
     val key: String?,
     /** The consumer that works on it or has prefetched it; absent while it waits for its next delivery. */
     val consumer: String?,
-    /** The start of the error of its last failed handler. A group keeps up to 32 errors. */
+    /**
+     * The first line of the error of its last failed handler. Beyond 16 different errors, it says that the
+     * text is not kept.
+     */
     val error: String?,
     /** How often it has been delivered. */
     val deliveries: Int,
@@ -919,6 +1100,16 @@ public data class PoolInfo internal constructor(
     val kinds: List<KindInfo>,
     /** The tasks that are suspended, by kind, group and version. */
     val waiting: List<WaitingTasks>,
+    /**
+     * The tasks that are due or follow others, by kind, tenant and cause. Those that have waited longest
+     * are first.
+     */
+    val blocked: List<BlockedTasks>,
+    /**
+     * How many tasks `blocked` and the ages may leave out. It is 0 unless more than 10,000 run, or wait
+     * for their key, for other tasks, for a timer or among other priorities.
+     */
+    val unexamined: Long,
 )
 
 internal fun Any?.asPoolInfo(): PoolInfo {
@@ -930,6 +1121,46 @@ internal fun Any?.asPoolInfo(): PoolInfo {
         paused = raw[3].asBoolean(),
         kinds = raw[4].asListOf { it.asKindInfo() },
         waiting = raw[5].asListOf { it.asWaitingTasks() },
+        blocked = raw[6].asListOf { it.asBlockedTasks() },
+        unexamined = raw[7].asUnsigned(),
+    )
+}
+
+/** The numbers of a pool at one moment, summed over its kinds. */
+@ConsistentCopyVisibility
+public data class PoolSample internal constructor(
+    /** The moment. */
+    val at: Instant?,
+    /** The number of queued tasks. */
+    val queued: Long,
+    /** The number of running tasks. */
+    val running: Long,
+    /** The number of tasks that waited for a retry. */
+    val retrying: Long,
+    /** The longest wait. */
+    val oldest: Duration,
+    /** How many tasks were ever enqueued. */
+    val enqueuedTotal: Long,
+    /** How many have succeeded. */
+    val doneTotal: Long,
+    /** How many attempts have failed. */
+    val failedTotal: Long,
+    /** How many attempts have ended by the death of their worker. */
+    val crashedTotal: Long,
+)
+
+internal fun Any?.asPoolSample(): PoolSample {
+    val raw = asFields()
+    return PoolSample(
+        at = raw[0]?.asInstant(),
+        queued = raw[1].asUnsigned(),
+        running = raw[2].asUnsigned(),
+        retrying = raw[3].asUnsigned(),
+        oldest = raw[4].asDuration(),
+        enqueuedTotal = raw[5].asUnsigned(),
+        doneTotal = raw[6].asUnsigned(),
+        failedTotal = raw[7].asUnsigned(),
+        crashedTotal = raw[8].asUnsigned(),
     )
 }
 
@@ -1012,6 +1243,8 @@ public data class RingEvent internal constructor(
      * partition of a key.
      */
     val lost: List<Int>,
+    /** When this peer has seen it, in milliseconds since 1970. */
+    val at: Instant?,
 )
 
 internal fun Any?.asRingEvent(): RingEvent {
@@ -1022,6 +1255,7 @@ internal fun Any?.asRingEvent(): RingEvent {
         address = raw[2]?.asText(),
         reason = raw[3]?.asText(),
         lost = raw[4].asListOf { it.asCount() },
+        at = raw[5]?.asInstant(),
     )
 }
 
@@ -1150,6 +1384,52 @@ internal fun Any?.asScheduleInfo(): ScheduleInfo {
         every = raw[8]?.asDuration(),
         zone = raw[9].asText(),
         declaredBy = raw[10].asText(),
+    )
+}
+
+/** How a run of a schedule has ended. */
+@ConsistentCopyVisibility
+public data class ScheduleRun internal constructor(
+    /** The id of its task. */
+    val task: String,
+    /** The state of that: done, dead, parked or cancelled. */
+    val state: TaskState,
+    /** When it got that state. */
+    val ended: Instant?,
+)
+
+internal fun Any?.asScheduleRun(): ScheduleRun {
+    val raw = asFields()
+    return ScheduleRun(
+        task = raw[0].asText(),
+        state = raw[1].asEnum<TaskState>(),
+        ended = raw[2]?.asInstant(),
+    )
+}
+
+/** The effect that a seek would have. */
+@ConsistentCopyVisibility
+public data class SeekPreview internal constructor(
+    /** The number of unsettled events that the group would never get. */
+    val dropped: Long,
+    /** The number of settled events that it would get again. */
+    val repeated: Long,
+    /** Whether these numbers are exact. With topics, or with order by key, they are upper bounds. */
+    val isExact: Boolean,
+    /**
+     * The place that they are for. Seek behind it, so that events which are published meanwhile do not
+     * move that place.
+     */
+    val position: String,
+)
+
+internal fun Any?.asSeekPreview(): SeekPreview {
+    val raw = asFields()
+    return SeekPreview(
+        dropped = raw[0].asUnsigned(),
+        repeated = raw[1].asUnsigned(),
+        isExact = raw[2].asBoolean(),
+        position = raw[3].asText(),
     )
 }
 
@@ -1391,6 +1671,10 @@ public data class TaskInfo internal constructor(
     val started: Instant?,
     /** When it has ended, or was parked. */
     val ended: Instant?,
+    /** About how many bytes its payload has, or had. */
+    val size: Int,
+    /** Whether it was cancelled, and its handler has not returned yet. */
+    val cancelling: Boolean,
 )
 
 internal fun Any?.asTaskInfo(): TaskInfo {
@@ -1414,6 +1698,25 @@ internal fun Any?.asTaskInfo(): TaskInfo {
         due = raw[15]?.asInstant(),
         started = raw[16]?.asInstant(),
         ended = raw[17]?.asInstant(),
+        size = raw[18].asCount(),
+        cancelling = raw[19].asBoolean(),
+    )
+}
+
+/** The lines that the handlers of a task have written. */
+@ConsistentCopyVisibility
+public data class TaskLog internal constructor(
+    /** The newest lines, oldest first. */
+    val lines: List<LogLine>,
+    /** The number of older lines that were dropped. */
+    val dropped: Long,
+)
+
+internal fun Any?.asTaskLog(): TaskLog {
+    val raw = asFields()
+    return TaskLog(
+        lines = raw[0].asListOf { it.asLogLine() },
+        dropped = raw[1].asUnsigned(),
     )
 }
 
@@ -1428,6 +1731,8 @@ public data class TaskPage internal constructor(
     val scanned: Long,
     /** About how many it has to look at in all. */
     val total: Long,
+    /** Which tasks the filter cannot find, if there are such. */
+    val caveat: String?,
 )
 
 internal fun Any?.asTaskPage(): TaskPage {
@@ -1437,6 +1742,7 @@ internal fun Any?.asTaskPage(): TaskPage {
         cursor = raw[1]?.asText(),
         scanned = raw[2].asUnsigned(),
         total = raw[3].asUnsigned(),
+        caveat = raw[4]?.asText(),
     )
 }
 
@@ -1577,6 +1883,8 @@ public data class WorkerInfo internal constructor(
     val running: Int,
     /** When it joined. */
     val started: Instant?,
+    /** Since when its event loop is blocked, if it is. */
+    val blockedSince: Instant?,
 )
 
 internal fun Any?.asWorkerInfo(): WorkerInfo {
@@ -1594,6 +1902,7 @@ internal fun Any?.asWorkerInfo(): WorkerInfo {
         concurrency = raw[9].asCount(),
         running = raw[10].asCount(),
         started = raw[11]?.asInstant(),
+        blockedSince = raw[12]?.asInstant(),
     )
 }
 
@@ -2151,6 +2460,13 @@ public enum class WaitCause {
     SIGNAL,
     /** Its handler waits for a child task. */
     CHILD,
+    /**
+     * Its handler hangs, or the handlers that fill its workers or its limit do: they are silent for far
+     * longer than others take.
+     */
+    HUNG,
+    /** The event loop of its worker or consumer is blocked. */
+    WORKER_STUCK,
 }
 
 /** What happens if a stream is full and a group has not acknowledged the oldest events. */

@@ -160,6 +160,21 @@ export class Job<T> extends Held<T> {
   }
 
   /**
+   * Adds a line to the log of the task, which `logs` of the task and its page in the dashboard show. A line is
+   * cut after 2,000 bytes.
+   *
+   * *Errors*: `fenced` if another worker has the task by now: stop.
+   * *Consistency*: the line is sent at once, and is stored before the task ends. A crash loses at most the
+   * last line.
+   * *Cost*: one write; the call waits only for earlier lines.
+   */
+  log(text: string, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.log", [text], options);
+    });
+  }
+
+  /**
    * Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has
    * the same tenant, if the options name none.
    *

@@ -41,6 +41,13 @@ export interface BulkOptions extends FilterOptions {
   dryRun?: boolean | undefined;
   /** The filter may be empty. So a value that is missing by mistake does not change the whole pool. */
   all?: boolean | undefined;
+  /** The pattern of their last error, as `errorGroups` gives it. */
+  errorPattern?: string | undefined;
+  /**
+   * If more tasks match or would be cancelled with them, the call fails with `limited` and changes nothing. So
+   * a value that is missing by mistake does little harm.
+   */
+  atMost?: number | undefined;
 }
 
 /** A condition of a transaction on one key: exactly one of these. */
@@ -144,6 +151,16 @@ export interface EditOptions extends CallOptions {
   timeoutMs?: number | undefined;
 }
 
+/** Which tasks to group by their errors. */
+export interface ErrorGroupOptions extends CallOptions {
+  /** Their state. Default: "dead", "parked" and "retrying". */
+  state?: TaskState | undefined;
+  /** Their kind. */
+  kind?: string | undefined;
+  /** Their tenant. */
+  tenant?: string | undefined;
+}
+
 /** Options of a command. */
 export interface ExecuteOptions extends CallOptions {
   /** How many of the peers that keep the key have to answer. Default: 1, the first one that is live. */
@@ -179,10 +196,7 @@ export interface FilterOptions extends CallOptions {
   key?: string | undefined;
   /** The id of a task, or the own id that it was enqueued with. */
   taskId?: string | undefined;
-  /**
-   * A part of a line of their last error, in upper or lower case. The indented lines of a stack are not
-   * searched.
-   */
+  /** A part of a line of their last error, in upper or lower case. The frames of a stack are not searched. */
   error?: string | undefined;
   /** A part of their payload as it is stored. A task that is done has none. */
   payload?: string | undefined;
@@ -205,6 +219,8 @@ export interface FilterOptions extends CallOptions {
 export interface FindOptions extends FilterOptions {
   /** How many tasks a page has at most. Default: 100. */
   max?: number | undefined;
+  /** The pattern of their last error, as `errorGroups` gives it. */
+  errorPattern?: string | undefined;
 }
 
 /** The options of a group that can be changed. Those that are left out stay. */

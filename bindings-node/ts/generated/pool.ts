@@ -462,10 +462,11 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
-   * Returns the settings of the pool, and for each kind how many tasks are in each state.
+   * Returns the settings of the pool, for each kind how many tasks are in each state, and why tasks wait.
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.
-   * *Cost*: twelve round trips and one for each long queue, however many tasks there are.
+   * *Cost*: about ten round trips, and one for each long queue. Tasks that run, or wait for their key or for
+   * other tasks, are read one by one: up to 20,000 of each sort.
    */
   async info(options?: CallOptions): Promise<records.PoolInfo> {
     return records.poolInfo(await call(this[NATIVE], "pool.info", [], options));
@@ -482,6 +483,33 @@ export class Pool<T> extends Named<T> {
    */
   async find(options?: Options.FindOptions): Promise<records.TaskPage> {
     return records.taskPage(await call(this[NATIVE], "pool.find", [], options));
+  }
+
+  /**
+   * Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group
+   * is first.
+   *
+   * *Errors*: `closed`, `timeout`, `unavailable`.
+   * *Cost*: it reads all these tasks with their errors: four round trips for each 250.
+   */
+  async errorGroups(options?: Options.ErrorGroupOptions): Promise<records.ErrorGroup[]> {
+    return (await call<records.ErrorGroupFields[]>(this[NATIVE], "pool.error_groups", [], options)).map(
+      records.errorGroup,
+    );
+  }
+
+  /**
+   * Returns the numbers of the pool over the last day, oldest first: one sample a minute for the last hour,
+   * and four an hour before that. Its workers store them, so there are none of a time without workers, or in
+   * which nothing changed.
+   *
+   * *Errors*: `closed`, `timeout`, `unavailable`.
+   * *Cost*: one round trip.
+   */
+  async history(options?: CallOptions): Promise<records.PoolSample[]> {
+    return (await call<records.PoolSampleFields[]>(this[NATIVE], "pool.history", [], options)).map(
+      records.poolSample,
+    );
   }
 
   /**
@@ -522,6 +550,18 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
+   * Returns the last five runs of a schedule that have ended or are parked, oldest first. One that was no
+   * longer kept at the next tick is left out.
+   *
+   * *Errors*, *cost*: as `scheduleInfo`.
+   */
+  async scheduleRuns(name: string, options?: Options.TenantOptions): Promise<records.ScheduleRun[]> {
+    return (await call<records.ScheduleRunFields[]>(this[NATIVE], "pool.schedule_runs", [name], options)).map(
+      records.scheduleRun,
+    );
+  }
+
+  /**
    * Returns the payload of a schedule's tasks.
    *
    * *Errors*: `not_found` if there is no such schedule; `closed`, `timeout`, `unavailable`.
@@ -532,8 +572,8 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
-   * Retries the dead and parked tasks that match, oldest first. With the state "retrying" or "delayed", it
-   * runs those now.
+   * Retries the dead and parked tasks that match, oldest first, or with that state the cancelled ones. With
+   * the state "retrying" or "delayed", it runs those now.
    * *Consistency*: not atomic. Tasks that are enqueued or fail again meanwhile are left alone.
    * *Cost*: that of `find`, and a round trip for about 20 changes.
    */

@@ -146,6 +146,10 @@ export interface Attempt {
   readonly outcome: AttemptOutcome;
   /** Its error, with the stack if the handler's language has one. */
   readonly error: string | undefined;
+  /** The machine or pod of its worker, if that has died under it or still lives. */
+  readonly host: string | undefined;
+  /** The id of that worker's process; 0 if it is not known. */
+  readonly pid: number;
 }
 
 /** @internal As it crosses the border. */
@@ -156,11 +160,21 @@ export type AttemptFields = [
   worker: string,
   outcome: AttemptOutcome,
   error: string | undefined,
+  host: string | undefined,
+  pid: number,
 ];
 
 /** @internal */
-export const attempt = ([number, started, ended, worker, outcome, error]: AttemptFields): Attempt =>
-  data({ number, started, ended, worker, outcome, error });
+export const attempt = ([
+  number,
+  started,
+  ended,
+  worker,
+  outcome,
+  error,
+  host,
+  pid,
+]: AttemptFields): Attempt => data({ number, started, ended, worker, outcome, error, host, pid });
 
 /** The tasks of one tenant, kind and priority that are due and have not started. */
 export interface Backlog {
@@ -202,6 +216,50 @@ export type BatchFields = [tasks: string[], last: string | undefined, isNew: boo
 /** @internal */
 export const batch = ([tasks, last, isNew]: BatchFields): Batch => data({ tasks, last, isNew });
 
+/** The tasks of one kind and tenant that wait for one cause. */
+export interface BlockedTasks {
+  /** Their kind. */
+  readonly kind: string;
+  /** Their tenant; empty if they have none. */
+  readonly tenant: string;
+  /** The number of these tasks. */
+  readonly tasks: number;
+  /** The wait of the oldest. */
+  readonly oldestMs: number;
+  /** The id of that task. */
+  readonly oldestTask: string;
+  /** Why it waits. */
+  readonly why: Why;
+}
+
+/** @internal As it crosses the border. */
+export type BlockedTasksFields = [
+  kind: string,
+  tenant: string,
+  tasks: bigint,
+  oldestMs: bigint,
+  oldestTask: string,
+  why: WhyFields,
+];
+
+/** @internal */
+export const blockedTasks = ([
+  kind,
+  tenant,
+  tasks,
+  oldestMs,
+  oldestTask,
+  whyFields,
+]: BlockedTasksFields): BlockedTasks =>
+  data({
+    kind,
+    tenant,
+    tasks: Number(tasks),
+    oldestMs: Number(oldestMs) / 1e3,
+    oldestTask,
+    why: why(whyFields),
+  });
+
 /** The result of a bulk change. */
 export interface BulkResult {
   /** How many tasks have matched in this call. */
@@ -214,6 +272,11 @@ export interface BulkResult {
   readonly total: number;
   /** Where the next call goes on, if `scan` has stopped this one. */
   readonly cursor: string | undefined;
+  /**
+   * In a dry run, how many other tasks would be cancelled because they come `after` these. They count for
+   * `atMost`.
+   */
+  readonly followers: number;
 }
 
 /** @internal As it crosses the border. */
@@ -223,16 +286,25 @@ export type BulkResultFields = [
   scanned: bigint,
   total: bigint,
   cursor: string | undefined,
+  followers: bigint,
 ];
 
 /** @internal */
-export const bulkResult = ([matched, changed, scanned, total, cursor]: BulkResultFields): BulkResult =>
+export const bulkResult = ([
+  matched,
+  changed,
+  scanned,
+  total,
+  cursor,
+  followers,
+]: BulkResultFields): BulkResult =>
   data({
     matched: Number(matched),
     changed: Number(changed),
     scanned: Number(scanned),
     total: Number(total),
     cursor,
+    followers: Number(followers),
   });
 
 /** A peer at the other end of a channel, or this one. */
@@ -308,6 +380,63 @@ export const checkpointInfo = ([
   value,
 ]: CheckpointInfoFields): CheckpointInfo =>
   data({ name, kind, state, began, ended, due, failures, child, error, value });
+
+/**
+ * A consumer of a group, as it has reported up to five seconds ago. One that has had no events reports
+ * nothing.
+ */
+export interface ConsumerInfo {
+  /** Its id. */
+  readonly id: string;
+  /** The name of its machine or pod. */
+  readonly host: string;
+  /** The id of its process. */
+  readonly pid: number;
+  /** How many events its program works on. */
+  readonly running: number;
+  /** How many events it answers in a minute. */
+  readonly pace: number;
+  /** Since when its event loop is blocked, if it is. */
+  readonly blockedSince: Date | undefined;
+  /** How many events it has dropped, because they used up `maxDeliver` and the group has no dead letter. */
+  readonly dropped: number;
+  /** When it has dropped the last of them. */
+  readonly lastDropped: Date | undefined;
+}
+
+/** @internal As it crosses the border. */
+export type ConsumerInfoFields = [
+  id: string,
+  host: string,
+  pid: number,
+  running: bigint,
+  pace: bigint,
+  blockedSince: Date | undefined,
+  dropped: bigint,
+  lastDropped: Date | undefined,
+];
+
+/** @internal */
+export const consumerInfo = ([
+  id,
+  host,
+  pid,
+  running,
+  pace,
+  blockedSince,
+  dropped,
+  lastDropped,
+]: ConsumerInfoFields): ConsumerInfo =>
+  data({
+    id,
+    host,
+    pid,
+    running: Number(running),
+    pace: Number(pace),
+    blockedSince,
+    dropped: Number(dropped),
+    lastDropped,
+  });
 
 /** The result of a change of a counter. */
 export interface Counted<N> {
@@ -444,6 +573,46 @@ export type EntryFields = [value: Content, revision: bigint, expires: Date | und
 export const entry = <T>([value, revision, expires, shape]: EntryFields, values: Values<T>): Entry<T> =>
   formerly(data({ value: values.decode(value), revision, expires, shape }), "deadline", expires);
 
+/** The tasks of one kind and state whose errors are alike. */
+export interface ErrorGroup {
+  /** Their kind. */
+  readonly kind: string;
+  /** Their state. */
+  readonly state: TaskState;
+  /**
+   * The first line of their errors, with "…" for numbers, ids and addresses. A filter takes it as
+   * `errorPattern`.
+   */
+  readonly errorPattern: string;
+  /** The number of these tasks. */
+  readonly tasks: number;
+  /** The id of the one that has failed last. */
+  readonly latestTask: string;
+  /** When that has ended, or was last started. */
+  readonly latest: Date | undefined;
+}
+
+/** @internal As it crosses the border. */
+export type ErrorGroupFields = [
+  kind: string,
+  state: TaskState,
+  errorPattern: string,
+  tasks: bigint,
+  latestTask: string,
+  latest: Date | undefined,
+];
+
+/** @internal */
+export const errorGroup = ([
+  kind,
+  state,
+  errorPattern,
+  tasks,
+  latestTask,
+  latest,
+]: ErrorGroupFields): ErrorGroup =>
+  data({ kind, state, errorPattern, tasks: Number(tasks), latestTask, latest });
+
 /** The result of checking one setting of one server. */
 export interface Finding {
   /** The server's address. */
@@ -507,6 +676,12 @@ export interface GroupDetails {
   readonly paused: boolean;
   /** Up to which event it has settled all. */
   readonly position: string;
+  /** Each cause for which its events wait, with their number; the first to remove comes first. */
+  readonly causes: Why[];
+  /** How long ago the oldest event that it has not settled was published. */
+  readonly oldestMs: number;
+  /** Its living consumers. */
+  readonly consumers: ConsumerInfo[];
 }
 
 /** @internal As it crosses the border. */
@@ -521,6 +696,9 @@ export type GroupDetailsFields = [
   deadLetter: string | undefined,
   paused: boolean,
   position: string,
+  causes: WhyFields[],
+  oldestMs: bigint,
+  consumers: ConsumerInfoFields[],
 ];
 
 /** @internal */
@@ -535,6 +713,9 @@ export const groupDetails = ([
   deadLetter,
   paused,
   position,
+  causes,
+  oldestMs,
+  consumers,
 ]: GroupDetailsFields): GroupDetails =>
   data({
     name,
@@ -547,6 +728,9 @@ export const groupDetails = ([
     deadLetter,
     paused,
     position,
+    causes: causes.map(why),
+    oldestMs: Number(oldestMs) / 1e3,
+    consumers: consumers.map(consumerInfo),
   });
 
 /** The state of a consumer group. */
@@ -559,7 +743,7 @@ export interface GroupInfo {
   readonly pending: number;
   /** For how long the oldest of these has been with its consumer; nothing if there is none. */
   readonly oldestPendingMs: number | undefined;
-  /** How many consumers it has: those with a heartbeat in the last five seconds. */
+  /** How many consumers it has: those with a heartbeat within their lease. */
   readonly consumers: number;
 }
 
@@ -580,6 +764,45 @@ export const groupInfo = ([name, lag, pending, oldestPendingMs, consumers]: Grou
     pending: Number(pending),
     oldestPendingMs: oldestPendingMs === undefined ? undefined : Number(oldestPendingMs) / 1e3,
     consumers,
+  });
+
+/** The numbers of a consumer group at one moment. */
+export interface GroupSample {
+  /** The moment. */
+  readonly at: Date | undefined;
+  /** How many events were ever published to the stream. */
+  readonly publishedTotal: number;
+  /** How many events no consumer had taken. */
+  readonly lag: number;
+  /** How many were taken and not settled. */
+  readonly pending: number;
+  /** The longest time for which a consumer had held one of these. */
+  readonly longestHeldMs: number;
+}
+
+/** @internal As it crosses the border. */
+export type GroupSampleFields = [
+  at: Date | undefined,
+  publishedTotal: bigint,
+  lag: bigint,
+  pending: bigint,
+  longestHeldMs: bigint,
+];
+
+/** @internal */
+export const groupSample = ([
+  at,
+  publishedTotal,
+  lag,
+  pending,
+  longestHeldMs,
+]: GroupSampleFields): GroupSample =>
+  data({
+    at,
+    publishedTotal: Number(publishedTotal),
+    lag: Number(lag),
+    pending: Number(pending),
+    longestHeldMs: Number(longestHeldMs) / 1e3,
   });
 
 /** The result of a write to a store. */
@@ -636,15 +859,22 @@ export interface KindInfo {
   readonly crashedTotal: number;
   /** How many tasks were given up as dead letters. */
   readonly deadTotal: number;
-  /**
-   * The longest wait of the due tasks at the front of the queues, and of those on dead workers. With
-   * priorities, or very many tenants or keys, another task may have waited longer: `backlog` is exact.
-   */
+  /** The longest wait of a task that is due, or on a dead worker. */
   readonly oldestMs: number;
   /** The id of that task; if none is due, of one that waits for other tasks. */
   readonly oldestTask: string | undefined;
   /** How many are suspended: they sleep, or wait for a signal or a child task. */
   readonly waiting: number;
+  /** How long its oldest running task has run. Residents do not count. */
+  readonly oldestRunningMs: number;
+  /** The id of that task; if some hang, of the oldest of those. */
+  readonly oldestRunningTask: string | undefined;
+  /** How many running tasks seem to hang: they are silent for far longer than others have taken. */
+  readonly hung: number;
+  /** How many of `recentRuns` have failed. */
+  readonly recentFailures: number;
+  /** The last runs, up to 32, of each worker on which one has failed within ten minutes. */
+  readonly recentRuns: number;
 }
 
 /** @internal As it crosses the border. */
@@ -667,6 +897,11 @@ export type KindInfoFields = [
   oldestMs: bigint,
   oldestTask: string | undefined,
   waiting: bigint,
+  oldestRunningMs: bigint,
+  oldestRunningTask: string | undefined,
+  hung: bigint,
+  recentFailures: bigint,
+  recentRuns: bigint,
 ];
 
 /** @internal */
@@ -689,6 +924,11 @@ export const kindInfo = ([
   oldestMs,
   oldestTask,
   waiting,
+  oldestRunningMs,
+  oldestRunningTask,
+  hung,
+  recentFailures,
+  recentRuns,
 ]: KindInfoFields): KindInfo =>
   data({
     kind,
@@ -709,6 +949,11 @@ export const kindInfo = ([
     oldestMs: Number(oldestMs) / 1e3,
     oldestTask,
     waiting: Number(waiting),
+    oldestRunningMs: Number(oldestRunningMs) / 1e3,
+    oldestRunningTask,
+    hung: Number(hung),
+    recentFailures: Number(recentFailures),
+    recentRuns: Number(recentRuns),
   });
 
 /** A limit or a pause that is set. Without a tenant, a kind and a key it is that of the pool. */
@@ -799,6 +1044,22 @@ export type ListingFields = [objects: ObjectInfoFields[], unreachable: string[]]
 /** @internal */
 export const listing = ([objects, unreachable]: ListingFields): Listing =>
   data({ objects: objects.map(objectInfo), unreachable });
+
+/** A line of a task's log. */
+export interface LogLine {
+  /** When it was written. */
+  readonly at: Date | undefined;
+  /** The number of the attempt that has written it. */
+  readonly attempt: number;
+  /** Its text. */
+  readonly text: string;
+}
+
+/** @internal As it crosses the border. */
+export type LogLineFields = [at: Date | undefined, attempt: number, text: string];
+
+/** @internal */
+export const logLine = ([at, attempt, text]: LogLineFields): LogLine => data({ at, attempt, text });
 
 /** A key of a map with its stored bytes, which no codec has decoded. */
 export interface MapEntry {
@@ -956,7 +1217,10 @@ export interface PendingEvent {
   readonly key: string | undefined;
   /** The consumer that works on it or has prefetched it; absent while it waits for its next delivery. */
   readonly consumer: string | undefined;
-  /** The start of the error of its last failed handler. A group keeps up to 32 errors. */
+  /**
+   * The first line of the error of its last failed handler. Beyond 16 different errors, it says that the text
+   * is not kept.
+   */
   readonly error: string | undefined;
   /** How often it has been delivered. */
   readonly deliveries: number;
@@ -1019,6 +1283,16 @@ export interface PoolInfo {
   readonly kinds: KindInfo[];
   /** The tasks that are suspended, by kind, group and version. */
   readonly waiting: WaitingTasks[];
+  /**
+   * The tasks that are due or follow others, by kind, tenant and cause. Those that have waited longest are
+   * first.
+   */
+  readonly blocked: BlockedTasks[];
+  /**
+   * How many tasks `blocked` and the ages may leave out. It is 0 unless more than 10,000 run, or wait for
+   * their key, for other tasks, for a timer or among other priorities.
+   */
+  readonly unexamined: number;
 }
 
 /** @internal As it crosses the border. */
@@ -1029,10 +1303,21 @@ export type PoolInfoFields = [
   paused: boolean,
   kinds: KindInfoFields[],
   waiting: WaitingTasksFields[],
+  blocked: BlockedTasksFields[],
+  unexamined: bigint,
 ];
 
 /** @internal */
-export const poolInfo = ([codec, slots, leaseMs, paused, kinds, waiting]: PoolInfoFields): PoolInfo =>
+export const poolInfo = ([
+  codec,
+  slots,
+  leaseMs,
+  paused,
+  kinds,
+  waiting,
+  blocked,
+  unexamined,
+]: PoolInfoFields): PoolInfo =>
   data({
     codec,
     slots,
@@ -1040,6 +1325,67 @@ export const poolInfo = ([codec, slots, leaseMs, paused, kinds, waiting]: PoolIn
     paused,
     kinds: kinds.map(kindInfo),
     waiting: waiting.map(waitingTasks),
+    blocked: blocked.map(blockedTasks),
+    unexamined: Number(unexamined),
+  });
+
+/** The numbers of a pool at one moment, summed over its kinds. */
+export interface PoolSample {
+  /** The moment. */
+  readonly at: Date | undefined;
+  /** The number of queued tasks. */
+  readonly queued: number;
+  /** The number of running tasks. */
+  readonly running: number;
+  /** The number of tasks that waited for a retry. */
+  readonly retrying: number;
+  /** The longest wait. */
+  readonly oldestMs: number;
+  /** How many tasks were ever enqueued. */
+  readonly enqueuedTotal: number;
+  /** How many have succeeded. */
+  readonly doneTotal: number;
+  /** How many attempts have failed. */
+  readonly failedTotal: number;
+  /** How many attempts have ended by the death of their worker. */
+  readonly crashedTotal: number;
+}
+
+/** @internal As it crosses the border. */
+export type PoolSampleFields = [
+  at: Date | undefined,
+  queued: bigint,
+  running: bigint,
+  retrying: bigint,
+  oldestMs: bigint,
+  enqueuedTotal: bigint,
+  doneTotal: bigint,
+  failedTotal: bigint,
+  crashedTotal: bigint,
+];
+
+/** @internal */
+export const poolSample = ([
+  at,
+  queued,
+  running,
+  retrying,
+  oldestMs,
+  enqueuedTotal,
+  doneTotal,
+  failedTotal,
+  crashedTotal,
+]: PoolSampleFields): PoolSample =>
+  data({
+    at,
+    queued: Number(queued),
+    running: Number(running),
+    retrying: Number(retrying),
+    oldestMs: Number(oldestMs) / 1e3,
+    enqueuedTotal: Number(enqueuedTotal),
+    doneTotal: Number(doneTotal),
+    failedTotal: Number(failedTotal),
+    crashedTotal: Number(crashedTotal),
   });
 
 /**
@@ -1127,6 +1473,8 @@ export interface RingEvent {
    * key.
    */
   readonly lost: number[];
+  /** When this peer has seen it, in milliseconds since 1970. */
+  readonly at: Date | undefined;
 }
 
 /** @internal As it crosses the border. */
@@ -1136,11 +1484,12 @@ export type RingEventFields = [
   address: string | undefined,
   reason: string | undefined,
   lost: number[],
+  at: Date | undefined,
 ];
 
 /** @internal */
-export const ringEvent = ([number, kind, address, reason, lost]: RingEventFields): RingEvent =>
-  data({ number: Number(number), kind, address, reason, lost });
+export const ringEvent = ([number, kind, address, reason, lost, at]: RingEventFields): RingEvent =>
+  data({ number: Number(number), kind, address, reason, lost, at });
 
 /** The state of a ring, as this peer knows it. */
 export interface RingStatus {
@@ -1331,6 +1680,45 @@ export const scheduleInfo = ([
     zone,
     declaredBy,
   });
+
+/** How a run of a schedule has ended. */
+export interface ScheduleRun {
+  /** The id of its task. */
+  readonly task: string;
+  /** The state of that: done, dead, parked or cancelled. */
+  readonly state: TaskState;
+  /** When it got that state. */
+  readonly ended: Date | undefined;
+}
+
+/** @internal As it crosses the border. */
+export type ScheduleRunFields = [task: string, state: TaskState, ended: Date | undefined];
+
+/** @internal */
+export const scheduleRun = ([task, state, ended]: ScheduleRunFields): ScheduleRun =>
+  data({ task, state, ended });
+
+/** The effect that a seek would have. */
+export interface SeekPreview {
+  /** The number of unsettled events that the group would never get. */
+  readonly dropped: number;
+  /** The number of settled events that it would get again. */
+  readonly repeated: number;
+  /** Whether these numbers are exact. With topics, or with order by key, they are upper bounds. */
+  readonly isExact: boolean;
+  /**
+   * The place that they are for. Seek behind it, so that events which are published meanwhile do not move that
+   * place.
+   */
+  readonly position: string;
+}
+
+/** @internal As it crosses the border. */
+export type SeekPreviewFields = [dropped: bigint, repeated: bigint, isExact: boolean, position: string];
+
+/** @internal */
+export const seekPreview = ([dropped, repeated, isExact, position]: SeekPreviewFields): SeekPreview =>
+  data({ dropped: Number(dropped), repeated: Number(repeated), isExact, position });
 
 /** The result of a publish on a ring. */
 export interface Sent {
@@ -1556,6 +1944,10 @@ export interface TaskInfo {
   readonly started: Date | undefined;
   /** When it has ended, or was parked. */
   readonly ended: Date | undefined;
+  /** About how many bytes its payload has, or had. */
+  readonly size: number;
+  /** Whether it was cancelled, and its handler has not returned yet. */
+  readonly cancelling: boolean;
 }
 
 /** @internal As it crosses the border. */
@@ -1578,6 +1970,8 @@ export type TaskInfoFields = [
   due: Date | undefined,
   started: Date | undefined,
   ended: Date | undefined,
+  size: number,
+  cancelling: boolean,
 ];
 
 /** @internal */
@@ -1600,6 +1994,8 @@ export const taskInfo = ([
   due,
   started,
   ended,
+  size,
+  cancelling,
 ]: TaskInfoFields): TaskInfo =>
   data({
     id,
@@ -1620,7 +2016,24 @@ export const taskInfo = ([
     due,
     started,
     ended,
+    size,
+    cancelling,
   });
+
+/** The lines that the handlers of a task have written. */
+export interface TaskLog {
+  /** The newest lines, oldest first. */
+  readonly lines: LogLine[];
+  /** The number of older lines that were dropped. */
+  readonly dropped: number;
+}
+
+/** @internal As it crosses the border. */
+export type TaskLogFields = [lines: LogLineFields[], dropped: bigint];
+
+/** @internal */
+export const taskLog = ([lines, dropped]: TaskLogFields): TaskLog =>
+  data({ lines: lines.map(logLine), dropped: Number(dropped) });
 
 /** Some tasks of a search or of the feed. */
 export interface TaskPage {
@@ -1632,6 +2045,8 @@ export interface TaskPage {
   readonly scanned: number;
   /** About how many it has to look at in all. */
   readonly total: number;
+  /** Which tasks the filter cannot find, if there are such. */
+  readonly caveat: string | undefined;
 }
 
 /** @internal As it crosses the border. */
@@ -1640,11 +2055,12 @@ export type TaskPageFields = [
   cursor: string | undefined,
   scanned: bigint,
   total: bigint,
+  caveat: string | undefined,
 ];
 
 /** @internal */
-export const taskPage = ([tasks, cursor, scanned, total]: TaskPageFields): TaskPage =>
-  data({ tasks: tasks.map(taskInfo), cursor, scanned: Number(scanned), total: Number(total) });
+export const taskPage = ([tasks, cursor, scanned, total, caveat]: TaskPageFields): TaskPage =>
+  data({ tasks: tasks.map(taskInfo), cursor, scanned: Number(scanned), total: Number(total), caveat });
 
 /** The result of an export or an import. */
 export interface Transfer {
@@ -1789,6 +2205,8 @@ export interface WorkerInfo {
   readonly running: number;
   /** When it joined. */
   readonly started: Date | undefined;
+  /** Since when its event loop is blocked, if it is. */
+  readonly blockedSince: Date | undefined;
 }
 
 /** @internal As it crosses the border. */
@@ -1805,6 +2223,7 @@ export type WorkerInfoFields = [
   concurrency: number,
   running: number,
   started: Date | undefined,
+  blockedSince: Date | undefined,
 ];
 
 /** @internal */
@@ -1821,8 +2240,23 @@ export const workerInfo = ([
   concurrency,
   running,
   started,
+  blockedSince,
 ]: WorkerInfoFields): WorkerInfo =>
-  data({ id, kinds, group, slots, weight, leaving, host, pid, version, concurrency, running, started });
+  data({
+    id,
+    kinds,
+    group,
+    slots,
+    weight,
+    leaving,
+    host,
+    pid,
+    version,
+    concurrency,
+    running,
+    started,
+    blockedSince,
+  });
 
 /** The result of a write. */
 export interface Written<T> {

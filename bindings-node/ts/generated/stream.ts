@@ -258,13 +258,37 @@ export class Stream<T> extends Named<T> {
   }
 
   /**
-   * Returns the options and the position of a group.
+   * Returns the options, the position and the consumers of a group, and why its events wait.
+   *
+   * *Errors*: `not_found` if there is no such group.
+   * *Cost*: three round trips.
+   */
+  async group(group: string, options?: CallOptions): Promise<records.GroupDetails> {
+    return records.groupDetails(await call(this[NATIVE], "stream.group", [group], options));
+  }
+
+  /**
+   * Returns the numbers of a group over the last day, oldest first: one sample a minute for the last hour, and
+   * four an hour before that. Its consumers store them, so there are none of a time without consumers, or in
+   * which nothing changed.
    *
    * *Errors*: `not_found` if there is no such group.
    * *Cost*: two round trips.
    */
-  async group(group: string, options?: CallOptions): Promise<records.GroupDetails> {
-    return records.groupDetails(await call(this[NATIVE], "stream.group", [group], options));
+  async history(group: string, options?: CallOptions): Promise<records.GroupSample[]> {
+    return (await call<records.GroupSampleFields[]>(this[NATIVE], "stream.history", [group], options)).map(
+      records.groupSample,
+    );
+  }
+
+  /**
+   * Says how many events `seek` would drop, and how many it would deliver again. It changes nothing.
+   *
+   * *Errors*: `not_found` if there is no such group.
+   * *Cost*: a few round trips.
+   */
+  async previewSeek(group: string, start: StreamStart, options?: CallOptions): Promise<records.SeekPreview> {
+    return records.seekPreview(await call(this[NATIVE], "stream.preview_seek", [group, start], options));
   }
 
   /**

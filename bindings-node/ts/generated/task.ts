@@ -71,16 +71,20 @@ export class Task<T> extends Held<T> {
     return found === undefined ? undefined : this[VALUES].decodeResult(found);
   }
 
-  /** Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried. */
+  /**
+   * Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried.
+   * If the last worker of the pool has died with it, this waits for a lease to be sure of that.
+   */
   async cancel(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "task.cancel", [], options);
   }
 
   /**
-   * Starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it
-   * may also be "waiting".
+   * Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget
+   * checkpoints, it may also be "waiting". A cancelled task has lost its checkpoints, and begins anew.
    *
-   * *Errors*: `conflict` if it was not given up; `invalid` for the name of a checkpoint that it does not have.
+   * *Errors*: `conflict` in another state, and for a cancelled task that is a resident, followed others or
+   * keeps its checkpoints; `invalid` for the name of a checkpoint that it does not have.
    */
   async resume(options?: Options.ResumeOptions): Promise<void> {
     await call(this[NATIVE], "task.resume", [], options);
@@ -119,12 +123,22 @@ export class Task<T> extends Held<T> {
    * Returns its attempts, oldest first: the last 20 that have failed, and the one that runs or has succeeded.
    *
    * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
-   * *Cost*: two round trips.
+   * *Cost*: four round trips.
    */
   async attempts(options?: CallOptions): Promise<records.Attempt[]> {
     return (await call<records.AttemptFields[]>(this[NATIVE], "task.attempts", [], options)).map(
       records.attempt,
     );
+  }
+
+  /**
+   * Returns what its handlers have written with `log`: the newest 32 KiB, for as long as the task is kept.
+   *
+   * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
+   * *Cost*: two round trips.
+   */
+  async logs(options?: CallOptions): Promise<records.TaskLog> {
+    return records.taskLog(await call(this[NATIVE], "task.logs", [], options));
   }
 
   /**
@@ -141,7 +155,7 @@ export class Task<T> extends Held<T> {
    * Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks
    * that wait for it.
    *
-   * *Errors*: `conflict` if it runs.
+   * *Errors*: `conflict` if it runs and is not cancelled.
    */
   async delete(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "task.delete", [], options);

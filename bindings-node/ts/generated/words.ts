@@ -283,6 +283,9 @@ export type TaskState =
  * - `"sleep"`: Its handler sleeps.
  * - `"signal"`: Its handler waits for a signal.
  * - `"child"`: Its handler waits for a child task.
+ * - `"hung"`: Its handler hangs, or the handlers that fill its workers or its limit do: they are silent for
+ * far longer than others take.
+ * - `"worker_stuck"`: The event loop of its worker or consumer is blocked.
  */
 export type WaitCause =
   | "nothing"
@@ -301,7 +304,9 @@ export type WaitCause =
   | "completion"
   | "sleep"
   | "signal"
-  | "child";
+  | "child"
+  | "hung"
+  | "worker_stuck";
 
 /**
  * What happens if a stream is full and a group has not acknowledged the oldest events.

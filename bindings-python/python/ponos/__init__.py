@@ -106,5 +106,6 @@ __all__ += ["Finding", "GroupDetails", "Job", "MapEntry", "MapInfo", "MapPage", 
 __all__ += ["Announcement", "Channel", "ChannelAnnounced", "ChannelDown", "ChannelEvent", "ChannelGap"]
 __all__ += ["ChannelLeft", "ChannelMessage", "ChannelPeer", "ChannelReset", "ChannelUp", "ChannelWithdrawn"]
 __all__ += ["CheckpointInfo", "Command", "Decision", "Invocation", "Limiter", "SuspendedError"]
-__all__ += ["WaitingTasks"]
+__all__ += ["BlockedTasks", "ConsumerInfo", "ErrorGroup", "GroupSample", "LogLine", "PoolSample"]
+__all__ += ["ScheduleRun", "SeekPreview", "TaskLog", "WaitingTasks"]
 __all__ += ["PubSub", "Sent", "Subscription", "TopicEvent", "TopicGap", "TopicMessage"]

@@ -11,6 +11,14 @@ V = TypeVar("V")
 Headers: TypeAlias = Mapping[str, str | bytes | bytearray | memoryview]
 Topics: TypeAlias = list[str] | tuple[str, ...]
 
+#: The default of a condition, which differs from a `None` that the caller has given.
+LEFT_OUT: Any = ...
+
+
+def by_name(**options: object) -> dict[str, object]:
+    """The options that are not left out."""
+    return {name: value for name, value in options.items() if value is not LEFT_OUT}
+
 
 def packed(messages: Iterable[Any], encode: Callable[[Any], bytes]) -> list[Any]:
     """Messages. The core refuses what is none."""

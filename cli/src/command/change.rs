@@ -1,7 +1,7 @@
 //! `ponos retry`, `run`, `cancel` and `delete`.
 
 use ponos::Pool;
-use ponos::pool::{ResumeOptions, TaskState};
+use ponos::pool::{ResumeOptions, TaskFilter, TaskState};
 use ponos_macros::boxed;
 use serde_json::json;
 
@@ -27,6 +27,9 @@ pub(crate) struct Change {
     /// All tasks that it applies to, without a filter
     #[arg(long)]
     all: bool,
+    /// Change nothing if more than this many tasks match
+    #[arg(long, value_name = "N")]
+    at_most: Option<u64>,
     #[command(flatten)]
     confirm: Confirm,
     #[command(flatten)]
@@ -56,6 +59,20 @@ pub(crate) struct Retry {
 struct Tally {
     matched: u64,
     changed: u64,
+    /// How many cancelled tasks still have a handler that runs.
+    running: u64,
+    /// How many other tasks are cancelled, because they follow these.
+    followers: u64,
+}
+
+impl Tally {
+    /// The end of a sentence about the matched tasks.
+    fn of_followers(&self) -> String {
+        match self.followers {
+            0 => String::new(),
+            count => format!(" (which also cancels {})", counted(count, "waiting follower")),
+        }
+    }
 }
 
 impl Retry {
@@ -76,7 +93,10 @@ impl Retry {
         };
         let pool = context.pool(&change.pool).await?;
         let payload = match with_payload {
-            Some(typed) => Some(payload::checked(&pool.info().await?.codec, terminal::input(&typed)?)?),
+            Some(typed) => {
+                let codec = pool.info().await?.codec;
+                Some(payload::checked(&codec, terminal::payload(&codec, &typed)?)?)
+            }
             None => None,
         };
         let (task, is_real) = (lookup::task(&pool, id).await?, !change.confirm.dry_run);
@@ -86,7 +106,11 @@ impl Retry {
         if is_real {
             task.resume_with(payload, options).await?;
         }
-        change.report(context, Action::Retry, &Tally { matched: 1, changed: is_real.into() })
+        change.report(
+            context,
+            Action::Retry,
+            &Tally { matched: 1, changed: is_real.into(), ..Tally::default() },
+        )
     }
 }
 
@@ -122,13 +146,21 @@ impl Change {
         for id in &self.ids {
             let task = lookup::task(pool, id).await?;
             action.check(&task).await?;
+            if matches!(action, Action::Cancel | Action::Delete) {
+                let mut own = TaskFilter::default();
+                own.id = Some(task.id());
+                tally.followers += action.on_filter(pool, own, true).await?.followers;
+            }
             tasks.push(task);
         }
         tally.matched = tasks.len() as u64;
+        self.check_count(tally)?;
         if !self.confirm.dry_run {
             for task in &tasks {
                 action.on_task(task).await?;
                 tally.changed += 1;
+                let goes_on = action == Action::Cancel && task.info().await.is_ok_and(|info| info.cancelling);
+                tally.running += u64::from(goes_on);
             }
         }
         Ok(())
@@ -137,30 +169,54 @@ impl Change {
     #[boxed]
     async fn by_filter(&mut self, pool: &Pool, action: Action, tally: &mut Tally) -> Outcome {
         note_unknown_kind(pool, self.filter.kind.as_deref()).await?;
-        if self.confirm.dry_run || !self.confirm.yes {
+        let asks = self.confirm.dry_run || !self.confirm.yes;
+        if asks {
             // Tasks that arrive while the person reads the question are not changed unseen.
             self.filter.until.get_or_insert_with(times::now);
-            self.sweep(pool, action, true, tally).await?;
-            let change =
-                format!("{} {} of the pool {:?}", action.verb(), counted(tally.matched, "task"), self.pool);
-            if tally.matched > 0 && matches!(action, Action::Cancel | Action::Delete) {
-                terminal::note("tasks that still wait for one of these would be cancelled too");
-            }
-            if tally.matched == 0 || !self.confirm.ask(&change)? {
-                return Ok(());
-            }
         }
-        self.sweep(pool, action, false, tally).await
+        self.sweep(pool, action, None, tally).await?;
+        pool.find(&self.filter.step(None), 0).await?.caveat.iter().for_each(|caveat| terminal::note(caveat));
+        self.check_count(tally)?;
+        if tally.matched == 0 {
+            return Ok(());
+        }
+        let tasks = counted(tally.matched, "task");
+        let change = format!("{} {tasks} of the pool {:?}{}", action.verb(), self.pool, tally.of_followers());
+        if !asks {
+            terminal::note(&format!("this will {change}"));
+        }
+        if !self.confirm.ask(&change)? {
+            return Ok(());
+        }
+        // Nor are those that get the state of the filter meanwhile.
+        let most = if asks { tally.matched + tally.followers } else { self.at_most.unwrap_or(u64::MAX) };
+        self.sweep(pool, action, Some(most), tally).await
     }
 
-    async fn sweep(&self, pool: &Pool, action: Action, dry_run: bool, tally: &mut Tally) -> Outcome {
-        let (mut cursor, mut progress) =
-            (None, Progress::new(if dry_run { "counting" } else { action.verb() }));
-        *tally = Tally::default();
+    fn check_count(&self, tally: &Tally) -> Outcome {
+        match self.at_most.filter(|most| tally.matched + tally.followers > *most) {
+            Some(most) => Err(Failure::Failed(format!(
+                "{} tasks match{}, and --at-most is {most}: nothing was changed",
+                tally.matched,
+                tally.of_followers()
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    /// Changes up to `most` tasks; without that, it only counts.
+    async fn sweep(&self, pool: &Pool, action: Action, most: Option<u64>, tally: &mut Tally) -> Outcome {
+        let mut progress = Progress::new(if most.is_none() { "counting" } else { action.verb() });
+        let mut cursor = None;
+        tally.matched = 0;
         loop {
-            let step = action.on_filter(pool, self.filter.step(cursor), dry_run).await?;
+            let mut filter = self.filter.step(cursor);
+            filter.at_most =
+                most.filter(|most| *most < u64::MAX).map(|most| most.saturating_sub(tally.matched));
+            let step = action.on_filter(pool, filter, most.is_none()).await?;
             tally.matched += step.matched;
             tally.changed += step.changed;
+            tally.followers += step.followers;
             progress.set(step.scanned, step.total);
             cursor = step.cursor;
             if cursor.is_none() {
@@ -169,13 +225,23 @@ impl Change {
         }
     }
 
-    fn report(&self, context: &Context, action: Action, &Tally { matched, changed }: &Tally) -> Outcome {
+    fn report(&self, context: &Context, action: Action, tally: &Tally) -> Outcome {
+        let Tally { matched, changed, running, followers } = *tally;
         let done = format!("{} {}", action.past_tense(), counted(changed, "task"));
         let text = match matched.saturating_sub(changed) {
             _ if self.confirm.dry_run => format!("would {} {}", action.verb(), counted(matched, "task")),
             0 => done,
             skipped => format!("{done}; skipped {skipped} that could not be changed any more"),
         };
-        context.line(&json!({ "matched": matched, "changed": changed }), &text)
+        if running > 0 {
+            terminal::note(&format!(
+                "{} will end when the handler returns",
+                counted(running, "running task")
+            ));
+        }
+        context.line(
+            &json!({ "matched": matched, "changed": changed, "followers": followers }),
+            &(text + &tally.of_followers()),
+        )
     }
 }

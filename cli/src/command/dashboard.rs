@@ -1,12 +1,12 @@
 //! `ponos dashboard`.
 
-use ponos::ring::Ring;
 use ponos_macros::boxed;
 use serde_json::json;
 
 use crate::context::Context;
 use crate::dashboard::{self, DashboardOptions};
 use crate::failure::Outcome;
+use crate::ring_client;
 
 #[derive(clap::Args)]
 pub(crate) struct Dashboard {
@@ -41,7 +41,7 @@ impl Dashboard {
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let Self { listen, password, user, read_only, hide_payloads, path_prefix, proxy_host, ring } = self;
         let ring = match ring {
-            Some(url) => Some(Ring::connect(&url).await?),
+            Some(url) => Some(ring_client::connect(&url).await?),
             None => None,
         };
         let listen = Some(listen);
@@ -57,7 +57,7 @@ impl Dashboard {
         };
         let running = match context.url()? {
             url if url.starts_with("ring:") => {
-                dashboard::ring_dashboard(&Ring::connect(url).await?, options).await?
+                dashboard::ring_dashboard(&ring_client::connect(url).await?, options).await?
             }
             _ => dashboard::dashboard(context.client().await?, options).await?,
         };

@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
-use ponos::stream::{GroupOptions, RedriveOptions};
+use ponos::stream::{GroupOptions, RedriveOptions, SeekPreview, Start};
 use ponos::{Error, EventId, Stream};
 use ponos_macros::boxed;
 use serde_json::json;
 
+use super::pause::pause_state;
 use super::stream::{self, Position};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
@@ -34,6 +35,8 @@ pub(crate) enum Group {
         #[arg(value_parser = stream::event_id)]
         event: Option<EventId>,
     },
+    /// List the consumers of a group, with their hosts and their pace
+    Consumers(Target),
     /// Change options, also for running consumers, and show them all
     Edit(Edit),
     /// Move a group back or forward
@@ -138,22 +141,16 @@ impl Group {
                 )
             }
             Self::Why { target, event } => {
-                let why = target.open(context).await?.why(&target.group, event).await?;
-                context.record(&view::why::show(&why), view::why::FIELDS)
+                super::why::of_group(context, &target.open(context).await?, &target.group, event).await
+            }
+            Self::Consumers(target) => {
+                let consumers = target.open(context).await?.group(&target.group).await?.consumers;
+                let rows: Vec<_> = consumers.iter().map(view::stream::consumer).collect();
+                let columns = ["id", "host", "pid", "running", "per_minute", "blocked_at?", "dropped_at?"];
+                context.table(&rows, &columns, "the group has no living consumer")
             }
             Self::Edit(command) => command.run(context).await,
-            Self::Seek(Seek { change, position }) => {
-                let to = position.start().ok_or_else(|| {
-                    Failure::usage("say where to: --first, --end, --last, --after or --since")
-                })?;
-                let Some(stream) =
-                    change.agreed(context, "drop the pending events and move the position of").await?
-                else {
-                    return Ok(());
-                };
-                stream.seek(&change.target.group, to).await?;
-                change.target.report(context, "moved")
-            }
+            Self::Seek(command) => command.run(context).await,
             Self::Skip(Skip { change, event }) => {
                 let Some(stream) = change.agreed(context, &format!("drop the event {event} for")).await?
                 else {
@@ -166,14 +163,8 @@ impl Group {
                 }
                 context.line(&json!({ "skipped": event.to_string() }), &format!("skipped {event}"))
             }
-            Self::Pause(target) => {
-                target.open(context).await?.pause(&target.group).await?;
-                target.report(context, "paused")
-            }
-            Self::Resume(target) => {
-                target.open(context).await?.resume(&target.group).await?;
-                target.report(context, "resumed")
-            }
+            Self::Pause(target) => target.set_paused(context, true).await,
+            Self::Resume(target) => target.set_paused(context, false).await,
             Self::Redrive(command) => command.run(context).await,
             Self::Delete(change) => change.delete(context).await,
         }
@@ -182,10 +173,11 @@ impl Group {
 
 #[boxed]
 async fn list(context: &Context, stream: &Stream) -> Outcome {
-    let (info, mut rows) = (stream::info(stream).await?, Vec::new());
-    for (group, counts) in info.groups.iter().zip(view::stream::groups(stream, &info).await) {
-        rows.push(view::merged(counts, view::stream::details(&stream.group(&group.name).await?)));
-    }
+    let groups = view::stream::examined(stream, &stream::info(stream).await?).await?;
+    let row = |(counts, details): (_, Option<_>)| {
+        view::merged(counts, details.as_ref().map(view::stream::details).unwrap_or_default())
+    };
+    let rows: Vec<_> = groups.into_iter().map(row).collect();
     let columns = [
         "group",
         "lag",
@@ -214,6 +206,22 @@ impl Target {
         Ok(stream)
     }
 
+    async fn set_paused(&self, context: &Context, paused: bool) -> Outcome {
+        let stream = self.open(context).await?;
+        if stream.group(&self.group).await?.paused == paused {
+            let text = format!("the group {:?} was {}: nothing has changed", self.group, pause_state(paused));
+            let done = if paused { "paused" } else { "resumed" };
+            return context.line(&json!({ done: self.group, "changed": false }), &text);
+        }
+        if paused {
+            stream.pause(&self.group).await?;
+            self.report(context, "paused")
+        } else {
+            stream.resume(&self.group).await?;
+            self.report(context, "resumed")
+        }
+    }
+
     fn report(&self, context: &Context, done: &str) -> Outcome {
         context.line(&json!({ done: self.group }), &format!("{done} the group {:?}", self.group))
     }
@@ -235,9 +243,43 @@ impl Change {
                     .to_owned(),
             ));
         }
-        let Some(stream) = self.agreed(context, "delete").await? else { return Ok(()) };
+        let open =
+            groups.iter().find(|group| group.name == self.target.group).map_or(0, |it| it.lag + it.pending);
+        let change = format!("drop {} and delete", counted(open, "open event"));
+        let Some(stream) = self.agreed(context, &change).await? else { return Ok(()) };
         stream.delete_group(&self.target.group).await?;
         self.target.report(context, "deleted")
+    }
+}
+
+impl Seek {
+    #[boxed]
+    async fn run(self, context: &Context) -> Outcome {
+        let Self { change: Change { target, confirm }, position } = self;
+        let to = position
+            .start()
+            .ok_or_else(|| Failure::usage("say where to: --first, --end, --last, --after or --since"))?;
+        let stream = target.open(context).await?;
+        let SeekPreview { dropped, repeated, is_exact, position, .. } =
+            stream.preview_seek(&target.group, to).await?;
+        let bound = if is_exact { "" } else { "up to " };
+        let change = format!(
+            "move the group {:?} of {:?}, so that it never gets {bound}{}, and gets {bound}{} again",
+            target.group,
+            stream.name(),
+            counted(dropped, "open event"),
+            counted(repeated, "settled event"),
+        );
+        if confirm.dry_run {
+            let view =
+                json!({ "would": change, "dropped": dropped, "repeated": repeated, "exact": is_exact });
+            return context.line(&view, &format!("would {change}"));
+        } else if confirm.yes {
+            terminal::note(&format!("this will {change}"));
+        }
+        confirm.ask(&change)?;
+        stream.seek(&target.group, Start::Behind(position)).await?;
+        target.report(context, "moved")
     }
 }
 
@@ -260,7 +302,9 @@ impl Edit {
         let mut options = GroupOptions::default();
         (options.ack_wait, options.backoff, options.max_deliver, options.dead_letter) =
             (ack_wait, backoff, max_deliver, dead_letter);
+        let before = view::stream::details(&stream.group(group).await?);
         stream.edit_group(group, options).await?;
+        let after = view::stream::details(&stream.group(group).await?);
         let fields = [
             "group",
             "topics",
@@ -273,7 +317,10 @@ impl Edit {
             "paused",
             "position",
         ];
-        context.record(&view::stream::details(&stream.group(group).await?), &fields)
+        if fields.iter().all(|field| *field == "position" || before[field] == after[field]) {
+            terminal::note("the group had these options: nothing has changed");
+        }
+        context.record(&after, &fields)
     }
 }
 
@@ -281,10 +328,18 @@ impl Redrive {
     #[boxed]
     async fn run(self, context: &Context) -> Outcome {
         let mut options = RedriveOptions::default();
-        (options.event, options.max) = (self.event, self.limit);
-        let letters = match self.event {
-            Some(event) => format!("the dead letter of {event}"),
-            None => format!("up to {}", counted(self.limit as u64, "dead letter")),
+        options.event = self.event;
+        options.max = self.limit;
+        let letters = if let Some(event) = self.event {
+            format!("the dead letter of {event}")
+        } else {
+            let stream = self.change.target.open(context).await?;
+            let scope = context.client().await?.scope(&context.find("stream", stream.name()).await?.scope);
+            let group = stream.group(&self.change.target.group).await?;
+            let count = view::stream::dead_letters(&scope, stream.name(), &group, u64::MAX).await?.count;
+            // Those that are given up while the person reads the question are not sent unseen.
+            options.max = self.limit.min(count.max(1) as usize);
+            counted(count.min(self.limit as u64), "dead letter")
         };
         let Some(stream) = self.change.agreed(context, &format!("send {letters} to")).await? else {
             return Ok(());

@@ -1,5 +1,6 @@
 //! `ponos limits`.
 
+use clap::builder::NonEmptyStringValueParser;
 use ponos::pool::Whose;
 use ponos_macros::boxed;
 
@@ -7,7 +8,7 @@ use super::subject::Subject;
 use crate::context::Context;
 use crate::failure::Outcome;
 use crate::pool::limit::LimitChange;
-use crate::view;
+use crate::{terminal, view};
 
 const COLUMNS: &[&str] = &[
     "of",
@@ -29,7 +30,7 @@ pub(crate) struct Limits {
     /// The name of the pool
     pool: String,
     /// A key, instead of the whole pool; with --tenant, only that tenant's
-    #[arg(long, conflicts_with = "kind")]
+    #[arg(long, conflicts_with = "kind", value_parser = NonEmptyStringValueParser::new())]
     key: Option<String>,
     #[command(flatten)]
     subject: Subject,
@@ -46,8 +47,8 @@ impl Limits {
             (Some(key), _) => Whose::Key(key),
             (None, whose) => whose,
         };
-        if self.change != LimitChange::default() {
-            self.change.apply(&pool, &whose).await?;
+        if self.change != LimitChange::default() && !self.change.apply(&pool, &whose).await? {
+            terminal::note("the limit had these values: nothing has changed");
         }
         let mut limits = pool.limits().await?;
         limits.retain(|limit| whose == Whose::Pool || limit.whose == whose);

@@ -5,9 +5,9 @@ use serde_json::Value;
 
 use crate::context::Context;
 use crate::failure::Outcome;
+use crate::survey::{AT_ONCE, survey};
 use crate::terminal::progress::Progress;
 use crate::terminal::table::counted;
-use crate::view::object::{AT_ONCE, summaries};
 
 #[derive(clap::Args)]
 pub(crate) struct Ls {
@@ -23,7 +23,7 @@ impl Ls {
         objects.retain(|object| self.kind.as_ref().is_none_or(|kind| kind == object.kind.as_str()));
         let (mut rows, mut progress) = (Vec::new(), Progress::new("reading"));
         for some in objects.chunks(AT_ONCE) {
-            rows.extend(summaries(context.client().await?, some).await?);
+            rows.extend(survey(context.client().await?, some, None).await?.summaries);
             progress.set(rows.len() as u64, objects.len() as u64);
         }
         drop(progress);
@@ -39,7 +39,7 @@ impl Ls {
     }
 }
 
-fn contents(summary: &Value) -> String {
+pub(super) fn contents(summary: &Value) -> String {
     let states = ["queued", "delayed", "running", "waiting", "retrying", "parked", "dead"].map(|state| {
         summary[state].as_u64().filter(|tasks| *tasks > 0).map(|tasks| format!("{tasks} {state}"))
     });

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ponos::map::{MapInfo, ScanOptions};
-use ponos::{Entry, Error, Event, Filter, MapOptions, Scope, SetOptions};
+use ponos::{Entry, Error, ErrorKind, Event, Filter, Scope, SetOptions};
 use ponos_macros::boxed;
 use serde_json::{Value, json};
 
@@ -13,6 +13,10 @@ use crate::terminal::confirm::Confirm;
 use crate::terminal::progress::Progress;
 use crate::view::{self, payload};
 use crate::{terminal, times};
+
+/// How long `watch` waits when nothing has changed.
+const POLL: Duration = Duration::from_millis(50);
+const PASSING: [ErrorKind; 3] = [ErrorKind::Timeout, ErrorKind::Unavailable, ErrorKind::NotFound];
 
 #[derive(clap::Subcommand)]
 pub(crate) enum Map {
@@ -47,7 +51,7 @@ pub(crate) enum Map {
         #[command(flatten)]
         confirm: Confirm,
     },
-    /// Print changes as they happen; this loads the map
+    /// Print changes as they happen
     Watch(Keys),
 }
 
@@ -87,7 +91,7 @@ impl Map {
             }
             Self::Set { key: Key { name, key }, value, ttl } => {
                 let (scope, info) = name.find(context).await?;
-                let value = payload::checked(&info.codec, terminal::input(&value)?)?;
+                let value = payload::checked(&info.codec, terminal::payload(&info.codec, &value)?)?;
                 scope.map_set(&name.map, &key, value, SetOptions { ttl, ..SetOptions::default() }).await?;
                 context.line(&json!({ "key": key }), &format!("set {key:?}"))
             }
@@ -97,7 +101,9 @@ impl Map {
                     return Ok(());
                 }
                 let deleted = scope.map_delete(&name.map, key).await?;
-                context.line(&json!({ "key": key, "deleted": deleted }), &format!("deleted {key:?}"))
+                let text =
+                    if deleted { format!("deleted {key:?}") } else { format!("{key:?} was gone already") };
+                context.line(&json!({ "key": key, "deleted": deleted }), &text)
             }
             Self::Watch(keys) => keys.watch(context).await,
         }
@@ -147,14 +153,28 @@ impl Keys {
         context.table(&rows, &["key", "revision", "expires_at?", "value"], "no key matches")
     }
 
+    /// It follows the map's log, so that a large map is not loaded.
+    #[boxed]
     async fn watch(&self, context: &Context) -> Outcome {
-        let (scope, info) = self.name.find(context).await?;
-        let map = scope.map_with(&self.name.map, MapOptions::default().codec(info.codec)).await?;
-        let mut changes = map.watch(self.pattern.as_str());
-        while let Some(event) = changes.next().await {
-            context.follow(&change(&event), &["revision", "kind", "key", "value"])?;
+        let (scope, MapInfo { mut position, .. }) = self.name.find(context).await?;
+        let filter = self.pattern.as_str().into();
+        let print = |event: &Event| context.follow(&change(event), &["revision", "kind", "key", "value"]);
+        print(&Event::Synced { revision: position.revision })?;
+        loop {
+            let before = position;
+            let events = match scope.map_changes(&self.name.map, &mut position, &filter).await {
+                // The server or the map may come back.
+                Err(error) if PASSING.contains(&error.kind()) => Vec::new(),
+                events => events?,
+            };
+            events.iter().try_for_each(print)?;
+            if matches!(events[..], [Event::Resynced { .. }]) {
+                terminal::note("changes were missed: `ponos map ls` shows what the map has now");
+            }
+            if position == before {
+                tokio::time::sleep(POLL).await;
+            }
         }
-        Ok(())
     }
 }
 

@@ -1,13 +1,13 @@
 //! `ponos metrics`.
 
 use ponos::MetricsOptions;
-use ponos::ring::Ring;
 use ponos_macros::boxed;
 use serde_json::json;
 
 use crate::context::Context;
 use crate::exporter::{serve_metrics, serve_ring_metrics};
 use crate::failure::{Failure, Outcome};
+use crate::ring_client;
 use crate::terminal::{self, escape};
 
 #[derive(clap::Args)]
@@ -31,7 +31,11 @@ impl Metrics {
         let mut options = MetricsOptions::default();
         (options.server, options.tenants) = (true, self.tenants);
         let url = context.url()?;
-        let ring = if url.starts_with("ring:") { Some(Ring::connect(url).await?) } else { None };
+        let ring = match (url.starts_with("ring:"), &self.listen) {
+            (false, _) => None,
+            (true, None) => Some(ring_client::connect_soon(url).await?),
+            (true, Some(_)) => Some(ring_client::connect(url).await?),
+        };
         let url = match (&ring, &self.listen) {
             (Some(ring), None) => return print(&ring.metrics().await?),
             (None, None) => return print(&context.client().await?.metrics(options).await?),

@@ -4,7 +4,10 @@ mod change;
 mod check;
 mod completions;
 mod dashboard;
+mod destroy;
+mod doctor;
 mod enqueue;
+mod errors;
 mod group;
 mod limits;
 mod ls;
@@ -19,6 +22,7 @@ mod stream;
 mod subject;
 mod task;
 mod tasks;
+mod tenants;
 mod top;
 mod transfer;
 mod why;
@@ -30,6 +34,8 @@ use crate::pool::action::Action;
 
 #[derive(clap::Subcommand)]
 pub(crate) enum Command {
+    /// List what needs attention, worst first, with its cause and its cure
+    Doctor(doctor::Doctor),
     /// List the maps, streams and pools
     Ls(ls::Ls),
     /// Watch the backlog, rates and waits of all kinds and groups
@@ -40,15 +46,19 @@ pub(crate) enum Command {
     Tasks(tasks::Tasks),
     /// Show a task with its payload, its checkpoints and each attempt
     Task(task::Task),
+    /// Group the dead, parked and retrying tasks by their errors
+    Errors(errors::Errors),
+    /// Show the tenants of a pool, those that wait longest first
+    Tenants(tenants::Tenants),
     /// Say why a task, key, group or event waits, and what would end the wait
     Why(why::Why),
-    /// Retry dead and parked tasks
+    /// Retry dead, parked or cancelled tasks
     Retry(change::Retry),
     /// Run delayed tasks now
     Run(change::Change),
     /// Cancel tasks that have not ended
     Cancel(change::Change),
-    /// Delete tasks that are not running
+    /// Delete tasks; one that runs has to be cancelled first
     Delete(change::Change),
     /// Add a task
     Enqueue(enqueue::Enqueue),
@@ -80,6 +90,8 @@ pub(crate) enum Command {
     Ring(ring::Ring),
     /// Run a peer of a ring as a sidecar, for Redis clients and HTTP
     Serve(serve::Serve),
+    /// Delete a whole map, stream or pool
+    Destroy(destroy::Destroy),
     /// Find settings of the server that put data at risk
     Check(check::Check),
     /// Write all maps, streams and pools of a scope to a file, or all scopes to a folder
@@ -104,6 +116,10 @@ impl Command {
 
     pub(crate) async fn run(self, context: &Context, grammar: clap::Command) -> Outcome {
         match self {
+            Self::Doctor(command) => command.run(context).await,
+            Self::Errors(command) => command.run(context).await,
+            Self::Tenants(command) => command.run(context).await,
+            Self::Destroy(command) => command.run(context).await,
             Self::Ls(command) => command.run(context).await,
             Self::Top(command) => command.run(context).await,
             Self::Dashboard(command) => command.run(context).await,

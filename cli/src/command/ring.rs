@@ -30,7 +30,7 @@ pub(crate) enum Ring {
 impl Ring {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
-        let ring = ponos::ring::Ring::connect(context.url()?).await?;
+        let ring = crate::ring_client::connect_soon(context.url()?).await?;
         let outcome = match self {
             Self::Status { layout } => status(context, &ring, layout).await,
             Self::DeclareLost { members, confirm } => declare_lost(context, &ring, &members, &confirm).await,
@@ -82,6 +82,10 @@ async fn declare_lost(
     confirm: &Confirm,
 ) -> Outcome {
     let named = members.join(", ");
+    let known = ring.status().await?.members;
+    if let Some(living) = known.iter().find(|member| member.live && members.contains(&member.address)) {
+        return Err(Failure::usage(format!("{} still sends heartbeats: stop it first", living.address)));
+    }
     if !context.agrees(
         confirm,
         &format!(

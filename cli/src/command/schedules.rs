@@ -1,17 +1,31 @@
 //! `ponos schedules` and `trigger`.
 
+use ponos::pool::TaskState;
 use ponos_macros::boxed;
 use serde_json::json;
 
+use super::pause::pause_state;
 use crate::context::Context;
 use crate::failure::Outcome;
 use crate::pool::lookup;
-use crate::view;
+use crate::{terminal, view};
 
 const COLUMNS: &[&str] =
-    &["name", "tenant?", "kind", "rule", "zone?", "paused?", "next_at", "missed", "last_task"];
-const FIELDS: &[&str] =
-    &["name", "tenant", "kind", "rule", "zone", "paused", "next_at", "missed", "last_task", "payload"];
+    &["name", "tenant?", "kind", "rule", "zone?", "paused?", "next_at", "missed", "last_runs", "last_task"];
+const FIELDS: &[&str] = &[
+    "name",
+    "tenant",
+    "kind",
+    "rule",
+    "zone",
+    "paused",
+    "next_at",
+    "missed",
+    "last_runs",
+    "error",
+    "last_task",
+    "payload",
+];
 
 #[derive(clap::Args)]
 pub(crate) struct Schedules {
@@ -51,14 +65,22 @@ impl Schedules {
             let rows: Vec<_> = all.iter().map(view::pool::schedule).collect();
             return context.table(&rows, COLUMNS, "there are no schedules");
         };
-        let pool =
-            pool.for_tenant(&lookup::schedule(&pool, &self.tenant.unwrap_or_default(), &name).await?.tenant);
+        let before = lookup::schedule(&pool, &self.tenant.unwrap_or_default(), &name).await?;
+        let pool = pool.for_tenant(&before.tenant);
+        if (self.pause || self.resume) && before.paused == self.pause {
+            terminal::note(&format!("the schedule was {}: nothing has changed", pause_state(self.pause)));
+        }
         if self.pause {
             pool.pause_schedule(&name).await?;
         } else if self.resume {
             pool.resume_schedule(&name).await?;
         }
         let mut schedule = view::pool::schedule(&pool.schedule_info(&name).await?);
+        if let Some(run) = before.runs.last().filter(|run| run.state != TaskState::Done) {
+            // The task may not be kept any more.
+            let error = pool.task(&run.task)?.info().await.ok().and_then(|info| info.error);
+            schedule["error"] = error.as_deref().map(view::task::headline).into();
+        }
         schedule["payload"] = view::payload::show(&pool.schedule_payload(&name).await?);
         context.record(&schedule, FIELDS)
     }

@@ -28,7 +28,8 @@ impl Signal {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
         let pool = context.pool(&self.pool).await?;
-        let value = payload::checked(&pool.info().await?.codec, terminal::input(&self.value)?)?;
+        let codec = pool.info().await?.codec;
+        let value = payload::checked(&codec, terminal::payload(&codec, &self.value)?)?;
         let task = lookup::task(&pool, &self.id).await?;
         task.signal(&self.name, value).await?;
         // A name with a typing mistake is accepted too, because a signal may come before its wait.

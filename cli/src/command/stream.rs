@@ -6,7 +6,7 @@ use ponos_macros::boxed;
 use serde_json::json;
 
 use crate::context::Context;
-use crate::failure::Outcome;
+use crate::failure::{Failure, Outcome};
 use crate::terminal::confirm::Confirm;
 use crate::terminal::table::counted;
 use crate::view::{self, payload};
@@ -94,7 +94,7 @@ pub(super) fn event_id(text: &str) -> Result<EventId, &'static str> {
     text.parse().map_err(|_| "the id of an event is two numbers, such as 1767225600000-17")
 }
 
-fn header(text: &str) -> Result<(String, ponos::Bytes), &'static str> {
+pub(super) fn header(text: &str) -> Result<(String, ponos::Bytes), &'static str> {
     text.split_once('=')
         .map(|(name, value)| (name.to_owned(), value.to_owned().into()))
         .ok_or("write it as NAME=VALUE")
@@ -152,18 +152,26 @@ impl Stream {
                 let (stream, mut options) =
                     (name.open(context).await?, PublishOptions::default().if_exists());
                 (options.key, options.headers) = (key.unwrap_or_default(), header);
-                let payload = payload::checked(stream.stored_codec(), terminal::input(&payload)?)?;
+                let payload = payload::checked(
+                    stream.stored_codec(),
+                    terminal::payload(stream.stored_codec(), &payload)?,
+                )?;
                 let id =
                     stream.publish_with(&topic, payload, options).await?.id.unwrap_or_default().to_string();
                 context.line(&json!({ "id": id }), &id)
             }
             Self::Purge { name, confirm } => {
                 let stream = name.open(context).await?;
-                let events = counted(info(&stream).await?.len, "event");
+                let shown = info(&stream).await?;
+                let events = counted(shown.len, "event");
                 if !context
                     .agrees(&confirm, &format!("remove {events} of {:?}, for all its groups", name.stream))?
                 {
                     return Ok(());
+                }
+                if !confirm.yes && info(&stream).await?.last != shown.last {
+                    let message = "events were published meanwhile, so nothing was removed; --yes removes all, however many";
+                    return Err(Failure::Failed(message.to_owned()));
                 }
                 let removed = stream.purge().await?;
                 context

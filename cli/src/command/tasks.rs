@@ -6,6 +6,7 @@ use std::time::Duration;
 use ponos::pool::{TaskInfo, TaskPage, TaskState};
 use ponos::{ErrorKind, Pool};
 use ponos_macros::boxed;
+use serde_json::Value;
 
 use super::subject::note_unknown_kind;
 use crate::context::Context;
@@ -15,8 +16,22 @@ use crate::terminal::progress::Progress;
 use crate::terminal::{self, escape};
 use crate::{times, view};
 
-const COLUMNS: &[&str] =
-    &["id", "kind", "state", "tenant?", "key?", "starts", "enqueued_at", "due_at?", "ended_at?", "error?"];
+const COLUMNS: &[&str] = &[
+    "id",
+    "kind",
+    "state",
+    "tenant?",
+    "key?",
+    "starts",
+    "enqueued_at",
+    "started_at?",
+    "worker?",
+    "host?",
+    "pid?",
+    "due_at?",
+    "ended_at?",
+    "error?",
+];
 const FEED_WAIT: Duration = Duration::from_secs(2);
 
 #[derive(clap::Args)]
@@ -46,11 +61,19 @@ impl Tasks {
             return self.follow(context, &pool).await;
         }
         let page = self.search(&pool).await?;
+        let mut found = view::task::page(&page);
+        let rows = found["tasks"].as_array_mut().map(Vec::as_mut_slice).unwrap_or_default();
+        view::task::add_hosts(&pool, rows).await?;
         if context.json {
-            return terminal::print(&escape::json(&view::task::page(&page)));
+            return terminal::print(&escape::json(&found));
         }
-        let rows: Vec<_> = page.tasks.iter().map(|(task, info)| view::task::row(task, info)).collect();
-        context.table(&rows, COLUMNS, "no task matches")?;
+        // For other tasks these columns would only make the table wide.
+        for row in rows.iter_mut().filter(|row| row["state"] != "running") {
+            row["started_at"] = Value::Null;
+            row["worker"] = Value::Null;
+        }
+        context.table(rows, COLUMNS, "no task matches")?;
+        page.caveat.iter().for_each(|caveat| terminal::note(caveat));
         if let Some(cursor) = page.cursor {
             terminal::note(&format!("there may be more: raise --max, or go on with --cursor {cursor}"));
         }
@@ -75,7 +98,7 @@ impl Tasks {
     #[boxed]
     async fn follow(&self, context: &Context, pool: &Pool) -> Outcome {
         use TaskState::{Cancelled, Dead, Done, Parked};
-        if !matches!(self.filter.state, None | Some(Done | Dead | Cancelled | Parked)) {
+        if self.filter.state.iter().any(|state| !matches!(state, Done | Dead | Cancelled | Parked)) {
             return Err(Failure::usage("--follow shows only tasks that are done, dead, cancelled or parked"));
         }
         let mut cursor = pool.events(None, Duration::ZERO).await?.cursor;
@@ -101,12 +124,12 @@ impl Tasks {
     }
 
     fn follows(&self, info: &TaskInfo) -> bool {
-        let Filter { state, kind, tenant, key, error, worker, .. } = &self.filter;
-        state.is_none_or(|state| state == info.state)
+        let Filter { state, kind, tenant, key, worker, .. } = &self.filter;
+        (state.is_empty() || state.contains(&info.state))
             && kind.as_ref().is_none_or(|kind| *kind == info.kind)
             && tenant.as_ref().is_none_or(|tenant| *tenant == info.tenant)
             && (key.is_none() || *key == info.key)
             && (worker.is_none() || *worker == info.worker.map(|id| format!("{id:x}")))
-            && error.as_ref().is_none_or(|text| info.error.as_ref().is_some_and(|error| error.contains(text)))
+            && self.filter.step(None).matches_error(info.error.as_deref().unwrap_or_default())
     }
 }

@@ -1,5 +1,6 @@
 //! `ponos top`.
 
+use std::collections::BTreeSet;
 use std::io::{IsTerminal, stdout};
 use std::time::{Duration, Instant};
 
@@ -16,6 +17,7 @@ use crate::{spelling, times, view};
 const CLEAR_SCREEN: &str = "\x1b[H\x1b[J";
 const SHORTEST_INTERVAL: Duration = Duration::from_millis(100);
 const KINDS: &[&str] = &[
+    "scope?",
     "pool",
     "kind",
     "queued",
@@ -33,8 +35,8 @@ const KINDS: &[&str] = &[
 ];
 /// For a terminal that has no room for all.
 const FEW_OF_KINDS: &[&str] =
-    &["pool", "kind", "queued", "running", "dead", "done_per_second", "oldest_ms", "cause"];
-const GROUPS: &[&str] = &["stream", "group", "lag", "pending", "consumers", "oldest_ms", "cause"];
+    &["scope?", "pool", "kind", "queued", "running", "dead", "done_per_second", "oldest_ms", "cause"];
+const GROUPS: &[&str] = &["scope?", "stream", "group", "lag", "pending", "consumers", "oldest_ms", "cause"];
 
 #[derive(clap::Args)]
 pub(crate) struct Top {
@@ -127,14 +129,19 @@ impl Watched {
         let mut reading = Reading { taken: Instant::now(), kinds: Vec::new(), groups: Vec::new() };
         for (name, pool) in &self.pools {
             for mut kind in view::pool::kinds(pool).await? {
-                kind["cause"] = kind["why"]["cause"].clone();
+                let causes =
+                    kind["causes"].as_array().into_iter().flatten().filter_map(|it| it["cause"].as_str());
+                let hung = (kind["hung"].as_u64() > Some(0)).then_some("hung");
+                let mut seen = BTreeSet::new();
+                let causes: Vec<_> = causes.chain(hung).filter(|cause| seen.insert(*cause)).collect();
+                kind["cause"] = Some(causes.join(", ")).filter(|causes| !causes.is_empty()).into();
                 reading.kinds.push(merged(kind, name.clone()));
             }
         }
         for (name, stream) in &self.streams {
             let Some(info) = stream.info().await? else { continue };
-            let groups = view::stream::groups(stream, &info).await;
-            reading.groups.extend(groups.into_iter().map(|group| merged(group, name.clone())));
+            let groups = view::stream::examined(stream, &info).await?;
+            reading.groups.extend(groups.into_iter().map(|(group, _)| merged(group, name.clone())));
         }
         Ok(reading)
     }
@@ -175,9 +182,19 @@ impl Reading {
         let filled = [(&self.kinds, of_kinds), (&self.groups, GROUPS)]
             .into_iter()
             .filter(|(rows, _)| !rows.is_empty());
-        let tables: Vec<String> = filled.map(|(rows, columns)| table::rows(rows, columns)).collect();
+        let tables: Vec<String> =
+            filled.map(|(rows, columns)| table::rows(&without_own_scopes(rows), columns)).collect();
         if tables.is_empty() { "there are no tasks and no groups".to_owned() } else { tables.join("\n\n") }
     }
+}
+
+/// The scope of an object is left out if it has the object's name.
+fn without_own_scopes(rows: &[Value]) -> Vec<Value> {
+    let mut rows = rows.to_vec();
+    for row in rows.iter_mut().filter(|row| row["scope"] == row["pool"] || row["scope"] == row["stream"]) {
+        row["scope"] = Value::Null;
+    }
+    rows
 }
 
 #[cfg(test)]

@@ -8,8 +8,19 @@ use crate::failure::Outcome;
 use crate::pool::lookup;
 use crate::view;
 
-const COLUMNS: &[&str] =
-    &["id", "host", "pid", "version", "group", "running", "concurrency", "started_at", "draining?", "kinds"];
+const COLUMNS: &[&str] = &[
+    "id",
+    "host",
+    "pid",
+    "version",
+    "group",
+    "running",
+    "concurrency",
+    "started_at",
+    "draining?",
+    "blocked_at?",
+    "kinds",
+];
 
 #[derive(clap::Args)]
 #[command(after_help = "What a worker runs:\n  ponos tasks POOL --state running --worker ID")]

@@ -52,7 +52,7 @@ async fn pool(pool: &Pool, verb: &str, given: &Parameters) -> Result<Value> {
         }
         "pause" => pool.pause(&given.whose()?).await?,
         "resume" => pool.resume(&given.whose()?).await?,
-        "limit" => limit_change(given)?.apply(pool, &given.whose()?).await?,
+        "limit" => drop(limit_change(given)?.apply(pool, &given.whose()?).await?),
         "drain" => pool.drain(lookup::worker(pool, given.text("id")).await?).await?,
         _ => return Err(unknown()),
     }
@@ -62,6 +62,7 @@ async fn pool(pool: &Pool, verb: &str, given: &Parameters) -> Result<Value> {
 /// The page repeats `until_at` in later steps, so that tasks which arrive while it asks are not changed unseen.
 async fn bulk(pool: &Pool, action: Action, given: &Parameters) -> Result<Value> {
     let mut filter = given.filter()?;
+    filter.at_most = given.parsed("at_most", str::parse)?;
     let until = *filter.until.get_or_insert_with(times::now);
     let step = action.on_filter(pool, filter, given.flag("dry_run")).await?;
     Ok(view::merged(view::task::bulk(&step), json!({ "until_at": until })))
@@ -78,6 +79,11 @@ async fn enqueue(pool: &Pool, given: &Parameters) -> Result<Value> {
     (options.id, options.key) = (given.optional("id"), given.optional("key"));
     let kind: String = given.required("kind", str::parse)?;
     let task = pool.enqueue_with(&kind, new_payload(pool, given).await?, options).await?;
+    if !task.is_new() {
+        return Err(Error::conflict(
+            "nothing was added: a task with this id is there; delete it to use its id again",
+        ));
+    }
     Ok(json!({ "id": task.id() }))
 }
 

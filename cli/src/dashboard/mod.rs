@@ -5,6 +5,7 @@
 mod access;
 mod actions;
 mod assets;
+mod logins;
 mod options;
 mod parameters;
 mod reads;

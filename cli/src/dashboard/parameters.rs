@@ -44,11 +44,15 @@ impl Parameters {
 
     /// One step of a search.
     pub(super) fn filter(&self) -> Result<TaskFilter> {
-        let [kind, tenant, key, id, error, payload, worker] =
-            ["kind", "tenant", "key", "id", "error", "payload", "worker"].map(|name| self.optional(name));
+        let [kind, tenant, key, id, error, error_pattern, payload, worker] =
+            ["kind", "tenant", "key", "id", "error", "error_pattern", "payload", "worker"]
+                .map(|name| self.optional(name));
         let (since, until) = (self.parsed("since", times::past)?, self.parsed("until", times::past)?);
-        let state = self.parsed("state", filter::state)?;
-        let filter = Filter { state, kind, tenant, key, id, error, payload, worker, since, until };
+        let state = self
+            .parsed("state", |states| states.split(',').map(filter::state).collect())?
+            .unwrap_or_default();
+        let filter =
+            Filter { state, kind, tenant, key, id, error, error_pattern, payload, worker, since, until };
         Ok(filter.step(self.optional("cursor")))
     }
 

@@ -2,19 +2,26 @@
 
 use std::time::Duration;
 
+use futures_util::future::{join_all, try_join_all};
 use ponos::map::ScanOptions;
+use ponos::pool::TaskState;
 use ponos::ring::Ring;
 use ponos::stream::Start;
-use ponos::{Error, ObjectKind, Pool, Result, Scope, Stream};
+use ponos::{Error, ObjectInfo, ObjectKind, Pool, PoolOptions, Result, Scope, Stream, StreamOptions};
 use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use super::parameters::Parameters;
 use super::source::Source;
+use crate::doctor::{self, Problem};
+use crate::survey::{AT_ONCE, survey};
 use crate::{times, view};
 
-/// The most rows of an answer, and the most objects of each type in the overview.
+/// The most rows of an answer, and the most maps in the overview.
 const PAGE: usize = 50;
+
+/// The most bytes of a payload in a list.
+const SHORT_PAYLOAD: usize = 8 << 10;
 
 /// How many of its newest checkpoints the page of a task shows.
 const TIMELINE: usize = 200;
@@ -23,6 +30,7 @@ const TIMELINE: usize = 200;
 pub(super) async fn read(source: &Source, name: &str, given: &Parameters) -> Result<Value> {
     match name.split_once('/').unwrap_or((name, "")) {
         ("overview", "") => overview(source, given).await,
+        ("history", "") => history(source, given).await,
         ("ring", "") => ring(source.ring()?).await,
         ("map", "entries") => entries(&source.scope(given)?, given).await,
         ("pool", part) => pool(&source.pool(given).await?, part, given).await,
@@ -35,38 +43,114 @@ fn unknown() -> Error {
     Error::not_found("there is nothing of this name to read")
 }
 
-/// The first objects of each type whose names contain `text`, and always the one that the page is about.
+/// The problems; all pools and streams whose names or groups contain `text`; the first such maps, and always the one that the page is about.
 #[boxed]
 async fn overview(source: &Source, given: &Parameters) -> Result<Value> {
-    let (listing, text) = (source.objects().await?, given.text("text").to_lowercase());
-    let (mut shown, mut omitted) = (Vec::new(), 0);
-    for kind in [ObjectKind::Pool, ObjectKind::Stream, ObjectKind::Map] {
-        let found = listing.objects.iter().filter(|object| {
-            object.kind == kind
-                && [&object.scope, &object.name].iter().any(|name| name.to_lowercase().contains(&text))
-        });
-        for (at, object) in found.enumerate() {
-            let is_open = object.scope == given.text("scope") && object.name == given.text("name");
-            if at < PAGE || is_open { shown.push(object.clone()) } else { omitted += 1 }
-        }
+    let text = given.text("text").to_lowercase();
+    let has_text = |names: [&str; 2]| names.iter().any(|name| name.to_lowercase().contains(&text));
+    let listing = source.objects().await?;
+    let surveyed = source.survey().await?;
+    let (read_at, others) = &*surveyed;
+    let maps =
+        listing.objects.iter().filter(|it| it.kind == ObjectKind::Map && has_text([&it.scope, &it.name]));
+    let is_open = |map: &ObjectInfo| map.scope == given.text("scope") && map.name == given.text("name");
+    let (shown, omitted): (Vec<_>, Vec<_>) =
+        maps.enumerate().partition(|(at, map)| *at < PAGE || is_open(map));
+    let shown: Vec<ObjectInfo> = shown.into_iter().map(|(_, map)| map.clone()).collect();
+    let maps = survey(source.client()?, &shown, None).await?.summaries;
+    let is_found = |summary: &&Value| {
+        let mut groups =
+            summary["groups"].as_array().into_iter().flatten().filter_map(|it| it["group"].as_str());
+        has_text(["scope", "name"].map(|field| summary[field].as_str().unwrap_or_default()))
+            || groups.any(|group| has_text([group, ""]))
+    };
+    let objects: Vec<&Value> = others.summaries.iter().filter(is_found).chain(&maps).collect();
+    let mut problems = [doctor::unreachable(&listing.unreachable), others.problems.clone()].concat();
+    if let Ok(ring) = source.ring() {
+        problems.extend(doctor::ring::problems(ring).await);
     }
-    let objects = view::object::summaries(source.client()?, &shown).await?;
-    Ok(
-        json!({ "read_at": times::now(), "objects": objects, "omitted": omitted, "unreachable": listing.unreachable }),
-    )
+    doctor::sort(&mut problems);
+    Ok(json!({
+        "read_at": read_at, "objects": objects, "omitted": omitted.len(), "unreachable": listing.unreachable,
+        "problems": problems.iter().map(Problem::view).collect::<Value>(),
+    }))
+}
+
+/// The stored samples of each pool and each group; with a name, only of that object.
+#[boxed]
+async fn history(source: &Source, given: &Parameters) -> Result<Value> {
+    let listing = source.objects().await?;
+    let is_meant = |object: &&ObjectInfo| match given.text("name") {
+        "" => object.kind.as_str() == given.text("type"),
+        name => {
+            (object.kind.as_str(), &*object.scope, &*object.name)
+                == (given.text("type"), given.text("scope"), name)
+        }
+    };
+    let objects: Vec<_> = listing.objects.iter().filter(is_meant).collect();
+    let mut all = Vec::new();
+    for some in objects.chunks(AT_ONCE) {
+        // The overview reports an object that cannot be read.
+        all.extend(
+            join_all(some.iter().map(|object| series(source, object))).await.into_iter().flatten().flatten(),
+        );
+    }
+    Ok(all.into())
+}
+
+async fn series(source: &Source, object: &ObjectInfo) -> Result<Vec<Value>> {
+    let scope = source.client()?.scope(&object.scope);
+    let named = |group: Option<&str>, samples: Value| json!({ "type": object.kind.as_str(), "scope": object.scope, "name": object.name, "group": group, "samples": samples });
+    if object.kind == ObjectKind::Pool {
+        let samples =
+            scope.pool_with(&object.name, PoolOptions::default().inspect()).await?.history().await?;
+        return Ok(vec![named(None, samples.iter().map(view::pool::sample).collect())]);
+    }
+    let stream = scope.stream_with(&object.name, StreamOptions::default().inspect()).await?;
+    let mut all = Vec::new();
+    for group in stream.info().await?.map(|info| info.groups).unwrap_or_default() {
+        all.push(named(
+            Some(&group.name),
+            stream.history(&group.name).await?.iter().map(view::stream::sample).collect(),
+        ));
+    }
+    Ok(all)
 }
 
 #[boxed]
 async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
+    let task = || pool.task(given.text("id"));
     Ok(match part {
         "kinds" => view::pool::kinds(pool).await?.into(),
-        "tasks" => view::task::page(&pool.find(&given.filter()?, PAGE).await?),
-        "task" => view::task::details(&pool.task(given.text("id"))?, TIMELINE).await?,
+        "tasks" => tasks(pool, given).await?,
+        "task" if given.flag("without_data") => view::task::details(&task()?, TIMELINE).await?,
+        "task" => {
+            view::merged(view::task::details(&task()?, TIMELINE).await?, view::task::data(&task()?).await?)
+        }
+        "task-data" => view::task::data(&task()?).await?,
+        "errors" => pool.error_groups(&given.filter()?).await?.iter().map(view::task::error_group).collect(),
+        "tenants" => view::pool::tenants(pool).await?.into(),
         "workers" => pool.workers().await?.iter().map(view::pool::worker).collect(),
         "limits" => pool.limits().await?.iter().map(view::pool::limit).collect(),
         "schedules" => pool.schedules().await?.iter().map(view::pool::schedule).collect(),
         _ => return Err(unknown()),
     })
+}
+
+/// A page of tasks, with their hosts and with the payloads that are short.
+#[boxed]
+async fn tasks(pool: &Pool, given: &Parameters) -> Result<Value> {
+    let page = pool.find(&given.filter()?, PAGE).await?;
+    let payloads = page.tasks.iter().map(|(task, info)| async {
+        let is_shown = info.state != TaskState::Done && info.size <= SHORT_PAYLOAD;
+        if is_shown { view::task::if_kept(task.payload().await) } else { Ok(Value::Null) }
+    });
+    let payloads = try_join_all(payloads).await?;
+    let mut found = view::task::page(&page);
+    let rows = found["tasks"].as_array_mut().map(Vec::as_mut_slice).unwrap_or_default();
+    rows.iter_mut().zip(payloads).for_each(|(row, payload)| row["payload"] = payload);
+    view::task::add_hosts(pool, rows).await?;
+    Ok(found)
 }
 
 #[boxed]
@@ -82,7 +166,12 @@ async fn stream(stream: &Stream, part: &str, given: &Parameters) -> Result<Value
         "group" => {
             let (details, pending) = tokio::try_join!(stream.group(group), stream.pending(group, PAGE))?;
             let pending: Value = pending.iter().map(view::stream::pending).collect();
-            view::merged(view::stream::details(&details), json!({ "pending": pending }))
+            let causes: Value = details.causes.iter().map(view::why::show).collect();
+            let consumers: Value = details.consumers.iter().map(view::stream::consumer).collect();
+            view::merged(
+                view::stream::details(&details),
+                json!({ "pending": pending, "causes": causes, "consumers": consumers }),
+            )
         }
         "why" => view::why::show(&stream.why(group, given.parsed("event", view::stream::event_id)?).await?),
         _ => return Err(unknown()),

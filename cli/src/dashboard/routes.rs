@@ -1,16 +1,22 @@
 //! Routing: from a request to a file, a read or an action. Every rule of access is enforced here.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
+use std::time::Instant;
 
 use http_body_util::{BodyExt, Limited};
-use hyper::header::{CONTENT_SECURITY_POLICY, HeaderValue, LOCATION, REFERRER_POLICY, WWW_AUTHENTICATE};
+use hyper::header::{
+    AUTHORIZATION, CONTENT_SECURITY_POLICY, HeaderValue, LOCATION, REFERRER_POLICY, RETRY_AFTER,
+    WWW_AUTHENTICATE,
+};
 use hyper::{Method, StatusCode};
+use parking_lot::Mutex;
 use ponos::{Error, ErrorKind, Ponos, Result};
 use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use super::access::{Access, is_same_origin};
+use super::logins::{WINDOW, WrongLogins};
 use super::options::DashboardOptions;
 use super::parameters::Parameters;
 use super::source::Source;
@@ -24,12 +30,14 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
 /// Room for a payload of 1 MiB whose every byte is percent-encoded.
 const LARGEST_BODY: usize = 4 << 20;
 /// The fields of views that have users' data.
-const PAYLOADS: [&str; 5] = ["payload", "result", "progress", "headers", "value"];
+const PAYLOADS: [&str; 6] = ["payload", "result", "progress", "headers", "value", "text"];
+const HEALTH_PATHS: [&str; 3] = ["healthz", "livez", "readyz"];
 
 pub(super) struct Site {
     /// The path prefix, with a slash at both ends.
     pub(super) root: String,
     access: Access,
+    wrong_logins: Mutex<WrongLogins>,
     read_only: bool,
     hide_payloads: bool,
     source: Source,
@@ -40,16 +48,51 @@ impl Site {
         let access = Access::new(&options, address)?;
         let DashboardOptions { read_only, hide_payloads, path_prefix, ring, .. } = options;
         let root = root(&path_prefix.unwrap_or_default())?;
-        Ok(Self { root, access, read_only, hide_payloads, source: Source::new(client, ring) })
+        Ok(Self {
+            root,
+            access,
+            wrong_logins: Mutex::default(),
+            read_only,
+            hide_payloads,
+            source: Source::new(client, ring),
+        })
     }
 
     #[boxed]
     pub(super) async fn answer(self: Arc<Self>, request: Request) -> Response {
-        let mut answer =
-            if self.access.admits(request.headers()) { self.route(request).await } else { self.turn_away() };
+        let mut answer = match self.guard(&request) {
+            Some(answer) => answer,
+            None => self.route(request).await,
+        };
         answer.headers_mut().insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(POLICY));
         answer.headers_mut().insert(REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
         answer
+    }
+
+    /// The answer to a request that does not get in. A health check needs no login, and learns nothing but that this server runs.
+    fn guard(&self, request: &Request) -> Option<Response> {
+        let path = request.uri().path();
+        let path = path.strip_prefix(&self.root).or_else(|| path.strip_prefix('/'));
+        if path.is_some_and(|path| HEALTH_PATHS.contains(&path)) {
+            return Some(response(StatusCode::OK, "text/plain", "ok\n"));
+        }
+        let guesser =
+            request.extensions().get::<IpAddr>().filter(|_| matches!(self.access, Access::Login { .. }));
+        let mut wrong_logins = self.wrong_logins.lock();
+        if guesser.is_some_and(|address| wrong_logins.is_locked(*address, Instant::now())) {
+            let mut answer =
+                refusal(StatusCode::TOO_MANY_REQUESTS, "too many wrong logins: try again in a minute");
+            answer.headers_mut().insert(RETRY_AFTER, WINDOW.as_secs().into());
+            return Some(answer);
+        }
+        if self.access.admits(request.headers()) {
+            return None;
+        }
+        // A browser first asks without a login.
+        if let Some(address) = guesser.filter(|_| request.headers().contains_key(AUTHORIZATION)) {
+            wrong_logins.add(*address, Instant::now());
+        }
+        Some(self.turn_away())
     }
 
     fn turn_away(&self) -> Response {
@@ -98,7 +141,11 @@ impl Site {
             return Err(Error::invalid("payloads are hidden in this dashboard, and cannot be searched"));
         }
         let mut view = match name {
-            _ if is_action => actions::act(&self.source, name, &parameters).await?,
+            _ if is_action => {
+                let outcome = actions::act(&self.source, name, &parameters).await;
+                self.source.forget_survey().await;
+                outcome?
+            }
             "settings" => json!({
                 "version": ponos::VERSION, "read_only": self.read_only, "hide_payloads": self.hide_payloads,
                 "engine": self.source.client().is_ok(), "ring": self.source.ring().is_ok(),

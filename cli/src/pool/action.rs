@@ -40,12 +40,12 @@ impl Action {
     #[boxed]
     pub(crate) async fn check(self, task: &Task) -> Result<()> {
         use TaskState::{Cancelled, Dead, Delayed, Done, Parked, Retrying, Running, Waiting};
-        let TaskInfo { state, starts, .. } = task.info().await?;
+        let TaskInfo { state, starts, cancelling, .. } = task.info().await?;
         let is_postponed = state == Delayed && starts > 0;
         let (applies, rule) = match self {
             Self::Retry => (
-                matches!(state, Dead | Parked | Retrying) || is_postponed,
-                "only a dead, parked or retrying one can be retried",
+                matches!(state, Dead | Parked | Retrying | Cancelled) || is_postponed,
+                "only a dead, parked, cancelled or retrying one can be retried",
             ),
             Self::Run => (
                 matches!(state, Delayed | Retrying | Waiting),
@@ -54,7 +54,7 @@ impl Action {
             Self::Cancel => {
                 (!matches!(state, Done | Dead | Cancelled), "it has ended already, and can be deleted")
             }
-            Self::Delete => (state != Running, "cancel it first"),
+            Self::Delete => (state != Running || cancelling, "cancel it first"),
         };
         if applies {
             Ok(())
@@ -85,10 +85,16 @@ impl Action {
         filter.all = true;
         match self {
             Self::Retry => pool.resume_where(&filter, dry_run).await,
-            Self::Run => match filter.state.get_or_insert(TaskState::Delayed) {
-                TaskState::Delayed | TaskState::Retrying => pool.resume_where(&filter, dry_run).await,
-                _ => Err(Error::invalid("only delayed and retrying tasks can be run early")),
-            },
+            Self::Run
+                if filter
+                    .states
+                    .iter()
+                    .all(|state| matches!(state, TaskState::Delayed | TaskState::Retrying)) =>
+            {
+                filter.state = filter.states.is_empty().then_some(TaskState::Delayed);
+                pool.resume_where(&filter, dry_run).await
+            }
+            Self::Run => Err(Error::invalid("only delayed and retrying tasks can be run early")),
             Self::Cancel => pool.cancel_where(&filter, dry_run).await,
             Self::Delete => pool.delete_where(&filter, dry_run).await,
         }

@@ -21,16 +21,19 @@ const STATES: [TaskState; 9] = [
 ];
 
 pub(crate) fn state(name: &str) -> Result<TaskState, String> {
-    STATES.into_iter().find(|state| state.as_str() == name).ok_or_else(|| "there is no such state".into())
+    STATES
+        .into_iter()
+        .find(|state| state.as_str().eq_ignore_ascii_case(name.trim()))
+        .ok_or_else(|| "there is no such state".into())
 }
 
 // Empty texts are refused: they would match every task, and come from a shell variable that is not set.
 #[derive(clap::Args, Clone, Default, PartialEq)]
 #[command(next_help_heading = "Filters")]
 pub(crate) struct Filter {
-    /// In this state
-    #[arg(long, value_parser = PossibleValuesParser::new(STATES.map(TaskState::as_str)).try_map(|name| state(&name)))]
-    pub(crate) state: Option<TaskState>,
+    /// In this state, or in one of several: dead,parked
+    #[arg(long, value_delimiter = ',', ignore_case = true, value_parser = PossibleValuesParser::new(STATES.map(TaskState::as_str)).try_map(|name| state(&name)))]
+    pub(crate) state: Vec<TaskState>,
     /// Of this kind
     #[arg(long, value_parser = NonEmpty::new())]
     pub(crate) kind: Option<String>,
@@ -46,6 +49,9 @@ pub(crate) struct Filter {
     /// Whose last error contains this text
     #[arg(long, value_name = "TEXT", value_parser = NonEmpty::new())]
     pub(crate) error: Option<String>,
+    /// Whose last error has this pattern, as `ponos errors` shows it
+    #[arg(long, value_name = "PATTERN", value_parser = NonEmpty::new())]
+    pub(crate) error_pattern: Option<String>,
     /// Whose payload contains this text
     #[arg(long, value_name = "TEXT", value_parser = NonEmpty::new())]
     pub(crate) payload: Option<String>,
@@ -63,11 +69,22 @@ pub(crate) struct Filter {
 impl Filter {
     /// The API's filter for one step of a search.
     pub(crate) fn step(&self, cursor: Option<String>) -> TaskFilter {
-        let Self { state, kind, tenant, key, id, error, payload, worker, since, until } = self.clone();
+        let Self { state, kind, tenant, key, id, error, error_pattern, payload, worker, since, until } =
+            self.clone();
         let mut filter = TaskFilter::default();
-        (filter.state, filter.kind, filter.tenant, filter.key, filter.id) = (state, kind, tenant, key, id);
-        (filter.error, filter.payload, filter.worker) = (error, payload, worker);
-        (filter.since, filter.until, filter.cursor, filter.scan) = (since, until, cursor, Some(STEP));
+        filter.states = state;
+        filter.kind = kind;
+        filter.tenant = tenant;
+        filter.key = key;
+        filter.id = id;
+        filter.error = error;
+        filter.error_pattern = error_pattern;
+        filter.payload = payload;
+        filter.worker = worker;
+        filter.since = since;
+        filter.until = until;
+        filter.cursor = cursor;
+        filter.scan = Some(STEP);
         filter
     }
 }

@@ -38,8 +38,10 @@ pub(crate) fn number(text: &str) -> Result<Bound<u64>, String> {
 pub(crate) fn rate(text: &str) -> Result<Bound<Rate>, String> {
     let read = || {
         let (count, period) = text.split_once('/')?;
-        let period = times::duration(period).or_else(|_| times::duration(&format!("1{period}"))).ok()?;
-        let rate = Rate { count: count.trim().parse().ok()?, per: times::millis(period), burst: 1 };
+        let period =
+            times::duration(period).or_else(|_| times::duration(&format!("1{}", period.trim()))).ok()?;
+        let (count, periods) = fraction(count.trim())?;
+        let rate = Rate { count, per: times::millis(period).checked_mul(periods.into())?, burst: 1 };
         (rate.count > 0 && rate.per > 0).then_some(rate)
     };
     match read() {
@@ -48,9 +50,20 @@ pub(crate) fn rate(text: &str) -> Result<Bound<Rate>, String> {
     }
 }
 
+/// A decimal number as the smallest whole count, and the number of periods for it: 0.5 is 1 in 2.
+fn fraction(text: &str) -> Option<(u32, u32)> {
+    let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
+    let scale = 10_u32.checked_pow(decimals.len().try_into().ok()?)?;
+    let scaled: u64 = format!("{whole}{decimals}").parse().ok()?;
+    let periods = (1..=scale.min(1_000_000))
+        .find(|periods| (scaled % u64::from(scale) * u64::from(*periods)).is_multiple_of(scale.into()))?;
+    Some(((scaled.checked_mul(periods.into())? / u64::from(scale)).try_into().ok()?, periods))
+}
+
 impl LimitChange {
+    /// Returns whether the limit has changed.
     #[boxed]
-    pub(crate) async fn apply(&self, pool: &Pool, whose: &Whose) -> Result<()> {
+    pub(crate) async fn apply(&self, pool: &Pool, whose: &Whose) -> Result<bool> {
         let stored = pool.limits().await?.into_iter().find(|info| info.whose == *whose);
         let old = stored.map(|info| info.limit).unwrap_or_default();
         let rate = self.rate.map_or(old.rate, |bound| bound.0);
@@ -65,6 +78,21 @@ impl LimitChange {
             weight: self.weight.unwrap_or(old.weight),
             ..old
         };
-        pool.limit(whose, new).await
+        pool.limit(whose, new).await.map(|()| new != old)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rate_may_be_a_fraction() {
+        for (typed, count, per) in
+            [("10/s", 10, 1_000), ("0.5/s", 1, 2_000), ("2.50 / min", 5, 120_000), (".2/2s", 1, 10_000)]
+        {
+            assert_eq!(rate(typed).unwrap().0, Some(Rate { count, per, burst: 1 }), "{typed}");
+        }
+        assert!(["0/s", "-1/s", "1,5/s", "1e400/s"].iter().all(|wrong| rate(wrong).is_err()));
     }
 }

@@ -16,6 +16,8 @@ pub(crate) async fn task(pool: &Pool, id: &str) -> Result<Task> {
     // A scan can miss a task that changes its state meanwhile, or find it twice.
     let mut found = pool.find(&filter, 5).await?.tasks;
     if found.is_empty() {
+        // A pasted id may have brought a space along.
+        filter.id = Some(id.trim().to_owned());
         found = pool.find(&filter, 5).await?.tasks;
     }
     found.dedup_by_key(|(task, _)| task.id());

@@ -20,11 +20,11 @@ pub(crate) fn note(text: &str) {
 }
 
 /// The bytes of an argument; for `-`, those of standard input.
-pub(crate) fn input(argument: &str) -> Outcome<Vec<u8>> {
+pub(crate) fn payload(codec: &str, argument: &str) -> Outcome<Vec<u8>> {
     if argument != "-" {
         return Ok(argument.into());
     }
     let mut bytes = Vec::new();
     io::stdin().read_to_end(&mut bytes)?;
-    Ok(bytes)
+    Ok(crate::view::payload::from_file(codec, bytes))
 }

@@ -4,7 +4,6 @@
 //! JavaScript and `jq` round large numbers.
 
 pub(crate) mod map;
-pub(crate) mod object;
 pub(crate) mod payload;
 pub(crate) mod pool;
 pub(crate) mod ring;

@@ -31,3 +31,22 @@ pub(crate) fn checked(codec: &str, bytes: Vec<u8>) -> Result<Bytes> {
         None => Ok(bytes.into()),
     }
 }
+
+/// The bytes of a file or a pipe as a payload. Text gets the line ends of Unix.
+pub(crate) fn from_file(codec: &str, bytes: Vec<u8>) -> Vec<u8> {
+    match str::from_utf8(&ponos::decode_text(&bytes)) {
+        Ok(text) if codec == "text" => text.replace("\r\n", "\n").into(),
+        _ => bytes,
+    }
+}
+
+/// A payload for each line that is not blank. All are checked first, so that a wrong line adds nothing.
+pub(crate) fn lines(codec: &str, bytes: Vec<u8>) -> Result<Vec<Bytes>> {
+    let text = if matches!(codec, "json" | "text") { ponos::decode_text(&bytes).into_owned() } else { bytes };
+    let lines = text.split(|byte| *byte == b'\n').map(|line| line.strip_suffix(b"\r").unwrap_or(line));
+    let payload = |(number, line): (usize, &[u8])| {
+        checked(codec, line.to_vec())
+            .map_err(|error| Error::invalid(format!("line {number}: {}", error.message())))
+    };
+    (1..).zip(lines).filter(|(_, line)| !line.trim_ascii().is_empty()).map(payload).collect()
+}

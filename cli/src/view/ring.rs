@@ -30,6 +30,6 @@ pub(crate) fn partition(owners: &Owners) -> Value {
 pub(crate) fn event(event: &RingEvent) -> Value {
     json!({
         "number": event.number, "kind": format!("{:?}", event.kind).to_lowercase(), "address": event.address,
-        "reason": event.reason, "lost": event.lost,
+        "reason": event.reason, "lost": event.lost, "seen_at": event.at,
     })
 }

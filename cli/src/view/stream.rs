@@ -1,15 +1,18 @@
 //! Views of streams and their groups.
 
-use ponos::stream::{Event, EventId, GroupDetails, GroupInfo, PendingEvent, StreamInfo};
-use ponos::{Stream, WaitCause};
+use futures_util::future::join_all;
+use ponos::stream::{
+    ConsumerInfo, Event, EventId, GroupDetails, GroupInfo, GroupSample, PendingEvent, Start, StreamInfo,
+};
+use ponos::{ErrorKind, Result, Scope, Stream, StreamOptions};
 use ponos_macros::boxed;
 use serde_json::{Value, json};
 
-use super::payload;
+use super::{merged, payload};
 use crate::times::millis;
 
-/// For how many groups of a stream a list has more than counts. Each costs some round trips.
-const EXPLAINED: usize = 20;
+/// How many groups are read at the same time.
+const AT_ONCE: usize = 16;
 
 /// Reads the id of an event, as the views show it.
 pub(crate) fn event_id(text: &str) -> Result<EventId, String> {
@@ -32,18 +35,49 @@ pub(crate) fn group(group: &GroupInfo) -> Value {
     })
 }
 
-/// The groups, the first ones with the cause of their wait and the age of their oldest pending event.
+/// Each group with the causes of its wait and the age of its oldest open event; and its details, unless it is gone or unreadable.
 #[boxed]
-pub(crate) async fn groups(stream: &Stream, info: &StreamInfo) -> Vec<Value> {
-    let mut views: Vec<Value> = info.groups.iter().map(group).collect();
-    for (view, group) in views.iter_mut().zip(&info.groups).take(EXPLAINED) {
-        // The group may be gone or unreadable, and its counts are of use without these.
-        let (why, pending) = tokio::join!(stream.why(&group.name, None), stream.pending(&group.name, 1));
-        view["cause"] =
-            why.ok().filter(|why| why.cause != WaitCause::Nothing).map(|why| why.cause.as_str()).into();
-        view["oldest_ms"] = pending.ok().and_then(|events| Some(millis(events.first()?.age))).into();
+pub(crate) async fn examined(
+    stream: &Stream,
+    info: &StreamInfo,
+) -> Result<Vec<(Value, Option<GroupDetails>)>> {
+    let mut all = Vec::new();
+    for some in info.groups.chunks(AT_ONCE) {
+        let reads = join_all(some.iter().map(|group| stream.group(&group.name))).await;
+        for (counts, read) in some.iter().zip(reads) {
+            let details = match read {
+                Err(error)
+                    if matches!(
+                        error.kind(),
+                        ErrorKind::NotFound | ErrorKind::Invalid | ErrorKind::Internal
+                    ) =>
+                {
+                    None
+                }
+                read => Some(read?),
+            };
+            let first = details.as_ref().and_then(|details| Some((details.causes.first()?, details.oldest)));
+            let more = json!({
+                "cause": first.map(|(why, _)| why.cause.as_str()), "oldest_ms": first.map(|(_, age)| millis(age)),
+            });
+            all.push((merged(group(counts), more), details));
+        }
     }
-    views
+    Ok(all)
+}
+
+pub(crate) fn sample(sample: &GroupSample) -> Value {
+    json!({
+        "at": sample.at, "published_total": sample.published_total, "lag": sample.lag, "pending": sample.pending,
+        "longest_held_ms": millis(sample.longest_held),
+    })
+}
+
+pub(crate) fn consumer(info: &ConsumerInfo) -> Value {
+    json!({
+        "id": info.id, "host": info.host, "pid": (info.pid > 0).then_some(info.pid), "running": info.running,
+        "per_minute": info.pace, "blocked_at": info.blocked_since, "dropped": info.dropped, "dropped_at": info.last_dropped,
+    })
 }
 
 pub(crate) fn details(group: &GroupDetails) -> Value {
@@ -70,4 +104,50 @@ pub(crate) fn event(event: &Event) -> Value {
         "headers": event.headers().map(|(name, value)| (name, payload::show(&value))).collect::<Value>(),
         "payload": payload::show(&event.payload()),
     })
+}
+
+/// The dead letters of one group.
+#[derive(Default)]
+pub(crate) struct DeadLetters {
+    pub(crate) count: u64,
+    /// Why the newest was given up.
+    pub(crate) error: String,
+    /// Whether the stream, which groups may share, has older events than those that were read.
+    pub(crate) has_unread: bool,
+}
+
+/// Looks for them among the newest `most` events of the group's dead-letter stream.
+#[boxed]
+pub(crate) async fn dead_letters(
+    scope: &Scope,
+    stream: &str,
+    group: &GroupDetails,
+    most: u64,
+) -> Result<DeadLetters> {
+    let mut found = DeadLetters::default();
+    let Some(name) = &group.dead_letter else { return Ok(found) };
+    let dead = match scope.stream_with(name, StreamOptions::default().inspect()).await {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(found),
+        opened => opened?,
+    };
+    let Some(info) = dead.info().await? else { return Ok(found) };
+    found.has_unread = info.len > most;
+    let mut from = Start::Last(most);
+    loop {
+        let page = dead.events(from, 1_000).await?;
+        for letter in &page {
+            let header =
+                |name| String::from_utf8_lossy(&letter.header(name).unwrap_or_default()).into_owned();
+            if header("ponos-stream") == stream && header("ponos-group") == group.name {
+                found.count += 1;
+                found.error = Some(header("ponos-error"))
+                    .filter(|error| !error.is_empty())
+                    .unwrap_or_else(|| header("ponos-reason"));
+            }
+        }
+        match page.last().filter(|last| info.last.is_some_and(|end| last.id().seq < end.seq)) {
+            Some(last) => from = Start::Behind(last.id()),
+            None => return Ok(found),
+        }
+    }
 }

@@ -12,7 +12,10 @@ async fn retry_cancel_and_delete_change_what_the_filter_finds_and_report_it() {
     let (site, _) = after_an_outage().await;
     assert_eq!(site.ok("retry mails --error timeout --yes"), "retried 2 tasks\n");
     assert_eq!(found(&site, "--state queued"), "acd");
-    assert_eq!(site.json("cancel mails --kind send --yes"), json!({ "matched": 2, "changed": 2 }));
+    assert_eq!(
+        site.json("cancel mails --kind send --yes"),
+        json!({ "matched": 2, "changed": 2, "followers": 0 })
+    );
     assert_eq!(found(&site, "--state cancelled"), "ad");
     assert_eq!(site.ok("delete mails --state dead --yes"), "deleted 1 task\n");
     site.ok("delete mails a d");

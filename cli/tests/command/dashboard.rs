@@ -84,6 +84,20 @@ async fn a_login_guards_everything_under_the_prefix() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_health_check_needs_no_login_and_guessing_the_password_is_slowed_down() {
+    let site = Site::start().await;
+    let served = Served::start(&site, "--password open:sesame --path-prefix ops");
+    for path in ["/healthz", "/ops/livez", "/ops/readyz"] {
+        let (status, answer) = served.ask(&format!("GET {path}"), "Host: 10.0.0.7");
+        assert!(status == 200 && answer.ends_with("\r\n\r\nok\n"), "{answer}");
+    }
+    let guess = format!("{OWN_PAGE}\r\nAuthorization: Basic YW5uOmd1ZXNz");
+    let statuses: Vec<u16> = (0..11).map(|_| served.ask("GET /ops/", &guess).0).collect();
+    assert_eq!(statuses, [[401; 10].as_slice(), &[429]].concat());
+    assert_eq!(served.ask("GET /healthz", "Host: 10.0.0.7").0, 200);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn hidden_payloads_are_neither_sent_nor_searched() {
     let (site, pool) = after_an_outage().await;
     let _worker = worker(&pool).await;

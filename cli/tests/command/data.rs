@@ -83,6 +83,9 @@ async fn a_read_only_user_sees_and_follows_all_and_is_told_why_it_cannot_write()
     orders.publish("paid", "\x1b[2J").await?;
     assert_eq!(watch.line(), r"2  set  btc  \u{1b}[2J\n");
     assert!(tail.line().ends_with(r"paid  \u{1b}[2J"));
+    prices.set("eth", "unwatched").await?;
+    prices.delete("btc").await?;
+    assert!(watch.line().starts_with("4  delete  btc"));
 
     // The least that looking needs.
     site.server.run("ACL SETUSER reader -@all +@read +@connection -@dangerous +time");

@@ -38,6 +38,12 @@ async fn a_misspelt_pool_is_not_created_and_a_scope_is_needed_only_to_choose() {
     site.client.scope("south").pool("jobs").await.unwrap();
     site.fails("tasks jobs", 2, "--scope");
     site.ok("tasks jobs --scope south");
+    for scope in ["north", "south"] {
+        site.ok(&format!("enqueue jobs resize --scope {scope}"));
+    }
+    let top = site.ok("top --interval 100ms");
+    assert!(top.contains("north") && top.contains("south"), "{top}");
+    site.fails("tasks unknown", 3, "only: jobs, mails\n");
     site.fails("tasks jobs --scope suoth", 3, "did you mean \"south\"?");
 }
 

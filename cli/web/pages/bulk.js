@@ -19,8 +19,8 @@ export const CHANGES = [
   {
     verb: "retry",
     past: "Retried",
-    states: ["dead", "parked"],
-    effect: "Dead and parked tasks are queued again.",
+    states: ["dead", "parked", "cancelled"],
+    effect: "They are queued again. A cancelled task begins anew, without its checkpoints.",
   },
   {
     verb: "run",
@@ -48,7 +48,7 @@ export const CHANGES = [
 /** @type {(page: Page, change: Change, tasks: number, filter?: Query) => Promise<boolean>} */
 export function confirmChange(page, { verb, effect, tone }, tasks, filter = {}) {
   const conditions = Object.entries({ pool: fullName(page.object), ...filter }).map(([name, value]) => [
-    capital(name),
+    capital(name).replace("_", " "),
     value,
   ]);
   const label = `${capital(verb)} ${counted(tasks, "task")}`;
@@ -57,18 +57,20 @@ export function confirmChange(page, { verb, effect, tone }, tasks, filter = {}) 
 
 /**
  * Goes through the pool until its end, or until the reader stops it. A step that has begun is awaited, so the counts are true.
- * @type {(title: string, query: Query) => Promise<{ matched: number, changed: number, isComplete: boolean, until: Query[string] }>}
+ * @type {(title: string, query: Query) => Promise<{ matched: number, changed: number, followers: number, isComplete: boolean, until: Query[string] }>}
  */
 async function sweep(title, query) {
   const [bar, stop] = [div("row", progress({})), button("Stop", () => box.close())];
   const box = dialog(title, bar, html("footer", { class: "row" }, stop));
-  const tally = { matched: 0, changed: 0, isComplete: false, until: query.until };
+  const tally = { matched: 0, changed: 0, followers: 0, isComplete: false, until: query.until };
   try {
     for (let cursor = ""; box.open && !tally.isComplete; ) {
-      const step = await act("pool/bulk", { ...query, cursor, until: tally.until });
+      const at_most = query.dry_run ? null : Number(query.at_most) - tally.matched;
+      const step = await act("pool/bulk", { ...query, cursor, at_most, until: tally.until });
       tally.until = step.until_at;
       tally.matched += step.matched;
       tally.changed += step.changed;
+      tally.followers += step.followers;
       [cursor, tally.isComplete] = [step.cursor, step.cursor === null];
       update(bar, progress(step));
     }
@@ -93,8 +95,13 @@ export async function changeMatching(page, change, filter) {
   const found = await sweep("Counting tasks", { ...query, dry_run: true });
   if (!found.isComplete) return;
   if (found.matched === 0) return `There is no task to ${change.verb}`;
-  if (!(await confirmChange(page, change, found.matched, filter))) return;
-  const changing = sweep("Changing tasks", { ...query, until: found.until });
+  const cascade = { "followers cancelled too": found.followers || null };
+  if (!(await confirmChange(page, change, found.matched, { ...filter, ...cascade }))) return;
+  const changing = sweep("Changing tasks", {
+    ...query,
+    until: found.until,
+    at_most: found.matched + found.followers,
+  });
   const { matched, changed, isComplete } = await changing.finally(() => searchAgain(page));
   const skipped = matched > changed ? `, skipped ${matched - changed}` : "";
   return `${change.past} ${counted(changed, "task")}${skipped}${isComplete ? "" : ", then stopped"}`;

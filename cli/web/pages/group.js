@@ -6,9 +6,10 @@
 /** @import { Column } from "../widgets.js" */
 import { act } from "../api.js";
 import { streamCharts } from "../charts.js";
-import { html } from "../dom.js";
-import { counted, duration, message } from "../format.js";
+import { div, html } from "../dom.js";
+import { count, counted, duration, message } from "../format.js";
 import { action, ask, dialog, submit, toast } from "../forms.js";
+import { problemsOf } from "../readings.js";
 import {
   badge,
   button,
@@ -24,6 +25,7 @@ import {
   time,
   whyNotice,
 } from "../widgets.js";
+import { attention } from "./problems.js";
 
 /** @type {(page: Page, group: View) => Content} */
 function buttons(page, { group, paused, dead_letter }) {
@@ -79,12 +81,26 @@ function pendingEvents(page, { group, pending }) {
   return card("Oldest pending events", table(pending, columns, "No event is pending."));
 }
 
+/** @type {Column[]} */
+const CONSUMERS = [
+  ["Consumer", ({ id, blocked_at }) => [code(id), blocked_at && [" ", badge("worker_stuck")]], "name"],
+  ["Host", (consumer) => consumer.host],
+  ["Pid", (consumer) => consumer.pid],
+  counts("running"),
+  ["Events a minute", (consumer) => count(consumer.per_minute), "number"],
+];
+
+const SETTLED = { cause: "nothing", reason: "the group has settled all events" };
+
 /** @param {Page} page */
 export function groupPage(page) {
   return page.live(async () => {
-    const [group, why] = await Promise.all(
-      ["stream/group", "stream/why"].map((name) => page.read(name, { group: page.query.group })),
-    );
+    const group = await page.read("stream/group", { group: page.query.group });
+    /** @type {View[]} */
+    const [first = SETTLED, ...others] = group.causes;
+    // The other problems of a group are among its causes.
+    const isOfLoss = (/** @type {View} */ problem) =>
+      problem.group === group.group && ["given_up", "dropping"].includes(problem.cause);
     const options = facts({
       Position: code(group.position),
       Topics: group.topics.join(", ") || "all",
@@ -102,10 +118,18 @@ export function groupPage(page) {
         group.paused && badge("paused"),
         buttons(page, group),
       ),
-      whyNotice(why),
-      streamCharts([{ type: "stream", ...page.object }], group.group),
+      div(
+        "region",
+        [first, ...others.filter(({ cause }) => cause !== "running")].map((why) => whyNotice(why)),
+      ),
+      div("region", attention(problemsOf({ type: "stream", ...page.object }).filter(isOfLoss))),
       pendingEvents(page, group),
-      card("Options", options),
+      div(
+        "columns",
+        card("Consumers", table(group.consumers, CONSUMERS, "The group has no living consumer.")),
+        card("Options", options),
+      ),
+      await streamCharts(page),
     ];
   });
 }

@@ -14,6 +14,8 @@ const STATES = ["queued", "running", "waiting", "delayed", "retrying", "parked",
 const TABS = {
   pool: "Kinds",
   "pool/tasks": "Tasks",
+  "pool/errors": "Errors",
+  "pool/tenants": "Tenants",
   "pool/workers": "Workers",
   "pool/limits": "Limits",
   "pool/schedules": "Schedules",

@@ -4,7 +4,7 @@
 /** @import { Column } from "../widgets.js" */
 import { div, html, span, svg } from "../dom.js";
 import { capital, counted, relative, size } from "../format.js";
-import { badge, card, code, counts, heading, table } from "../widgets.js";
+import { badge, card, code, counts, heading, table, time } from "../widgets.js";
 import { handOvers, peerDot, ringPicture } from "./ring-picture.js";
 
 const EVENTS_SHOWN = 6;
@@ -39,6 +39,7 @@ const HAND_OVERS = [
 /** @type {Column[]} */
 const EVENTS = [
   ["Event", (event) => badge(event.kind)],
+  ["When", (event) => time(event.seen_at)],
   [
     "Details",
     ({ address, reason, lost }) => [
@@ -56,10 +57,12 @@ export function ringPage(page) {
     const { members, partitions, events, ready, waiting_for, problems, began_at } = await page.read("ring");
     const [picture, moves] = [ringPicture(members, partitions), handOvers(partitions)];
     const waits = `the ring waits for ${waiting_for.join(", ")}. Start them again, or use ponos ring declare-lost`;
-    const notices = [...(waiting_for.length > 0 ? [waits] : []), ...problems].map((text) =>
-      div("notice red", capital(text)),
-    );
-    const state = moves.length > 0 ? "handing over" : ready ? "ready" : "not ready";
+    /** @type {string[]} */
+    const texts = waiting_for.length > 0 && problems.length === 0 ? [waits] : problems;
+    const notices = texts.map((text) => div("notice red", capital(text)));
+    const resting = ready ? "ready" : "not ready";
+    const moving = moves.length > 0 ? "handing over" : resting;
+    const state = waiting_for.length > 0 ? "blocked" : moving;
     return [
       heading(
         `${counted(members.length, "member")} · ${counted(partitions.length, "partition")} · began ${relative(began_at)}`,

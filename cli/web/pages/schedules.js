@@ -4,7 +4,8 @@
 /** @import { Page } from "../page.js" */
 /** @import { Column } from "../widgets.js" */
 import { act } from "../api.js";
-import { span } from "../dom.js";
+import { html, span } from "../dom.js";
+import { ownId, utc } from "../format.js";
 import { action } from "../forms.js";
 import { go } from "../page.js";
 import { badge, card, code, counts, link, table, time } from "../widgets.js";
@@ -20,6 +21,10 @@ export function schedulesPage(page) {
       paused ? action("Resume", () => change("resume")) : action("Pause", () => change("pause")),
     ];
   };
+  const run = (/** @type {View} */ { task: id, state, ended_at }) => [
+    html("a", { href: page.address("pool/task", { id }), title: utc(ended_at) }, badge(state)),
+    " ",
+  ];
   /** @type {Column[]} */
   const columns = [
     ["Schedule", (schedule) => schedule.name, "name"],
@@ -28,7 +33,12 @@ export function schedulesPage(page) {
     ["Rule", ({ rule, zone }) => [code(rule), " ", span("muted", zone)]],
     ["Next run", ({ paused, next_at }) => (paused ? badge("paused") : time(next_at))],
     counts("missed"),
-    ["Last task", ({ last_task: id }) => id && link(page.address("pool/task", { id }), code(id)), "name"],
+    ["Last runs, newest first", ({ runs }) => runs.map(run)],
+    [
+      "Last task",
+      ({ last_task: id }) => id && link(page.address("pool/task", { id }), code(ownId(id))),
+      "name",
+    ],
     ["", buttons, "actions"],
   ];
   const none = "There are no schedules. A program adds them with pool.schedule.";

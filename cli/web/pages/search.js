@@ -1,6 +1,6 @@
-// The search of the header: objects by name, and tasks of all pools by id.
+// The search of the header: objects by name, and tasks of all pools by id and by error.
 
-/** @import { View } from "../api.js" */
+/** @import { Query, View } from "../api.js" */
 /** @import { Page } from "../page.js" */
 /** @import { Column } from "../widgets.js" */
 import { settings } from "../api.js";
@@ -8,12 +8,15 @@ import { div, update } from "../dom.js";
 import { address } from "../page.js";
 import { ofType } from "../readings.js";
 import { Scan } from "../scan.js";
-import { card, fullName, heading, link, table } from "../widgets.js";
+import { card, fullName, heading, link, shortened, table } from "../widgets.js";
 import { objectTables } from "./overview.js";
 import { taskColumns } from "./tasks.js";
 
-/** @type {(page: Page, id: string) => Element} */
-function tasksWithId(page, id) {
+/** How many pools are offered at first. */
+const POOLS = 12;
+
+/** @type {(page: Page, title: string, filter: Query) => Element} */
+function tasksOfAllPools(page, title, filter) {
   const [region, overview] = [div("region"), page.read("overview")];
   // The cursor is the number of a pool, and the cursor within that pool.
   const step = async (/** @type {string | null | undefined} */ position) => {
@@ -23,7 +26,7 @@ function tasksWithId(page, id) {
     );
     if (at === pools.length) return { tasks: [], cursor: null };
     const pool = { scope: pools[at].scope, name: pools[at].name };
-    const found = await page.read("pool/tasks", { ...pool, id, cursor });
+    const found = await page.read("pool/tasks", { ...pool, ...filter, cursor });
     const tasks = found.tasks.map((/** @type {View} */ task) => ({ ...task, pool }));
     return { ...found, tasks, cursor: JSON.stringify(found.cursor ? [at, found.cursor] : [at + 1]) };
   };
@@ -32,19 +35,16 @@ function tasksWithId(page, id) {
   const scan = new Scan("tasks", step, () => {
     update(
       region,
-      card(
-        "Tasks with this id",
-        table(scan.rows, columns, scan.isComplete ? "None." : "None so far."),
-        scan.status(),
-      ),
+      card(title, table(scan.rows, columns, scan.isComplete ? "None." : "None so far."), scan.status()),
     );
   });
   scan.more();
   return region;
 }
 
-/** These searches read all tasks of a pool, so the reader chooses one. @param {string} text */
-function otherSearches(text) {
+/** These searches read all tasks of a pool, so the reader chooses one. @type {(page: Page, text: string) => Element} */
+function otherSearches(page, text) {
+  const [pools, more] = shortened(page, ofType("pool"), POOLS);
   const fields = ["key", "tenant", "kind", "error", ...(settings.hide_payloads ? [] : ["payload"])];
   /** @type {Column[]} */
   const columns = fields.map((field) => [
@@ -52,8 +52,9 @@ function otherSearches(text) {
     ({ scope, name }) => link(address("pool/tasks", { scope, name, [field]: text }), `by ${field}`),
   ]);
   return card(
-    "Search the tasks of a pool",
-    table(ofType("pool"), [["Pool", fullName, "name"], ...columns], "There are no pools."),
+    "Search all tasks of a pool",
+    table(pools, [["Pool", fullName, "name"], ...columns], "There are no pools."),
+    more,
   );
 }
 
@@ -62,7 +63,14 @@ export function searchPage(page) {
   const text = page.query.text?.trim();
   return [
     heading("Search", text || "Everything"),
-    page.live(async () => objectTables(await page.read("overview", { text }))),
-    text && [tasksWithId(page, text), page.live(() => otherSearches(text))],
+    page.live(async () => objectTables(page, await page.read("overview", { text }))),
+    text && [
+      tasksOfAllPools(page, "Tasks with this id", { id: text }),
+      tasksOfAllPools(page, "Dead, parked and retrying tasks with this error", {
+        state: "dead,parked,retrying",
+        error: text,
+      }),
+      page.live(() => otherSearches(page, text)),
+    ],
   ];
 }

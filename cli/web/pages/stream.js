@@ -8,9 +8,10 @@ import { div, span, update } from "../dom.js";
 import { counted, duration, size } from "../format.js";
 import { field, form, submit } from "../forms.js";
 import { go } from "../page.js";
-import { summary } from "../readings.js";
+import { problemsOf, summary } from "../readings.js";
 import { Scan } from "../scan.js";
 import { badge, card, code, counts, dataLine, fullName, heading, link, table, time } from "../widgets.js";
+import { attention } from "./problems.js";
 
 /** @type {Column[]} */
 const EVENTS = [
@@ -30,8 +31,9 @@ function groups(page) {
     ["Group", ({ group }) => link(page.address("stream/group", { group }), group), "name"],
     counts("lag"),
     counts("pending"),
-    ["Oldest pending", (group) => duration(group.oldest_ms) || "–", "number"],
-    ["Why it waits", ({ cause }) => cause && badge(cause)],
+    ["Oldest open", (group) => duration(group.oldest_ms) || "–", "number"],
+    // A healthy group has an event on its way at many moments.
+    ["Why it waits", ({ cause, oldest_ms }) => cause && oldest_ms >= 1000 && badge(cause)],
     ["Consumers", ({ consumers }) => consumers || span("badge red", "none"), "number"],
   ];
   return [
@@ -42,7 +44,7 @@ function groups(page) {
       ],
       fullName(page.object),
     ),
-    streamCharts([{ type: "stream", ...page.object }]),
+    attention(problemsOf({ type: "stream", ...page.object })),
     stream?.groups && card("Groups", table(stream.groups, columns, "This stream has no consumer groups.")),
   ];
 }
@@ -67,5 +69,10 @@ export function streamPage(page) {
   scan.more();
   const show = (/** @type {Query} */ values) => go(page.address("stream", values));
   const start = field("Events since", "since", { value: since, placeholder: "15m, or UTC date" });
-  return [page.live(() => groups(page)), form("fields", show, start, div("row", submit("Show"))), region];
+  return [
+    page.live(() => groups(page)),
+    page.live(() => streamCharts(page)),
+    form("fields", show, start, div("row", submit("Show"))),
+    region,
+  ];
 }

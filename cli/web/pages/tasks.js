@@ -5,64 +5,119 @@
 /** @import { Page } from "../page.js" */
 /** @import { Column } from "../widgets.js" */
 import { settings } from "../api.js";
-import { div, html, replace, update } from "../dom.js";
-import { capital, excerpt } from "../format.js";
-import { action, field, form, submit } from "../forms.js";
+import { div, html, replace, span, update } from "../dom.js";
+import { capital, excerpt, ownId, size } from "../format.js";
+import { action, field, form, submit, valuesOf } from "../forms.js";
 import { address, go } from "../page.js";
 import { Scan } from "../scan.js";
-import { badge, code, link, table, time } from "../widgets.js";
+import { badge, code, dataText, link, table, time } from "../widgets.js";
 import { CHANGES, changeMatching, changeSelected } from "./bulk.js";
 import { poolHeading, stateTiles } from "./pool.js";
 
-const FIELDS = {
-  error: "In the error",
+/** These fields are always shown, */
+const FIELDS = { error: "In the error", kind: "Kind", tenant: "Tenant" };
+/** and these on request. */
+const MORE_FIELDS = {
   payload: "In the payload",
   id: "Id",
-  kind: "Kind",
   key: "Key",
-  tenant: "Tenant",
   worker: "Worker",
   since: "Since",
   until: "Until",
+  error_pattern: "Error pattern",
 };
+
+/** The fields by which the columns are sorted. @type {Record<string, string>} */
+const SORTS = {
+  Kind: "kind",
+  Tenant: "tenant",
+  Starts: "starts",
+  Added: "enqueued_at",
+  Started: "started_at",
+  Due: "due_at",
+  Ended: "ended_at",
+  Error: "error",
+};
+
+/** The engine has one order for each state, so a sorted list first reads this many tasks. */
+const SORTED = 1000;
+
+/** @param {View} task */
+function payloadCell({ payload, state, size: bytes }) {
+  if (payload === null) return state !== "done" && span("muted", size(bytes));
+  return !payload.hidden && code(excerpt(dataText(payload)));
+}
 
 /** @type {(pool: (task: View) => Query) => Column[]} */
 export const taskColumns = (pool) => [
-  ["Task", (task) => link(address("pool/task", { ...pool(task), id: task.id }), code(task.id)), "name"],
+  [
+    "Task",
+    (task) => link(address("pool/task", { ...pool(task), id: task.id }), code(ownId(task.id))),
+    "name",
+  ],
   ["Kind", (task) => task.kind],
-  ["State", (task) => badge(task.state)],
+  ["State", (task) => badge(task.cancelling ? "cancelling" : task.state)],
   ["Tenant", (task) => task.tenant],
   ["Key", (task) => task.key],
-  ["Starts", (task) => task.starts, "number"],
+  ["Payload", payloadCell, "brief"],
+  ["Starts", (task) => task.starts > 1 && task.starts, "number"],
   ["Added", (task) => time(task.enqueued_at)],
+  ["Started", (task) => task.state === "running" && time(task.started_at)],
+  ["On", ({ host, pid }) => host && `${host}, pid ${pid}`],
   ["Due", (task) => time(task.due_at)],
   ["Ended", (task) => time(task.ended_at)],
   ["Error", (task) => excerpt(task.error), "prose"],
 ];
 
-/** @type {(page: Page, filter: Query) => Element} */
+/** Turns the heading of a column into a link that sorts by it. @type {(page: Page, column: Column) => Column} */
+function sortable(page, [label, ...rest]) {
+  const name = SORTS[String(label)];
+  if (!name) return [label, ...rest];
+  const { sort } = page.query;
+  const href = address(page.path, { ...page.query, sort: sort === name ? `-${name}` : name });
+  const arrow = { [name]: " ↑", [`-${name}`]: " ↓" }[sort];
+  return [html("a", { href, class: "sort", title: "Sort" }, label, arrow), ...rest];
+}
+
+/** @type {(tasks: View[], sort?: string) => View[]} */
+function sorted(tasks, sort) {
+  if (!sort) return tasks;
+  const name = sort.replace(/^-/, "");
+  const direction = name === sort ? 1 : -1;
+  const compare = new Intl.Collator("en", { numeric: true }).compare;
+  return tasks.toSorted((one, other) => direction * compare(one[name] ?? "", other[name] ?? ""));
+}
+
+/** Pasted values often bring a space along. @param {HTMLFormElement} element */
+const typed = (element) =>
+  Object.fromEntries(Object.entries(valuesOf(element)).map(([name, value]) => [name, value.trim()]));
+
+/** @type {(page: Page, filter: Query) => HTMLFormElement} */
 function filterForm(page, filter) {
   const kinds = html("datalist", { id: "kinds" });
   const suggest = (/** @type {View[]} */ rows) =>
     replace(kinds, ...rows.map(({ kind }) => html("option", { value: kind })));
   // The search itself reports a pool that cannot be read.
   page.read("pool/kinds").then(suggest, () => {});
-  const fields = Object.entries(FIELDS).map(([name, label]) => {
-    const placeholder = ["since", "until"].includes(name) && "15m, or UTC date";
-    return (
-      !(name === "payload" && settings.hide_payloads) &&
-      field(label, name, { value: filter[name], placeholder, list: name === "kind" && "kinds" })
-    );
-  });
-  const find = (/** @type {Query} */ values) =>
-    go(page.address("pool/tasks", { state: filter.state, ...values }));
-  return form(
-    "card padded fields",
-    find,
-    fields,
-    kinds,
-    div("row", submit("Find"), link(page.address("pool/tasks"), "Clear")),
+  const fields = (/** @type {Record<string, string>} */ labels) =>
+    Object.entries(labels).map(([name, label]) => {
+      const placeholder = ["since", "until"].includes(name) && "15m, or UTC date";
+      return (
+        !(name === "payload" && settings.hide_payloads) &&
+        field(label, name, { value: filter[name], placeholder, list: name === "kind" && "kinds" })
+      );
+    });
+  const more = html(
+    "details",
+    { open: Object.keys(MORE_FIELDS).some((name) => filter[name]) },
+    html("summary", { class: "muted" }, "More filters"),
+    div("fields", fields(MORE_FIELDS)),
   );
+  const find = () =>
+    go(page.address("pool/tasks", { state: filter.state, sort: page.query.sort, ...typed(element) }));
+  const buttons = div("row", submit("Find"), link(page.address("pool/tasks"), "Clear"));
+  const element = form("card padded filter", find, fields(FIELDS), buttons, more, kinds);
+  return element;
 }
 
 /** @type {(page: Page, filter: Query, selected: View[]) => Content} */
@@ -86,7 +141,7 @@ function bulkButtons(page, filter, selected) {
 /** @param {Page} page */
 export function tasksPage(page) {
   const filter = Object.fromEntries(
-    ["state", ...Object.keys(FIELDS)].map((name) => [name, page.query[name]]),
+    ["state", ...Object.keys({ ...FIELDS, ...MORE_FIELDS })].map((name) => [name, page.query[name]]),
   );
   const results = html("section", { class: "card", "aria-label": "Tasks" });
   /** @type {Set<View>} */
@@ -106,17 +161,39 @@ export function tasksPage(page) {
       })
     );
   };
+  const selectAll = () => {
+    const checked = selected.size === scan.rows.length;
+    const onclick = () => {
+      selected.clear();
+      for (const task of checked ? [] : scan.rows) selected.add(task);
+      draw();
+    };
+    const input = html("input", { type: "checkbox", checked, onclick });
+    return !settings.read_only && html("label", { class: "row" }, input, "Select all shown");
+  };
+  const search = filterForm(page, filter);
+  // A change acts on the list that is shown, so there is none while the form says something else.
+  const isEdited = () =>
+    Object.entries(typed(search)).some(([name, value]) => value !== (filter[name] ?? "").trim());
+  const controls = () =>
+    isEdited()
+      ? span("muted", "Press Find to apply the filter.")
+      : scan.rows.length > 0 && [selectAll(), bulkButtons(page, filter, [...selected])];
   const draw = () => {
-    const buttons = scan.rows.length > 0 && bulkButtons(page, filter, [...selected]);
+    const { sort } = page.query;
+    const columns = taskColumns(() => page.object).map((column) => sortable(page, column));
     const none = scan.isComplete ? "No task matches." : "No task so far.";
+    const notes = [scan.caveat, sort && !scan.isComplete && "only the tasks found so far are sorted"];
     update(
       results,
-      div("card-head row spread", scan.status(), div("row", buttons)),
-      table(scan.rows, [["", checkbox, "check"], ...taskColumns(() => page.object)], none),
+      div("card-head row spread", scan.status(), div("row", controls())),
+      notes.map((note) => note && div("padded muted", `${capital(note)}.`)),
+      table(sorted(scan.rows, sort), [["", checkbox, "check"], ...columns], none),
       scan.footer(),
     );
   };
   const scan = new Scan("tasks", (cursor) => page.read("pool/tasks", { ...filter, cursor }), draw);
-  scan.more();
-  return [poolHeading(page), stateTiles(page, filter), filterForm(page, filter), results];
+  search.oninput = draw;
+  scan.more(page.query.sort ? SORTED : undefined);
+  return [poolHeading(page), stateTiles(page, filter), search, results];
 }

@@ -25,7 +25,15 @@ export function workersPage(page) {
   ];
   /** @type {Column[]} */
   const columns = [
-    ["Worker", ({ id, draining }) => [code(id), draining && [" ", badge("draining")]], "name"],
+    [
+      "Worker",
+      ({ id, draining, blocked_at }) => [
+        code(id),
+        draining && [" ", badge("draining")],
+        blocked_at && [" ", badge("worker_stuck")],
+      ],
+      "name",
+    ],
     ["Host", (worker) => worker.host],
     ["Pid", (worker) => worker.pid],
     ["Version", (worker) => worker.version],

@@ -9,7 +9,10 @@ use super::{Ponos, Scope};
 use crate::engine::{Finding, ImportOptions, Listing, Transfer};
 use crate::error::{Error, ErrorKind, Result};
 use crate::map::{Inspector, MapInfo, MapPage, ScanOptions, SetOptions};
+use crate::model::map::event::Event;
+use crate::model::map::filter::Filter;
 use crate::model::map::op::{Condition, Op};
+use crate::model::map::value::Position;
 use crate::model::name;
 use crate::time;
 
@@ -66,6 +69,19 @@ impl Scope {
         self.inspect(name, |map| map.entries(options))
             .await
             .map_err(|error| error.at("client.map_entries", name))
+    }
+
+    /// For `ponos map watch`: reads some changes behind a position from the map's log, and moves the position to the last of them.
+    #[doc(hidden)]
+    #[boxed]
+    pub async fn map_changes(
+        &self,
+        name: &str,
+        position: &mut Position,
+        filter: &Filter,
+    ) -> Result<Vec<Event>> {
+        let changes = self.inspect(name, |map| map.changes(position, filter));
+        changes.await.map_err(|error| error.at("client.map_changes", name))
     }
 
     /// Sets a key of a map to bytes, which its codec has to be able to read.

@@ -83,9 +83,10 @@ impl Ponos {
         let (Listing { objects, unreachable }, mut unreadable) = (self.objects().await?, 0);
         out.add(&names::UNREACHABLE, &Labels::default(), unreachable.len());
         for kind in [ObjectKind::Pool, ObjectKind::Stream, ObjectKind::Map] {
-            for object in out.bounded(objects.iter().filter(|object| object.kind == kind).collect()) {
+            for (position, object) in objects.iter().filter(|object| object.kind == kind).enumerate() {
+                let is_extra = !Exposition::is_within_bound(position);
                 // One bad object must not silence the alerts of all others.
-                let Err(error) = self.expose_object(out, object, tenants).await else { continue };
+                let Err(error) = self.expose_object(out, object, tenants, is_extra).await else { continue };
                 if matches!(error.kind(), ErrorKind::Closed | ErrorKind::Timeout | ErrorKind::Unavailable) {
                     return Err(error);
                 }
@@ -97,7 +98,13 @@ impl Ponos {
     }
 
     #[boxed]
-    async fn expose_object(&self, out: &mut Exposition, object: &ObjectInfo, tenants: bool) -> Result<()> {
+    async fn expose_object(
+        &self,
+        out: &mut Exposition,
+        object: &ObjectInfo,
+        tenants: bool,
+        is_extra: bool,
+    ) -> Result<()> {
         let (scope, name) = (self.scope(&object.scope), &object.name);
         let labels = &Labels::of(&object.scope, object.kind.as_str(), name);
         match object.kind {
@@ -105,16 +112,17 @@ impl Ponos {
                 scope
                     .pool_with(name, PoolOptions::default().inspect())
                     .await?
-                    .expose_stored(out, labels, tenants)
+                    .expose_stored(out, labels, tenants, is_extra)
                     .await
             }
             ObjectKind::Stream => {
                 scope
                     .stream_with(name, StreamOptions::default().inspect())
                     .await?
-                    .expose_stored(out, labels)
+                    .expose_stored(out, labels, is_extra)
                     .await
             }
+            ObjectKind::Map if is_extra && !out.admits_extra(false) => Ok(()),
             ObjectKind::Map => {
                 scope.map_info(name).await.map(|info| out.add(&names::MAP_KEYS, labels, info.keys))
             }

@@ -5,6 +5,7 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use ponos_macros::boxed;
 
+use super::channel::present;
 use super::local::LocalMap;
 use super::search::Search;
 use super::shared::{refused, unknown};
@@ -13,6 +14,8 @@ use crate::engine::{Engine, MapEngine, MapId, Request, Tip, Verdict};
 use crate::error::{Error, Result, quoted};
 use crate::limits;
 use crate::model::format;
+use crate::model::map::change::Effect;
+use crate::model::map::event::{Event, Reason};
 use crate::model::map::filter::Filter;
 use crate::model::map::items;
 use crate::model::map::op::Op;
@@ -144,6 +147,52 @@ impl Inspector {
                 return Ok(MapPage { entries, cursor: (!search.is_done).then(|| search.to_string()) });
             }
         }
+    }
+
+    /// Some of the changes behind a position, which is moved to the last of them. If the log has lost them, it gives `Resynced`.
+    #[boxed]
+    pub(crate) async fn changes(self, position: &mut Position, filter: &Filter) -> Result<Vec<Event>> {
+        let from = *position;
+        let to = self.tip.position;
+        if from == to {
+            return Ok(Vec::new());
+        }
+        let log = self.link.log(Position { revision: from.revision + 1, ..from }).await?;
+        let batches = log.batches.iter().filter(|batch| batch.generation == from.generation);
+        let mut events = Vec::new();
+        let mut revision = from.revision;
+        for change in batches.flat_map(|batch| &batch.changes) {
+            if change.revision != revision + 1 {
+                continue;
+            }
+            revision = change.revision;
+            for effect in change.effects.iter().filter(|it| it.key().is_none_or(|key| filter.matches(key))) {
+                events.extend(self.event(effect.clone(), revision).await?);
+            }
+        }
+        if revision > from.revision {
+            position.revision = revision;
+            return Ok(events);
+        }
+        *position = to;
+        Ok(vec![Event::Resynced { reason: Reason::of_gap(from, to), from, to }])
+    }
+
+    async fn event(&self, effect: Effect, revision: u64) -> Result<Option<Event>> {
+        let set = |key, value, shape| present(key, &Entry { value, shape, revision, expires: None });
+        let old = None;
+        let old_shape = Shape::Plain;
+        Ok(match effect {
+            Effect::Put { key, value, shape, .. } => Some(set(key, value, shape)),
+            // The log has only the items that came or went.
+            Effect::Append { key, .. } | Effect::Remove { key, .. } => {
+                self.link.read(key.clone()).await?.map(|entry| set(key, entry.value, entry.shape))
+            }
+            Effect::Touch { .. } => None,
+            Effect::Delete { key } => Some(Event::Delete { key, old, old_shape, revision, coalesced: 1 }),
+            Effect::Expire { key } => Some(Event::Expire { key, old, old_shape, revision, coalesced: 1 }),
+            Effect::Clear => Some(Event::Clear { revision, coalesced: 1 }),
+        })
     }
 
     /// Applies an operation; returns whether it changed the map.

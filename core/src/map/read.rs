@@ -313,11 +313,7 @@ async fn past(link: &dyn MapEngine, mut from: Position, view: &View, now: u64) -
         from.generation = end.generation;
     }
     let (start, mut past) = (from, History::default());
-    let reason = match from.generation == end.generation {
-        true if from > end => Reason::Forked,
-        true => Reason::Trimmed,
-        false => Reason::NewGeneration,
-    };
+    let reason = Reason::of_gap(from, end);
     while from != end {
         let (reached, next) = (from, Position { revision: from.revision.saturating_add(1), ..from });
         let Ok(Log { batches, .. }) = link.log(next).await else {

@@ -1,14 +1,20 @@
 //! The attempts of a task, as users see them.
 
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
 use ponos_macros::boxed;
 
 use super::info::started;
+use super::shared::Shared;
 use super::task::Task;
 use crate::error::Result;
 use crate::model::map::value::Deadline;
-use crate::model::pool::attempts::with_errors;
+use crate::model::pool::activity::Place;
+use crate::model::pool::attempts::{Failure, place_part, with_errors};
 use crate::model::pool::keys::{self, Fields, part};
-use crate::model::pool::records::State;
+use crate::model::pool::records::{self, Member, Process, State};
+use crate::model::pool::wire::Wire;
 
 /// How an attempt has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,13 +59,41 @@ pub struct Attempt {
     pub outcome: AttemptOutcome,
     /// Its error, with the stack if the handler's language has one.
     pub error: Option<String>,
+    /// The machine or pod of its worker, if that has died under it or still lives.
+    pub host: Option<String>,
+    /// The id of that worker's process; 0 if it is not known.
+    pub pid: u32,
+}
+
+impl Shared {
+    /// Where the starts of a task have run, as far as that is known.
+    async fn places(
+        &self,
+        task: &records::Task,
+        failures: &[(Failure, Option<Bytes>)],
+    ) -> Result<BTreeMap<u32, Place>> {
+        let failed = failures.iter().map(|(failure, _)| (failure.number, failure.worker));
+        let starts: Vec<_> = failed.chain([(task.head.starts, task.head.worker)]).collect();
+        let members: Vec<_> = starts.iter().map(|(_, worker)| keys::member(*worker)).collect();
+        let crashes: Vec<_> =
+            starts.iter().map(|(start, _)| keys::parts(task).then(place_part(*start))).collect();
+        let mut places = BTreeMap::new();
+        for ((start, _), member) in starts.iter().zip(self.get(&members).await?) {
+            if let Some(Process { host, pid, .. }) = member.and_then(Member::decode).and_then(|it| it.process)
+            {
+                places.insert(*start, Place { host, pid });
+            }
+        }
+        places.extend(self.get(&crashes).await?.into_iter().flatten().filter_map(<(u32, Place)>::decode));
+        Ok(places)
+    }
 }
 
 impl Task {
     /// Returns its attempts, oldest first: the last 20 that have failed, and the one that runs or has succeeded. A run that was
     /// postponed, or handed back by a worker that closed, is not listed.
     ///
-    /// *Errors*: as [`Task::info`]. *Cost*: two round trips.
+    /// *Errors*: as [`Task::info`]. *Cost*: four round trips.
     #[boxed]
     pub async fn attempts(&self) -> Result<Vec<Attempt>> {
         let attempts = async {
@@ -70,7 +104,12 @@ impl Task {
             let name = |worker: u64| if worker == 0 { String::new() } else { format!("{worker:x}") };
             let failures = with_errors(parts.pop().flatten(), parts.pop().flatten());
             let is_listed = failures.last().is_some_and(|(failure, _)| failure.fence >= head.fence);
+            let places = self.shared.places(&task, &failures).await?;
+            let host = |start: u32| places.get(&start).map(|place| place.host.to_string());
+            let pid = |start: u32| places.get(&start).map_or(0, |place| place.pid);
             let failed = failures.into_iter().map(|(failure, error)| Attempt {
+                host: host(failure.number),
+                pid: pid(failure.number),
                 number: failure.number as usize,
                 started: Deadline::new(failure.fence / 1_000),
                 ended: Deadline::new(failure.ended),
@@ -86,6 +125,8 @@ impl Task {
                 worker: name(head.worker),
                 outcome: if is_done { AttemptOutcome::Done } else { AttemptOutcome::Running },
                 error: None,
+                host: host(head.starts),
+                pid: pid(head.starts),
             });
             Ok(failed.chain(last).collect())
         };

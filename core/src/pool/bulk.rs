@@ -4,6 +4,7 @@ use futures_util::future::join_all;
 use ponos_macros::boxed;
 
 use super::Pool;
+use super::cascade::Cascade;
 use super::filter::TaskFilter;
 use super::info::TaskState;
 use super::scan::{Order, PAGE, Scan};
@@ -28,6 +29,8 @@ pub struct BulkResult {
     pub total: u64,
     /// Where the next call goes on, if `scan` has stopped this one.
     pub cursor: Option<String>,
+    /// In a dry run, how many other tasks would be cancelled because they come `after` these. They count for `at_most`.
+    pub followers: u64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,7 +43,7 @@ enum Action {
 impl Action {
     /// The states that it applies to. They are in the order in which tasks pass them, so that none slips behind the scan.
     fn states(self, filter: &TaskFilter) -> Result<&'static [State]> {
-        let is_named = filter.state.is_some() || filter.id.is_some();
+        let is_named = filter.wanted_states().next().is_some() || filter.id.is_some();
         let (states, rule): (&[State], _) = match self {
             Self::Resume if !is_named => return Ok(&[Parked, Dead]),
             Self::Delete if !is_named => {
@@ -48,7 +51,14 @@ impl Action {
                     "say which tasks to delete by their state, such as state=dead, or by an id",
                 ));
             }
-            Self::Resume => (&[Delayed, Retrying, Parked, Dead], "must be dead, parked, retrying or delayed"),
+            // A filter by id alone has never reached a cancelled task.
+            Self::Resume if filter.wanted_states().next().is_none() => {
+                return Ok(&[Delayed, Retrying, Parked, Dead]);
+            }
+            Self::Resume => (
+                &[Delayed, Retrying, Parked, Dead, Cancelled],
+                "must be dead, parked, cancelled, retrying or delayed",
+            ),
             Self::Cancel => (
                 &[Blocked, Delayed, InLine, Held, Retrying, Waiting, Parked, Ready, Running, Open],
                 "has ended already: such tasks can be deleted",
@@ -60,17 +70,18 @@ impl Action {
         };
         let is_wrong = |state: &TaskState| !states.contains(&state.stored()[0]);
         filter
-            .state
-            .filter(is_wrong)
+            .wanted_states()
+            .find(is_wrong)
             .map_or(Ok(states), |state| Err(Error::invalid(format!("state={} {rule}", state.as_str()))))
     }
 }
 
 impl Pool {
-    /// [Resumes](super::Task::resume) the dead and parked tasks that match, oldest first. With the state retrying or delayed, it
-    /// [runs those now](super::Task::run_now). A dry run only counts.
+    /// [Resumes](super::Task::resume) the dead and parked tasks that match, oldest first, or with that state the cancelled ones. With
+    /// the state retrying or delayed, it [runs those now](super::Task::run_now). A dry run only counts.
     ///
-    /// *Errors*: `Invalid` for another state, a wrong cursor, or an empty filter without [`TaskFilter::all`]; `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic. Tasks
+    /// *Errors*: `Invalid` for another state, a wrong cursor, or an empty filter without [`TaskFilter::all`]; `Limited` if more than
+    /// [`TaskFilter::at_most`] match; `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic. Tasks
     /// that are enqueued or fail again meanwhile are left alone. *Cost*: that of [`Pool::find`], and a round trip for about 20 changes.
     pub async fn resume_where(&self, filter: &TaskFilter, dry_run: bool) -> Result<BulkResult> {
         self.change_all(Action::Resume, filter, dry_run)
@@ -108,15 +119,46 @@ impl Pool {
                 "an empty error or payload matches every task: give a text, or leave it out",
             ));
         }
+        if let Some(most) = filter.at_most.filter(|_| filter.cursor.as_deref().is_none_or(str::is_empty)) {
+            let whole = TaskFilter { scan: None, at_most: None, ..filter.clone() };
+            let BulkResult { matched, followers, .. } = self.sweep(action, &whole, states, true).await?;
+            if matched + followers > most {
+                let others = if followers > 0 { format!(", {followers} follow them") } else { String::new() };
+                let message = format!(
+                    "{matched} tasks match{others}, and at_most={most}: nothing was changed; check the filter"
+                );
+                return Err(Error::new(ErrorKind::Limited, message));
+            }
+        }
+        self.sweep(action, filter, states, dry_run).await
+    }
+
+    #[boxed]
+    async fn sweep(
+        &self,
+        action: Action,
+        filter: &TaskFilter,
+        states: &[State],
+        dry_run: bool,
+    ) -> Result<BulkResult> {
         let mut scan = Scan::open(self, filter, states, Order::OldestFirst).await?;
         let (mut matched, mut changed) = (0, 0);
+        let mut cascade = Cascade::default();
         while let Some(mut tasks) = scan.next(PAGE).await.map_err(|error| after(changed, error))? {
             tasks.retain(|Task { head, .. }| {
                 head.order <= scan.began && (action == Action::Cancel || head.fence <= scan.began)
             });
             matched += tasks.len() as u64;
             if dry_run {
+                if action != Action::Resume {
+                    cascade.add(&self.shared, &tasks).await?;
+                }
                 continue;
+            }
+            if let Some(most) = filter.at_most.filter(|most| matched > *most) {
+                let message =
+                    format!("more than at_most={most} tasks match by now, so it has stopped after {changed}");
+                return Err(after(changed, Error::new(ErrorKind::Limited, message)));
             }
             tasks.sort_by_key(|task| task.head.order); // tasks of one key start in their order
             let changes: Vec<_> = tasks.iter().map(|task| self.change(action, task)).collect();
@@ -134,6 +176,7 @@ impl Pool {
             scanned: scan.scanned,
             total: scan.total,
             cursor: scan.cursor(),
+            followers: cascade.followers(),
         })
     }
 

@@ -5,11 +5,12 @@ use ponos_macros::boxed;
 use super::info::{TaskState, reason};
 use super::shared::Shared;
 use crate::error::Result;
-use crate::model::pool::keys::{self, Fields, part};
+use crate::model::pool::error_pattern::error_pattern;
+use crate::model::pool::keys;
 use crate::model::pool::records::{State, Task};
 use crate::model::pool::task::{Options, is_shadow};
 
-/// How many errors or payloads one call reads, and about how many bytes of payloads.
+/// How many payloads one call reads, and about how many bytes.
 const VALUES: usize = 125;
 const BYTES: usize = 1 << 20;
 
@@ -27,7 +28,7 @@ pub struct TaskFilter {
     pub key: Option<String>,
     /// Its id, or the [own id](super::TaskOptions::id) that it was enqueued with.
     pub id: Option<String>,
-    /// A part of a line of its last error, in upper or lower case. The indented lines of a stack are not searched.
+    /// A part of a line of its last error, in upper or lower case. The frames of a stack are not searched.
     pub error: Option<String>,
     /// A part of its stored payload. A task that is done has none.
     pub payload: Option<String>,
@@ -44,10 +45,39 @@ pub struct TaskFilter {
     pub scan: Option<usize>,
     /// Allows a bulk change without any condition. So a value that is missing by mistake does not change the whole pool.
     pub all: bool,
+    /// More states beside `state`: a task has to be in one of them.
+    pub states: Vec<TaskState>,
+    /// The pattern of its last error, as [`Pool::error_groups`](super::Pool::error_groups) gives it.
+    pub error_pattern: Option<String>,
+    /// A bulk change counts first, and changes nothing if more tasks match. With a cursor, it stops before it would exceed this.
+    pub at_most: Option<u64>,
 }
 
 fn allows(wanted: Option<&String>, value: &str) -> bool {
     wanted.is_none_or(|wanted| wanted == value)
+}
+
+/// Frames are indented. They quote source lines, in which words such as "timeout" mean nothing. But the errors inside an error are
+/// indented too: by Node as `[cause]` or in `[errors]`, by Python in a group, and by the JVM as suppressed.
+fn is_frame(line: &str) -> bool {
+    let text = line.trim_start().trim_start_matches(['|', ' ']);
+    let is_error =
+        |name: &str| !name.contains(' ') && (name.ends_with("Error") || name.ends_with("Exception"));
+    let names_error = text.split_once(": ").is_some_and(|(name, _)| is_error(name));
+    let is_cause =
+        ["[cause]", "Caused by:", "Suppressed:", "code:"].iter().any(|start| text.starts_with(start));
+    line.starts_with([' ', '\t']) && !names_error && !is_cause
+}
+
+/// The forms in which a text may be stored: as it is, in a JSON string, and in one that has only ASCII.
+fn stored_forms(text: &str) -> [String; 3] {
+    let escaped = text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n");
+    let in_ascii = |unit: u16| match u8::try_from(unit) {
+        Ok(byte) if byte.is_ascii() => char::from(byte).to_string(),
+        _ => format!("\\u{unit:04x}"),
+    };
+    let ascii = escaped.encode_utf16().map(in_ascii).collect();
+    [text.to_owned(), escaped, ascii]
 }
 
 impl TaskFilter {
@@ -77,8 +107,48 @@ impl TaskFilter {
         [&self.kind, &self.tenant, &self.key, &self.id, &self.worker, &self.error, &self.payload]
             .iter()
             .any(|text| text.is_some())
-            || self.state.is_some()
+            || self.wanted_states().next().is_some()
+            || self.error_pattern.is_some()
             || self.since.or(self.until).is_some()
+    }
+
+    pub(super) fn wanted_states(&self) -> impl Iterator<Item = TaskState> {
+        self.state.into_iter().chain(self.states.iter().copied())
+    }
+
+    pub(super) fn allows_state(&self, state: State) -> bool {
+        self.wanted_states().next().is_none() || self.wanted_states().any(|it| it.stored().contains(&state))
+    }
+
+    /// A note on the tasks that this filter cannot find.
+    pub(super) fn caveat(&self) -> Option<String> {
+        let is_elsewhere = |state: TaskState| !matches!(state, TaskState::Running | TaskState::Done);
+        let has_other_states =
+            self.wanted_states().next().is_none() || self.wanted_states().any(is_elsewhere);
+        let caveats = [
+            (self.payload.is_some() && self.allows_state(State::Done))
+                .then_some("tasks that are done have no payload any more, so they were not searched"),
+            (self.worker.is_some() && has_other_states).then_some(
+                "only tasks that run or are done have a worker; the attempts of the others were not searched",
+            ),
+        ];
+        let caveats: Vec<_> = caveats.into_iter().flatten().collect();
+        (!caveats.is_empty()).then(|| caveats.join("; "))
+    }
+
+    /// Whether an error has this filter's text and pattern.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn matches_error(&self, error: &str) -> bool {
+        let has_text = |wanted: &String| {
+            let wanted = wanted.to_lowercase();
+            let mut lines = error.trim_start().lines().filter(|line| !is_frame(line));
+            lines.any(|line| line.to_lowercase().contains(&wanted))
+        };
+        // People type the placeholder as three dots.
+        let has_pattern =
+            |typed: &String| typed.replace("...", "…") == error_pattern(error).replace("...", "…");
+        self.error.as_ref().is_none_or(has_text) && self.error_pattern.as_ref().is_none_or(has_pattern)
     }
 
     pub(super) fn matches_id(&self, id: &str) -> bool {
@@ -107,44 +177,31 @@ impl Shared {
     #[boxed]
     pub(super) async fn matching(&self, filter: &TaskFilter, mut tasks: Vec<Task>) -> Result<Vec<Task>> {
         tasks.retain(|task| filter.matches_head(task));
-        if let Some(wanted) = filter.error.as_deref().map(str::to_lowercase) {
+        if filter.error.is_some() || filter.error_pattern.is_some() {
             tasks.retain(|task| task.head.has_parts || reason(task, None).is_some());
-            let has_error = |task: &Task, error: &bytes::Bytes| {
-                let error = String::from_utf8_lossy(error);
-                let text = reason(task, Some(&error)).unwrap_or_else(|| error.into());
-                // Frames are indented. They quote source lines, in which words such as "timeout" mean nothing.
-                let mut lines = text.trim_start().lines().filter(|line| !line.starts_with([' ', '\t']));
-                lines.any(|line| line.to_lowercase().contains(&wanted))
-            };
-            tasks = self
-                .with_value(&tasks, VALUES, |task| keys::parts(task).then(part::ERROR), has_error)
-                .await?;
+            let mut errors = self.errors(&tasks).await?.into_iter();
+            tasks.retain(|_| errors.next().is_some_and(|error| filter.matches_error(&error)));
         }
-        if let Some(wanted) = &filter.payload {
-            let largest = tasks.iter().map(|task| task.head.size as usize).fold(1, usize::max);
-            let has_payload = |_: &Task, body: &bytes::Bytes| {
-                Options::of_body(body)
-                    .is_some_and(|(_, payload)| String::from_utf8_lossy(&payload).contains(wanted))
-            };
-            let at_once = (BYTES / largest).clamp(1, VALUES);
-            tasks = self.with_value(&tasks, at_once, |task| keys::body(&*task.id), has_payload).await?;
+        match &filter.payload {
+            Some(wanted) => self.with_payload(&tasks, wanted).await,
+            None => Ok(tasks),
         }
-        Ok(tasks)
     }
 
-    /// Reads a record of each task, and keeps the tasks whose record passes.
-    async fn with_value(
-        &self,
-        tasks: &[Task],
-        at_once: usize,
-        key: impl Fn(&Task) -> keys::Key,
-        passes: impl Fn(&Task, &bytes::Bytes) -> bool,
-    ) -> Result<Vec<Task>> {
+    async fn with_payload(&self, tasks: &[Task], wanted: &str) -> Result<Vec<Task>> {
+        let forms = stored_forms(wanted);
+        let has_text = |(_, payload): (Options, bytes::Bytes)| {
+            let payload = String::from_utf8_lossy(&payload);
+            forms.iter().any(|form| payload.contains(form))
+        };
+        let largest = tasks.iter().map(|task| task.head.size as usize).fold(1, usize::max);
         let mut kept = Vec::new();
-        for tasks in tasks.chunks(at_once) {
-            let keys: Vec<_> = tasks.iter().map(&key).collect();
-            for (task, value) in tasks.iter().zip(self.get(&keys).await?) {
-                kept.extend(passes(task, &value.unwrap_or_default()).then(|| task.clone()));
+        for tasks in tasks.chunks((BYTES / largest).clamp(1, VALUES)) {
+            let keys: Vec<_> = tasks.iter().map(|task| keys::body(&*task.id)).collect();
+            for (task, body) in tasks.iter().zip(self.get(&keys).await?) {
+                kept.extend(
+                    Options::of_body(&body.unwrap_or_default()).is_some_and(has_text).then(|| task.clone()),
+                );
             }
         }
         Ok(kept)

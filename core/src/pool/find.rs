@@ -33,6 +33,8 @@ pub struct TaskPage {
     pub scanned: u64,
     /// About how many it has to look at in all.
     pub total: u64,
+    /// Which tasks the filter cannot find, if there are such.
+    pub caveat: Option<String>,
 }
 
 impl Pool {
@@ -62,7 +64,13 @@ impl Pool {
                 drop(self.shared.enter()?); // a long search does not keep the pool from closing
             }
             let tasks = self.with_infos(found).await?;
-            Ok(TaskPage { tasks, cursor: scan.cursor(), scanned: scan.scanned, total: scan.total })
+            Ok(TaskPage {
+                tasks,
+                cursor: scan.cursor(),
+                scanned: scan.scanned,
+                total: scan.total,
+                caveat: filter.caveat(),
+            })
         };
         found.await.map_err(|error: Error| error.at("pool.find", self.name()))
     }
@@ -86,7 +94,13 @@ impl Pool {
                 let tasks = self.ended_after(&mut stamp).await?;
                 if !tasks.is_empty() || !patience.pause().await {
                     let (total, tasks) = (tasks.len() as u64, self.with_infos(tasks).await?);
-                    return Ok(TaskPage { tasks, cursor: Some(stamp.to_string()), scanned: total, total });
+                    return Ok(TaskPage {
+                        tasks,
+                        cursor: Some(stamp.to_string()),
+                        scanned: total,
+                        total,
+                        caveat: None,
+                    });
                 }
                 drop(self.shared.enter()?);
             }

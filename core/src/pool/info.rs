@@ -18,6 +18,9 @@ use crate::model::pool::task::{Options, is_shadow};
 /// How many predecessors are searched for a dead one.
 const SEARCHED: usize = 100;
 
+/// How many errors one call reads.
+const ERRORS: usize = 125;
+
 /// The state of a task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -98,6 +101,10 @@ pub struct TaskInfo {
     pub started: Option<Deadline>,
     /// When it has ended, or was parked.
     pub ended: Option<Deadline>,
+    /// About how many bytes its payload has, or had.
+    pub size: usize,
+    /// Whether it was cancelled, and its handler has not returned yet.
+    pub cancelling: bool,
 }
 
 impl TaskState {
@@ -116,7 +123,7 @@ impl TaskState {
         }
     }
 
-    fn of(state: State) -> Self {
+    pub(super) fn of(state: State) -> Self {
         let others = [
             Self::Delayed,
             Self::Running,
@@ -172,6 +179,19 @@ impl Shared {
     pub(super) async fn last_error(&self, task: &records::Task) -> Result<Option<String>> {
         let error = self.get(&[keys::parts(task).then(part::ERROR)]).await?.pop().flatten();
         Ok(error.map(|error| String::from_utf8_lossy(&error).into_owned()))
+    }
+
+    /// The same of several tasks, with the reasons for which they were given up. It is empty for a task that has neither.
+    pub(super) async fn errors(&self, tasks: &[records::Task]) -> Result<Vec<String>> {
+        let mut errors = Vec::with_capacity(tasks.len());
+        for tasks in tasks.chunks(ERRORS) {
+            let keys: Vec<_> = tasks.iter().map(|task| keys::parts(task).then(part::ERROR)).collect();
+            for (task, error) in tasks.iter().zip(self.get(&keys).await?) {
+                let error = error.map(|error| String::from_utf8_lossy(&error).into_owned());
+                errors.push(reason(task, error.as_deref()).or(error).unwrap_or_default());
+            }
+        }
+        Ok(errors)
     }
 
     pub(super) async fn explain(&self, task: &records::Task) -> Result<String> {
@@ -240,6 +260,8 @@ impl Shared {
                 started: started(head),
                 ended: Deadline::new(head.at / 1_000)
                     .filter(|_| head.state.has_ended() || head.state == State::Parked),
+                size: head.size as usize,
+                cancelling: head.cancelled && head.state.runs(),
             });
         }
         Ok(infos)

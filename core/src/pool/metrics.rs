@@ -2,31 +2,68 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ponos_macros::boxed;
 
 use super::Pool;
+use super::blocked::BlockedTasks;
+use super::info::TaskState;
 use super::overview::KindInfo;
+use super::schedule::ScheduleInfo;
 use super::whose::Whose;
-use crate::error::{ErrorKind, Result};
+use crate::error::Result;
 use crate::metrics::{Exposition, Labels, names};
-use crate::model::pool::records::State;
 use crate::model::pool::task::DEFAULT_GROUP;
-use crate::model::why::WaitCause;
+
+/// Beyond the bound on names, a kind gets series when a task has waited or run for this long.
+const LONG: Duration = Duration::from_secs(60);
+
+fn is_in_trouble(kind: &KindInfo) -> bool {
+    kind.dead + kind.parked + kind.hung + kind.recent_failures > 0
+        || kind.oldest.max(kind.oldest_running) >= LONG
+}
+
+/// Whether the last of its runs that has ended was given up.
+fn has_failed(schedule: &ScheduleInfo) -> bool {
+    schedule.runs.last().is_some_and(|run| matches!(run.state, TaskState::Dead | TaskState::Parked))
+}
+
+#[derive(Default)]
+struct WorkerGroup {
+    workers: usize,
+    stuck: usize,
+    running: usize,
+    capacity: usize,
+}
 
 impl Pool {
+    /// An `extra` pool is one beyond the bound on names.
     #[boxed]
     pub(crate) async fn expose_stored(
         &self,
         out: &mut Exposition,
         labels: &Labels,
         tenants: bool,
+        is_extra: bool,
     ) -> Result<()> {
         let mut info = self.info().await?;
+        if is_extra && !out.admits_extra(info.kinds.iter().any(is_in_trouble)) {
+            return Ok(());
+        }
         out.add(&names::PAUSED, labels, u8::from(info.paused));
+        out.add(&names::TASKS_UNEXAMINED, labels, info.unexamined);
+        let mut causes = BTreeMap::<_, BTreeMap<_, u64>>::new();
+        for blocked in &info.blocked {
+            *causes.entry(&blocked.kind).or_default().entry(blocked.why.cause).or_default() += blocked.tasks;
+        }
         info.kinds.sort_by_key(|kind| Reverse(kind.enqueued_total));
-        for kind in out.bounded(info.kinds) {
-            self.expose_kind(out, &labels.with("kind", &kind.kind), &kind).await?;
+        for kind in out.bounded_but(info.kinds, is_in_trouble) {
+            let labels = labels.with("kind", &kind.kind);
+            expose_kind(out, &labels, &kind);
+            for (cause, tasks) in causes.get(&kind.kind).into_iter().flatten() {
+                out.add(&names::TASKS_BLOCKED, &labels.with("cause", cause.as_str()), tasks);
+            }
         }
         let paused = self.limits().await?.into_iter().filter(|limit| limit.paused).collect();
         for limit in out.bounded(paused) {
@@ -41,49 +78,34 @@ impl Pool {
             }
         }
         if tenants {
-            self.expose_tenants(out, labels).await?;
+            self.expose_tenants(out, labels, &info.blocked).await?;
         }
         self.expose_workers(out, labels).await?;
         self.expose_schedules(out, labels).await
     }
 
-    #[boxed]
-    async fn expose_kind(&self, out: &mut Exposition, labels: &Labels, kind: &KindInfo) -> Result<()> {
-        let KindInfo { queued, delayed, running, retrying, parked, done, dead, cancelled, .. } = *kind;
-        let states = ["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"];
-        for (state, count) in
-            states.into_iter().zip([queued, delayed, running, retrying, parked, done, dead, cancelled])
-        {
-            out.add(&names::TASKS, &labels.with("state", state), count);
-        }
-        out.add(&names::TASKS, &labels.with("state", "waiting"), kind.waiting);
-        out.add(&names::OLDEST_WAIT, labels, kind.oldest.as_secs_f64());
-        out.add(&names::ENQUEUED, labels, kind.enqueued_total);
-        out.add(&names::STARTED, labels, kind.started_total);
-        out.add(&names::ENDED, &labels.with("outcome", "done"), kind.done_total);
-        out.add(&names::ENDED, &labels.with("outcome", "dead"), kind.dead_total);
-        out.add(&names::FAILURES, labels, kind.failed_total);
-        out.add(&names::CRASHES, labels, kind.crashed_total);
-        let Some(oldest) = &kind.oldest_task else { return Ok(()) };
-        let cause = match self.handle(oldest.into()).why().await {
-            Err(error) if error.kind() == ErrorKind::NotFound => WaitCause::Busy,
-            why => why?.cause,
+    async fn expose_tenants(
+        &self,
+        out: &mut Exposition,
+        labels: &Labels,
+        blocked: &[BlockedTasks],
+    ) -> Result<()> {
+        // The oldest come first, and so are inserted last.
+        let waits: BTreeMap<_, _> = blocked.iter().rev().map(|tasks| (&tasks.tenant, tasks.oldest)).collect();
+        let wait = |whose: &Whose| match whose {
+            Whose::Tenant(tenant) => waits.get(tenant).copied().unwrap_or_default(),
+            _ => Duration::ZERO,
         };
-        // If it has started meanwhile, the queue moves.
-        let cause =
-            if matches!(cause, WaitCause::Nothing | WaitCause::Running) { WaitCause::Busy } else { cause };
-        // Without workers, tasks whose time has come are not moved to the queue.
-        let tasks = if cause == WaitCause::WorkerLost { queued + running } else { queued };
-        out.add(&names::TASKS_BLOCKED, &labels.with("cause", cause.as_str()), tasks.max(1));
-        Ok(())
-    }
-
-    async fn expose_tenants(&self, out: &mut Exposition, labels: &Labels) -> Result<()> {
         let mut counts = self.counts().await?;
         counts.retain(|count| matches!(count.whose, Whose::Tenant(_)));
         counts.sort_by_key(|count| Reverse(count.waiting + count.running));
-        for count in out.bounded(counts) {
+        for count in out.bounded_but(counts, |count| wait(&count.whose) >= LONG) {
             let Whose::Tenant(tenant) = &count.whose else { continue };
+            out.add(
+                &names::TENANT_OLDEST_WAIT,
+                &labels.with("tenant", tenant),
+                wait(&count.whose).as_secs_f64(),
+            );
             for (state, tasks) in [("waiting", count.waiting), ("running", count.running)] {
                 out.add(&names::TENANT_TASKS, &labels.with("tenant", tenant).with("state", state), tasks);
             }
@@ -94,41 +116,61 @@ impl Pool {
     /// By group and not by worker, whose id changes with each deploy.
     #[boxed]
     async fn expose_workers(&self, out: &mut Exposition, labels: &Labels) -> Result<()> {
-        let mut groups = BTreeMap::from([(DEFAULT_GROUP.to_owned(), (0, 0, 0))]);
+        let mut groups = BTreeMap::from([(DEFAULT_GROUP.to_owned(), WorkerGroup::default())]);
         for worker in self.workers().await? {
-            let (workers, running, capacity) = groups.entry(worker.group).or_default();
-            *running += worker.running;
+            let group = groups.entry(worker.group).or_default();
+            group.running += worker.running;
+            group.stuck += usize::from(worker.blocked_since.is_some());
             if !worker.leaving {
-                (*workers, *capacity) = (*workers + 1, *capacity + worker.concurrency);
+                group.workers += 1;
+                group.capacity += worker.concurrency;
             }
         }
-        for (group, (workers, running, capacity)) in out.bounded(groups.into_iter().collect()) {
-            let labels = labels.with("group", &group);
-            out.add(&names::WORKERS, &labels, workers);
-            out.add(&names::WORKER_RUNNING, &labels, running);
-            out.add(&names::WORKER_CAPACITY, &labels, capacity);
+        for (name, group) in out.bounded_but(groups.into_iter().collect(), |(_, group)| group.stuck > 0) {
+            let labels = labels.with("group", &name);
+            out.add(&names::WORKERS, &labels, group.workers);
+            out.add(&names::WORKERS_STUCK, &labels, group.stuck);
+            out.add(&names::WORKER_RUNNING, &labels, group.running);
+            out.add(&names::WORKER_CAPACITY, &labels, group.capacity);
         }
         Ok(())
     }
 
     #[boxed]
     async fn expose_schedules(&self, out: &mut Exposition, labels: &Labels) -> Result<()> {
-        let schedules = out.bounded(self.schedules().await?);
-        let ids: Vec<_> =
-            schedules.iter().filter_map(|schedule| schedule.last.as_ref().map(Into::into)).collect();
-        let tasks = self.shared.tasks(&ids).await?;
-        for schedule in schedules {
+        for schedule in out.bounded_but(self.schedules().await?, has_failed) {
             let labels = labels.with("schedule", &schedule.name).with("tenant", &schedule.tenant);
             out.add(&names::SCHEDULE_PAUSED, &labels, u8::from(schedule.paused));
             out.add(&names::SCHEDULE_MISSED, &labels, schedule.missed);
             if let Some(next) = schedule.next.filter(|_| !schedule.paused) {
                 out.add(&names::SCHEDULE_NEXT, &labels, next / 1_000);
             }
-            let last = tasks.iter().find(|task| schedule.last.as_deref() == Some(&task.id));
-            if let Some(last) = last.filter(|task| task.head.state == State::Done) {
-                out.add(&names::SCHEDULE_SUCCESS, &labels, last.head.at / 1_000_000);
+            out.add(&names::SCHEDULE_FAILED, &labels, u8::from(has_failed(&schedule)));
+            let success = schedule.runs.iter().rfind(|run| run.state == TaskState::Done);
+            if let Some(ended) = success.and_then(|run| run.ended) {
+                out.add(&names::SCHEDULE_SUCCESS, &labels, ended.get() / 1_000);
             }
         }
         Ok(())
     }
+}
+
+fn expose_kind(out: &mut Exposition, labels: &Labels, kind: &KindInfo) {
+    let KindInfo { queued, delayed, running, retrying, parked, done, dead, cancelled, .. } = *kind;
+    let states = ["queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled"];
+    for (state, count) in
+        states.into_iter().zip([queued, delayed, running, retrying, parked, done, dead, cancelled])
+    {
+        out.add(&names::TASKS, &labels.with("state", state), count);
+    }
+    out.add(&names::TASKS, &labels.with("state", "waiting"), kind.waiting);
+    out.add(&names::OLDEST_WAIT, labels, kind.oldest.as_secs_f64());
+    out.add(&names::ENQUEUED, labels, kind.enqueued_total);
+    out.add(&names::STARTED, labels, kind.started_total);
+    out.add(&names::ENDED, &labels.with("outcome", "done"), kind.done_total);
+    out.add(&names::ENDED, &labels.with("outcome", "dead"), kind.dead_total);
+    out.add(&names::FAILURES, labels, kind.failed_total);
+    out.add(&names::CRASHES, labels, kind.crashed_total);
+    out.add(&names::OLDEST_RUNNING, labels, kind.oldest_running.as_secs_f64());
+    out.add(&names::TASKS_HUNG, labels, kind.hung);
 }

@@ -1,28 +1,21 @@
-//! The numbers of a whole pool, at a cost that does not grow with its tasks.
+//! The numbers of a whole pool.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_macros::boxed;
-use smol_str::SmolStr;
 
 use super::Pool;
+use super::blocked::BlockedTasks;
+use super::census::{Census, Cohort};
 use super::shared::Shared;
 use crate::error::{Error, Result};
-use crate::model::pool::TaskId;
-use crate::model::pool::keys::{self, Class, Fields, Key};
-use crate::model::pool::records::{Account, State};
+use crate::model::pool::keys::{self, Key};
+use crate::model::pool::records::Account;
 use crate::model::pool::store::Table;
 use crate::model::pool::tally::Tally;
-use crate::model::pool::task::is_shadow;
 use crate::model::pool::wire::Wire;
-
-/// How many entries one probe of the index reads.
-const SAMPLE: usize = 32;
-
-/// How many probes there are for one class of ready tasks, and for all.
-const PROBES: (usize, usize) = (8, 128);
 
 /// The settings and the numbers of a pool.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,6 +33,11 @@ pub struct PoolInfo {
     pub kinds: Vec<KindInfo>,
     /// The tasks that are suspended, by kind, group and version.
     pub waiting: Vec<WaitingTasks>,
+    /// The tasks that are due or follow others, by kind, tenant and cause. Those that have waited longest are first.
+    pub blocked: Vec<BlockedTasks>,
+    /// How many tasks `blocked` and the ages may leave out. It is 0 unless more than 10,000 run, or wait for their key, for other tasks,
+    /// for a timer or among other priorities.
+    pub unexamined: u64,
 }
 
 /// The suspended tasks of one kind, group and version.
@@ -92,17 +90,27 @@ pub struct KindInfo {
     pub crashed_total: u64,
     /// How many tasks were given up as dead letters.
     pub dead_total: u64,
-    /// The longest wait of the due tasks at the front of the queues, and of those on dead workers. With priorities, or very many tenants or keys, another task
-    /// may have waited longer: `backlog` is exact.
+    /// The longest wait of a task that is due, or on a dead worker.
     pub oldest: Duration,
     /// The id of that task; if none is due, of one that waits for other tasks.
     pub oldest_task: Option<String>,
     /// How many are suspended: they sleep, or wait for a signal or a child task.
     pub waiting: u64,
+    /// How long its oldest running task has run. Residents do not count.
+    pub oldest_running: Duration,
+    /// The id of that task; if some hang, of the oldest of those.
+    pub oldest_running_task: Option<String>,
+    /// How many running tasks seem to hang: they are silent for far longer than others have taken.
+    pub hung: u64,
+    /// How many of `recent_runs` have failed.
+    pub recent_failures: u64,
+    /// The last runs, up to 32, of each worker on which one has failed within ten minutes.
+    pub recent_runs: u64,
 }
 
 impl KindInfo {
-    fn new(kind: SmolStr, tally: &Tally, oldest: Option<(u64, TaskId)>, waiting: &[WaitingTasks]) -> Self {
+    fn new(kind: &str, tally: &Tally, census: &Census, waiting: &[WaitingTasks]) -> Self {
+        let runs = census.runs.get(kind).cloned().unwrap_or_default();
         Self {
             waiting: waiting.iter().filter(|each| each.kind == kind).map(|each| each.tasks).sum(),
             kind: kind.into(),
@@ -120,38 +128,18 @@ impl KindInfo {
             failed_total: tally.failed_total,
             crashed_total: tally.crashed_total,
             dead_total: tally.dead_total,
-            oldest: Duration::from_millis(oldest.as_ref().map_or(0, |(wait, _)| *wait)),
-            oldest_task: oldest.map(|(_, id)| id.into()),
+            oldest: Duration::ZERO,
+            oldest_task: None,
+            oldest_running: Duration::from_millis(runs.longest_age),
+            oldest_running_task: runs.worst.map(|run| run.id.into()),
+            hung: runs.hung,
+            recent_failures: 0,
+            recent_runs: 0,
         }
     }
 }
 
 impl Shared {
-    /// The first tasks of the queues or lines in a state. Each probe skips the rest of the queue in which it has ended.
-    #[boxed]
-    async fn fronts(&self, state: State) -> Result<Vec<TaskId>> {
-        let (prefix, mut from, mut ids, mut probed) = ([state as u8], Key::new(), Vec::new(), Vec::new());
-        for _ in 0..if state == State::Ready { PROBES.1 } else { PROBES.0 } {
-            let entries = self.range(&prefix, &from, SAMPLE).await?;
-            ids.extend(entries.iter().filter_map(|entry| keys::task_of(entry)));
-            let Some(last) = entries.get(SAMPLE - 1) else { break };
-            // Tasks of all kinds share the queue of a time, and stay there while the pool has no worker.
-            let is_overdue = state.is_timed() && keys::split(&prefix, last).0 <= self.engine.now();
-            from = if is_overdue {
-                last.clone().then([0])
-            } else {
-                keys::queue_of(last).to_vec().then(keys::LAST)
-            };
-            if let Some(class) = Class::parse(&last[1..]).filter(|_| state == State::Ready) {
-                probed.push(class.key.clone());
-                if probed.iter().filter(|key| **key == class.key).count() == PROBES.0 {
-                    from = prefix.to_vec().then(class.key).then(keys::LAST);
-                }
-            }
-        }
-        Ok(ids)
-    }
-
     #[boxed]
     async fn waiting(&self) -> Result<Vec<WaitingTasks>> {
         let names = self.entries(keys::SUSPENDED).await?;
@@ -172,73 +160,64 @@ impl Shared {
         Ok(names.iter().zip(self.rows(Table::Accounts, &names).await?).filter_map(count).collect())
     }
 
-    /// By kind: the longest wait that was found, and its task.
+    /// The numbers of each kind.
     #[boxed]
-    async fn oldest(&self) -> Result<BTreeMap<SmolStr, (u64, TaskId)>> {
-        let (mut ids, mut oldest) = (Vec::new(), BTreeMap::<_, (u64, _)>::new());
-        for state in [
-            State::Ready,
-            State::InLine,
-            State::Held,
-            State::Delayed,
-            State::Retrying,
-            State::Waiting,
-            State::Blocked,
-        ] {
-            ids.extend(self.fronts(state).await?);
+    pub(super) async fn kinds(&self, census: &Census, waiting: &[WaitingTasks]) -> Result<Vec<KindInfo>> {
+        let names = self.entries(&keys::tally("")).await?;
+        let mut kinds = BTreeMap::new();
+        for (name, tally) in names.iter().zip(self.rows(Table::Accounts, &names).await?) {
+            let kind = keys::text(&name[1..]);
+            let info =
+                KindInfo::new(&kind, &tally.and_then(Tally::decode).unwrap_or_default(), census, waiting);
+            kinds.insert(kind, info);
         }
-        // Nobody takes over from the last workers that die, so their tasks wait too.
-        let oldest_beat = self.oldest_living_beat();
-        let beats = self.read(|| self.link.heartbeats()).await?;
-        let silent: BTreeMap<_, _> = beats.into_iter().filter(|(_, beat)| *beat < oldest_beat).collect();
-        for claims in silent.keys().copied().map(keys::claims).take(PROBES.1) {
-            let entries = self.range(&claims, &claims, SAMPLE).await?;
-            ids.extend(entries.iter().filter_map(|entry| keys::task_of(entry)).filter(|id| !is_shadow(id)));
-        }
-        let (tasks, now) = (self.tasks(&ids).await?, self.engine.now());
-        for task in tasks {
-            let wait = match task.head.state {
-                State::Running => {
-                    silent.get(&task.head.worker).map(|beat| now.saturating_sub(task.head.at.max(*beat)))
-                }
-                State::Blocked => Some(0),
-                _ => task.waited(now),
-            };
-            let Some(wait) = wait else { continue };
-            if oldest.get(&task.spec.kind).is_none_or(|(longest, _)| wait > *longest) {
-                oldest.insert(task.spec.kind, (wait, task.id));
+        for Cohort { oldest, wait, .. } in &census.cohorts {
+            let wait = Duration::from_millis(*wait);
+            let is_older = |kind: &&mut KindInfo| kind.oldest_task.is_none() || wait > kind.oldest;
+            if let Some(kind) = kinds.get_mut(&oldest.spec.kind).filter(is_older) {
+                kind.oldest = wait;
+                kind.oldest_task = Some(oldest.id.to_string());
             }
         }
-        Ok(oldest)
+        let activities = census.facts.workers.iter().filter_map(|worker| worker.member.activity.as_ref());
+        let mut latest = BTreeMap::<_, (u64, u64)>::new();
+        for reported in activities.flat_map(|activity| &activity.kinds) {
+            let (failures, runs) = latest.entry(&reported.kind).or_default();
+            *failures += u64::from(reported.failures);
+            *runs += u64::from(reported.runs);
+        }
+        for (kind, (failures, runs)) in latest {
+            if let Some(kind) = kinds.get_mut(kind) {
+                kind.recent_failures = failures;
+                kind.recent_runs = runs;
+            }
+        }
+        Ok(kinds.into_values().collect())
     }
 }
 
 impl Pool {
     /// Returns the settings of the pool, and the numbers of each kind.
     ///
-    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: fourteen round trips and one for each long queue, however many tasks there are.
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: about ten round trips, and one for each long queue. Tasks that run, or wait for
+    /// their key or for other tasks, are read one by one: up to 20,000 of each sort.
     #[boxed]
     pub async fn info(&self) -> Result<PoolInfo> {
         let info = async {
             let (_pass, shared) = (self.shared.enter()?, &self.shared);
-            let (names, mut oldest) = (shared.entries(&keys::tally("")).await?, shared.oldest().await?);
-            let waiting = shared.waiting().await?;
-            let mut kinds = Vec::new();
-            for (name, tally) in names.iter().zip(shared.rows(Table::Accounts, &names).await?) {
-                let (kind, tally) =
-                    (keys::text(&name[1..]), tally.and_then(Tally::decode).unwrap_or_default());
-                kinds.push(KindInfo::new(kind.clone(), &tally, oldest.remove(&kind), &waiting));
-            }
-            let paused =
-                shared.rows(Table::Limits, &[keys::pause(keys::POOL)]).await?.iter().any(Option::is_some);
+            let pause = [keys::pause(keys::POOL)];
+            let (census, waiting, pause) = tokio::try_join!(biased; shared.census(), shared.waiting(), shared.rows(Table::Limits, &pause))?;
+            let kinds = shared.kinds(&census, &waiting).await?;
             let options = &shared.options;
             Ok(PoolInfo {
                 codec: options.codec.clone(),
                 slots: options.slots as usize,
                 lease: options.lease,
-                paused,
+                paused: pause.iter().any(Option::is_some),
                 kinds,
                 waiting,
+                unexamined: census.unexamined,
+                blocked: shared.blocked(census).await?,
             })
         };
         info.await.map_err(|error: Error| error.at("pool.info", self.name()))

@@ -6,8 +6,12 @@ use smol_str::SmolStr;
 
 use super::task::Task;
 use crate::error::{Error, Result, quoted};
+use crate::model::pool::checkpoint::Summary;
 use crate::model::pool::command::{Command, Resume};
+use crate::model::pool::keys::{self, Fields, part};
+use crate::model::pool::records::State;
 use crate::model::pool::task::Options;
+use crate::model::pool::wire::Wire;
 
 /// Which checkpoints a resumed task forgets, so that their calls are made again. By default it keeps all.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
@@ -72,11 +76,11 @@ fn listed(names: &[SmolStr]) -> String {
 }
 
 impl Task {
-    /// Starts a task again that was given up or parked, with all its retries, and with another payload if
-    /// there is one. It keeps its checkpoints; with another payload, a warning names them.
+    /// Starts a task again that is dead, parked or cancelled, with all its retries, and with another payload if there is one. It keeps
+    /// its checkpoints; with another payload, a warning names them. A cancelled task has lost its checkpoints, and begins anew.
     ///
-    /// *Errors*: `Conflict` if it was not given up; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*:
-    /// one round trip; up to four with a payload.
+    /// *Errors*: `Conflict` in another state, and for a cancelled task that is a resident, followed others or keeps its checkpoints; `NotFound`, `Closed`,
+    /// `Timeout`, `Unavailable`. *Cost*: two round trips; up to five with a payload.
     pub async fn resume(&self, payload: Option<Bytes>) -> Result<()> {
         self.resume_with(payload, ResumeOptions::default()).await
     }
@@ -90,6 +94,7 @@ impl Task {
         let resumed = async {
             let (_pass, shared) = (self.shared.enter()?, &self.shared);
             let mut resume = Resume { token: shared.new_token(), id: self.id.clone(), ..Resume::default() };
+            self.check_can_begin_anew().await?;
             let has_chosen = options != ResumeOptions::default();
             let mut names = Vec::new();
             if payload.is_some() || has_chosen {
@@ -112,5 +117,24 @@ impl Task {
             Ok(())
         };
         resumed.await.map_err(self.at("task.resume"))
+    }
+
+    /// Says why the machine would refuse a cancelled task.
+    async fn check_can_begin_anew(&self) -> Result<()> {
+        let task = self.shared.tasks(std::slice::from_ref(&self.id)).await?.pop();
+        let Some(task) = task.filter(|task| task.head.state == State::Cancelled) else { return Ok(()) };
+        let mut records =
+            self.shared.get(&[keys::body(&*self.id), keys::parts(&task).then(part::SUMMARY)]).await?;
+        let summary = records.pop().flatten().and_then(Summary::decode).unwrap_or_default();
+        let Options { after, batch, .. } =
+            Options::of_body(&records.pop().flatten().unwrap_or_default()).unwrap_or_default().0;
+        let obstacle = if !after.is_empty() || batch != 0 {
+            "followed others, whose results it lost when it was cancelled"
+        } else if summary.keeps {
+            "keeps the checkpoints of its cancelled run"
+        } else {
+            return Ok(());
+        };
+        Err(Error::conflict(format!("the task {obstacle}: enqueue it again")))
     }
 }

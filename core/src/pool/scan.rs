@@ -61,7 +61,7 @@ impl<'a> Scan<'a> {
         if !pool.tenant.is_empty() {
             filter.tenant.get_or_insert_with(|| pool.tenant.to_string());
         }
-        states.retain(|state| filter.state.is_none_or(|wanted| wanted.stored().contains(state)));
+        states.retain(|state| filter.allows_state(*state));
         states.retain(|state| filter.worker.is_none() || matches!(state, State::Running | State::Done));
         let (cursor, (last, budget, began, scanned, total)) = (filter.cursor.clone(), Default::default());
         let mut scan = Self { shared, filter, order, states, last, budget, began, scanned, total };

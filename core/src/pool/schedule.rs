@@ -1,21 +1,26 @@
 //! Tasks that come again and again.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_macros::boxed;
 
 use super::Pool;
+use super::info::TaskState;
 use super::options::{TaskOptions, check_name};
 use super::reads::PAGE;
+use super::shared::Shared;
 use super::shared::after;
 use super::task::Task;
 use super::zones;
 use crate::error::{Error, ErrorKind, Result, quoted};
 use crate::limits::PARTS;
+use crate::model::map::value::Deadline;
 use crate::model::pool::command::{Command, OnTaken, Reply};
 use crate::model::pool::cron::{self, ClockChanges, Cron, NotCron};
 use crate::model::pool::records::{self, Hold};
+use crate::model::pool::schedule::RunOutcome;
 use crate::model::pool::schedule::{CatchUp, Extras, Overlap, Rule, Schedule};
 use crate::model::pool::task::Options;
 use crate::model::pool::wire::Wire;
@@ -140,18 +145,70 @@ pub struct ScheduleInfo {
     pub zone: String,
     /// The application that has declared it; empty if it has named none.
     pub declared_by: String,
+    /// Its last five runs that have ended or are parked, oldest first. One that was no longer kept at the next tick is left out.
+    pub runs: Vec<ScheduleRun>,
+}
+
+/// How a run of a schedule has ended.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ScheduleRun {
+    /// The id of its task.
+    pub task: String,
+    /// The state of that: done, dead, parked or cancelled.
+    pub state: TaskState,
+    /// When it got that state.
+    pub ended: Option<Deadline>,
 }
 
 impl ScheduleInfo {
     fn new((record, schedule): (records::Schedule, Schedule)) -> Self {
-        let Schedule { name, template, next, paused, rule, cron, zone, extras, .. } = schedule;
+        let Schedule { name, template, next, paused, rule, cron, zone, extras, outcomes, .. } = schedule;
+        let run = |RunOutcome { id, state, at }| ScheduleRun {
+            task: id.into(),
+            state: TaskState::of(state),
+            ended: Deadline::new(at),
+        };
+        let runs = outcomes.into_iter().map(run).collect();
         let every =
             if let Rule::Every { period, .. } = rule { Some(Duration::from_millis(period)) } else { None };
         let cron = cron.filter(|_| every.is_none()).map(|cron| keys::text(&cron).into());
         let (kind, tenant) = (template.spec.kind.into(), template.spec.tenant.into());
         let last = Some(record.last.to_string()).filter(|last| !last.is_empty());
         let declared_by = extras.declared_by.into();
-        Self { name, kind, tenant, next, last, missed: record.missed, paused, cron, every, zone, declared_by }
+        Self {
+            name,
+            kind,
+            tenant,
+            next,
+            last,
+            missed: record.missed,
+            paused,
+            cron,
+            every,
+            zone,
+            declared_by,
+            runs,
+        }
+    }
+}
+
+impl Shared {
+    /// Describes schedules with what has become of their last tasks since their last ticks.
+    async fn schedule_infos(
+        &self,
+        mut schedules: Vec<(records::Schedule, Schedule)>,
+    ) -> Result<Vec<ScheduleInfo>> {
+        let ids = |(record, schedule): &(records::Schedule, Schedule)| {
+            let noted = schedule.outcomes.last().map(|outcome| outcome.id.clone());
+            noted.into_iter().chain([record.last.clone()])
+        };
+        let tasks = self.tasks(&schedules.iter().flat_map(ids).collect::<Vec<_>>()).await?;
+        let tasks: BTreeMap<_, _> = tasks.iter().map(|task| (&task.id, task)).collect();
+        for each in &mut schedules {
+            ids(each).filter_map(|id| tasks.get(&id)).for_each(|task| each.1.note_outcome(task));
+        }
+        Ok(schedules.into_iter().map(ScheduleInfo::new).collect())
     }
 }
 
@@ -248,6 +305,7 @@ impl Pool {
                 next: None,
                 shown: 0,
                 extras: extras(&declared_by, task),
+                outcomes: Vec::new(),
             };
             schedule.plan(rule.next(now, &rules), &rules);
             let declare = schedule.declare(version);
@@ -283,9 +341,10 @@ impl Pool {
     pub async fn schedule_info(&self, name: &str) -> Result<ScheduleInfo> {
         let info = async {
             let _pass = self.shared.enter()?;
-            self.read_schedule(name).await
+            let schedule = self.read_schedule(name).await?;
+            Ok(self.shared.schedule_infos(vec![schedule]).await?.swap_remove(0))
         };
-        info.await.map(ScheduleInfo::new).map_err(|error: Error| error.at("pool.schedule_info", self.name()))
+        info.await.map_err(|error: Error| error.at("pool.schedule_info", self.name()))
     }
 
     /// Returns the schedules of all tenants, sorted by name.
@@ -299,7 +358,7 @@ impl Pool {
             for keys in self.shared.entries(keys::SCHEDULES).await?.chunks(PAGE) {
                 for (key, stored) in keys.iter().zip(self.shared.get(keys).await?) {
                     match stored.map(|stored| decode(key, stored)) {
-                        Some(Ok(schedule)) => all.push(ScheduleInfo::new(schedule)),
+                        Some(Ok(schedule)) => all.push(schedule),
                         Some(Err(error)) => {
                             tracing::warn!(pool = self.name(), %error, "an unreadable record is left out");
                         }
@@ -307,6 +366,7 @@ impl Pool {
                     }
                 }
             }
+            let mut all = self.shared.schedule_infos(all).await?;
             all.sort_by(|one, other| (&one.name, &one.tenant).cmp(&(&other.name, &other.tenant)));
             Ok(all)
         };
@@ -355,6 +415,13 @@ impl Pool {
             self.add_run(self.read_schedule(name).await?.1, self.shared.engine.now()).await
         };
         added.await.map_err(|error| error.at("pool.trigger", self.name()))
+    }
+
+    /// Returns how the last runs of a schedule have ended: the `runs` of [`Pool::schedule_info`].
+    ///
+    /// *Errors*, *cost*: as that.
+    pub async fn schedule_runs(&self, name: &str) -> Result<Vec<ScheduleRun>> {
+        Ok(self.schedule_info(name).await?.runs)
     }
 
     /// Returns the payload of a schedule's tasks.

@@ -243,14 +243,34 @@ impl Task {
     /// [notified](super::Job::cancelled), and it is not retried. A task whose stored record is unreadable is deleted.
     ///
     /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Consistency*:
-    /// idempotent. *Cost*: one round trip.
+    /// idempotent. *Cost*: one round trip; three if it runs. If the last worker of the pool has died with it, this waits for a
+    /// lease to be sure of that.
     #[boxed]
     pub async fn cancel(&self) -> Result<()> {
         let cancelled = async {
             let _pass = self.shared.enter()?;
-            self.shared.apply(Command::Cancel(self.id.clone())).await.map(drop)
+            let reply = self.shared.apply(Command::Cancel(self.id.clone())).await?;
+            if matches!(reply, Reply::Existing(_)) {
+                self.end_if_orphaned().await.map_err(|error| error.with_maybe_applied(true))?;
+            }
+            Ok(())
         };
         cancelled.await.map_err(self.at("task.cancel"))
+    }
+
+    /// Ends a cancelled task whose worker has died, if no other worker is there to do so.
+    async fn end_if_orphaned(&self) -> Result<()> {
+        let running = self.shared.task(&self.id).await?.filter(|task| task.head.state == State::Running);
+        let Some(task) = running.filter(|task| task.head.cancelled) else { return Ok(()) };
+        if self.shared.evict_if_last(task.head.worker).await? {
+            // Its id may have another task by now.
+            let is_same =
+                self.shared.task(&self.id).await?.is_some_and(|now| now.head.order == task.head.order);
+            if is_same {
+                self.shared.apply(Command::Cancel(self.id.clone())).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A task that is
@@ -268,9 +288,9 @@ impl Task {
     }
 
     /// Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks that wait for it.
-    /// Its id is free again.
+    /// Its id is free again. One that runs has to be cancelled first; until its handler returns, that still counts for its key and limits.
     ///
-    /// *Errors*: `Conflict` if it runs; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    /// *Errors*: `Conflict` if it runs and is not cancelled; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
     #[boxed]
     pub async fn delete(&self) -> Result<()> {
         let deleted = async {

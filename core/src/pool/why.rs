@@ -13,34 +13,52 @@ use super::task::Task;
 use crate::error::{Error, Result, excerpt, quoted};
 use crate::handler::first_line;
 use crate::model::pool::checkpoint::Checkpoint;
-use crate::model::pool::records::{self, Line, Spec, State};
+use crate::model::pool::keys::{Fields, part};
+use crate::model::pool::records::{self, Inbox, Line, Spec, State};
 use crate::model::pool::task::Options;
-use crate::model::pool::why::{Facts, why};
+use crate::model::pool::why::{Facts, deadlock, why};
 use crate::model::pool::wire::Wire;
-use crate::model::pool::{journal, keys};
+use crate::model::pool::{TaskId, journal, keys};
 use crate::model::why::{WaitCause, Why};
 
 /// How far a chain of predecessors is followed.
 const CHAIN: usize = 100;
 
-/// How many generations of children are followed.
-const DEPTH: usize = 5;
+/// How many tasks that wait for each other are followed.
+const DEPTH: usize = 8;
+
+/// The tasks through which an answer has come, the asked one first.
+type Path<'a> = &'a [TaskId];
 
 impl Shared {
-    async fn why(&self, task: &records::Task) -> Result<Why> {
-        self.why_within(task, DEPTH).await
+    pub(super) async fn why(&self, task: &records::Task) -> Result<Why> {
+        self.why_within(task, &[]).await
     }
 
-    /// `depth` bounds how far it follows the tasks that this one waits for: they may wait in a circle.
     #[boxed]
-    async fn why_within(&self, task: &records::Task, depth: usize) -> Result<Why> {
+    async fn why_within(&self, task: &records::Task, path: Path<'_>) -> Result<Why> {
+        if path.contains(&task.id) {
+            return Ok(deadlock(task));
+        }
+        let task = &self.with_groups(std::slice::from_ref(task)).await?.swap_remove(0);
         let mut facts = self.facts(task).await?;
+        let path = &[path, std::slice::from_ref(&task.id)].concat();
         facts.blocker = match task.head.state {
-            State::InLine => self.holder(&task.spec).await?,
-            State::Blocked => self.first_predecessor(task, depth).await?,
-            State::Waiting if depth > 0 => self.awaited_child(&facts.pending, depth - 1).await?,
+            State::InLine => self.holder(&task.spec, path).await?,
+            State::Blocked => self.first_predecessor(task, path).await?,
+            State::Waiting if path.len() < DEPTH => self.awaited_child(&facts.pending, path).await?,
             _ => None,
         };
+        self.with_load(task, facts).await
+    }
+
+    /// The running tasks are read only if they are what it waits for.
+    async fn with_load(&self, task: &records::Task, mut facts: Facts) -> Result<Why> {
+        let answer = why(task, &facts);
+        if !matches!(answer.cause, WaitCause::RunningLimit | WaitCause::Busy) {
+            return Ok(answer);
+        }
+        facts.load = self.census_of_runs().await?.facts.load;
         Ok(why(task, &facts))
     }
 
@@ -48,14 +66,14 @@ impl Shared {
     async fn awaited_child(
         &self,
         pending: &[(SmolStr, Checkpoint)],
-        depth: usize,
+        path: Path<'_>,
     ) -> Result<Option<(records::Task, Why)>> {
         let ids = pending.iter().map(|(_, checkpoint)| checkpoint.child.clone()).filter(|id| !id.is_empty());
         let children = self.tasks(&ids.take(CHAIN).collect::<Vec<_>>()).await?;
         let Some(child) = children.into_iter().min_by_key(|child| child.head.state != State::Parked) else {
             return Ok(None);
         };
-        let why = self.why_within(&child, depth).await?;
+        let why = self.why_within(&child, path).await?;
         Ok(Some((child, why)))
     }
 
@@ -79,6 +97,15 @@ impl Shared {
         Ok(names.find(|name| error.contains(&journal::subject(name))))
     }
 
+    /// How many messages a resident has not processed.
+    async fn unprocessed(&self, task: &records::Task) -> Result<u64> {
+        if !task.is_resident() {
+            return Ok(0);
+        }
+        let inbox = self.get(&[keys::parts(task).then(part::INBOX)]).await?.pop().flatten();
+        Ok(inbox.and_then(Inbox::decode).map_or(0, |inbox| inbox.next.saturating_sub(inbox.first)))
+    }
+
     /// All facts but the blocker.
     #[boxed]
     async fn facts(&self, task: &records::Task) -> Result<Facts> {
@@ -90,7 +117,6 @@ impl Shared {
         let is_queued = matches!(head.state, State::Ready | State::InLine | State::Held);
         Ok(Facts {
             limits: self.limit_facts(names).await?,
-            workers: self.living_workers().await?,
             ahead: if is_queued { self.count(keys::queue_of(&entry), &entry).await? } else { 0 },
             failure: if head.state == State::Retrying {
                 error.unwrap_or_default()
@@ -99,20 +125,22 @@ impl Shared {
             },
             pending: self.pending(task).await?,
             failed: self.failed_checkpoint(task).await?,
-            blocker: None,
-            now: self.engine.now(),
+            messages: self.unprocessed(task).await?,
+            ..self.surroundings().await?
         })
     }
 
     /// The task that has taken a key last, if it still holds it.
-    async fn holder(&self, spec: &Spec) -> Result<Option<(records::Task, Why)>> {
+    async fn holder(&self, spec: &Spec, path: Path<'_>) -> Result<Option<(records::Task, Why)>> {
         let mut before = None;
         // If it has ended between the two reads, the next one has the key.
         for _ in 0..5 {
             let last = self.line(spec).await?.and_then(|line| line.last);
             let Some(id) = last.filter(|id| before.replace(id.clone()).as_ref() != Some(id)) else { break };
             if let Some(task) = self.task(&id).await?.filter(|task| task.head.holds_key) {
-                let why = why(&task, &self.facts(&task).await?);
+                // The task in line may have taken the key since it was read, which is no circle.
+                let path = if path.last() == Some(&task.id) { &[] } else { path };
+                let why = self.why_within(&task, path).await?;
                 return Ok(Some((task, why)));
             }
         }
@@ -127,13 +155,13 @@ impl Shared {
     async fn first_predecessor(
         &self,
         task: &records::Task,
-        depth: usize,
+        path: Path<'_>,
     ) -> Result<Option<(records::Task, Why)>> {
         let mut first = task.clone();
         for _ in 0..CHAIN {
             let Some(before) = self.predecessor(&first).await? else { return Ok(None) };
             if before.head.state != State::Blocked {
-                let why = self.why_within(&before, depth).await?;
+                let why = self.why_within(&before, path).await?;
                 return Ok(Some((before, why)));
             }
             first = before;
@@ -212,7 +240,7 @@ impl Pool {
     }
 
     async fn why_held(&self, spec: &Spec) -> Result<Option<Why>> {
-        let Some((holder, why)) = self.shared.holder(spec).await? else { return Ok(None) };
+        let Some((holder, why)) = self.shared.holder(spec, &[]).await? else { return Ok(None) };
         let line = keys::line(spec);
         let behind = self.shared.count(&line, &[&line, keys::LAST].concat()).await?;
         let mut why =

@@ -2,13 +2,17 @@
 
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use ponos_macros::boxed;
 
 use super::Pool;
 use super::shared::Shared;
 use crate::error::{Error, ErrorKind, Result};
+use crate::host::this_host;
 use crate::model::map::value::Deadline;
-use crate::model::pool::command::Command;
+use crate::model::pool::activity::Place;
+use crate::model::pool::command::{Command, Leave};
+use crate::model::pool::format2::OLD_WORKERS;
 use crate::model::pool::records::{Member, Process, Session};
 use crate::model::pool::store::Table;
 use crate::model::pool::why::WorkerFacts;
@@ -19,12 +23,11 @@ use crate::time;
 /// How often a shutdown looks whether the workers have left.
 const LOOK: Duration = Duration::from_millis(50);
 
-/// What a worker of this process says of itself. A simulation sends the same bytes on every machine.
+/// What a worker of this process says of itself.
 pub(super) fn this_process(concurrency: usize, started: u64) -> Process {
-    let real = || (gethostname::gethostname().to_string_lossy().into(), std::process::id());
-    let (host, pid) = if time::is_simulated() { Default::default() } else { real() };
+    let (host, pid) = this_host();
     let concurrency = concurrency.try_into().unwrap_or(u32::MAX);
-    Process { host, pid, version: env!("CARGO_PKG_VERSION").into(), concurrency, started }
+    Process { host: host.into(), pid, version: env!("CARGO_PKG_VERSION").into(), concurrency, started }
 }
 
 impl Shared {
@@ -66,6 +69,34 @@ impl Shared {
         Ok(self.members().await?.into_iter().filter(|worker| worker.beat >= oldest).collect())
     }
 
+    /// Evicts a worker whose heartbeat has stood at `beat` for a whole lease.
+    ///
+    /// *Errors*: `Conflict` if that has moved.
+    pub(super) async fn evict(&self, worker: WorkerId, beat: u64) -> Result<()> {
+        let member = self.get(&[keys::member(worker)]).await?.pop().flatten().and_then(Member::decode);
+        let process = member.and_then(|member| member.process);
+        let place = process.map(|Process { host, pid, .. }| Place { host, pid }.encode());
+        let leave = Leave { worker, beat, crashed: worker != OLD_WORKERS, place: place.unwrap_or_default() };
+        self.apply(Command::Leave(leave)).await.map(drop)
+    }
+
+    /// Evicts a worker if it is silent and no other one lives that would do so. Returns whether it did. The engine's clock may have
+    /// jumped, so this watches the heartbeat for a whole lease first.
+    #[boxed]
+    pub(super) async fn evict_if_last(&self, worker: WorkerId) -> Result<bool> {
+        let beats = self.read(|| self.link.heartbeats()).await?;
+        let oldest = self.oldest_living_beat();
+        let is_last = beats.iter().all(|(_, beat)| *beat < oldest);
+        let Some((_, beat)) = beats.into_iter().find(|(id, _)| *id == worker && is_last) else {
+            return Ok(false);
+        };
+        time::sleep_awake(time::awake() + self.options.lease).await;
+        match self.evict(worker, beat).await {
+            Err(error) if error.kind() == ErrorKind::Conflict => Ok(false),
+            evicted => evicted.map(|()| true),
+        }
+    }
+
     pub(super) fn oldest_living_beat(&self) -> u64 {
         self.engine.now().saturating_sub(time::whole_ms(self.options.lease))
     }
@@ -99,13 +130,15 @@ pub struct WorkerInfo {
     pub running: usize,
     /// When it joined, in milliseconds since 1970.
     pub started: Option<Deadline>,
+    /// Since when its event loop is blocked, if it is.
+    pub blocked_since: Option<Deadline>,
 }
 
 impl Pool {
     /// Returns the workers of the pool, including those that died within the last lease. A task waits if none
     /// of them has a handler for its kind.
     ///
-    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips, and one for each worker.
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: four round trips.
     #[boxed]
     pub async fn workers(&self) -> Result<Vec<WorkerInfo>> {
         let workers = async {
@@ -113,9 +146,12 @@ impl Pool {
             let (workers, routes) =
                 (self.shared.living_workers().await?, self.shared.table(Table::Routes).await?);
             let mut infos = Vec::new();
-            for WorkerFacts { id, member, draining, .. } in workers {
+            let claims =
+                try_join_all(workers.iter().map(|worker| self.shared.count_claims(worker.id))).await?;
+            for (worker, running) in workers.into_iter().zip(claims) {
+                let blocked_since = worker.blocked_since().and_then(Deadline::new);
+                let WorkerFacts { id, member, draining, .. } = worker;
                 let process = member.process.unwrap_or_default();
-                let running = self.shared.count_claims(id).await?;
                 infos.push(WorkerInfo {
                     id,
                     group: member.group.into(),
@@ -129,6 +165,7 @@ impl Pool {
                     concurrency: process.concurrency as usize,
                     running,
                     started: Deadline::new(process.started),
+                    blocked_since,
                 });
             }
             Ok(infos)

@@ -15,9 +15,10 @@ use super::event::{Event, Item};
 use super::metrics::GroupMeters;
 use crate::error::{Error, ErrorKind, Result};
 use crate::lease::Lease;
+use crate::model::activity::BLOCKED;
 use crate::model::call::CancelLevel;
 use crate::model::stream::consumer::{Answered, BatchId, Consumer, Handed, Rules};
-use crate::model::stream::group::{ConsumerId, Place};
+use crate::model::stream::group::{Activity, ConsumerId, Place};
 use crate::time::{self, Instant};
 
 /// What the program gets.
@@ -77,6 +78,8 @@ struct State {
     early: Option<Instant>,
     /// How many batches were handed out.
     batches: BatchId,
+    /// Since when the event loop of its handlers is blocked.
+    blocked: Option<Instant>,
     meters: Arc<GroupMeters>,
 }
 
@@ -95,6 +98,7 @@ impl DeliveryBuffer {
             doubt: false,
             early: None,
             batches: 0,
+            blocked: None,
             meters,
         };
         let (kick, ready, left) = (Notify::new(), Notify::new(), watch::Sender::new(false));
@@ -213,6 +217,9 @@ impl DeliveryBuffer {
         let now = self.now();
         let mut state = self.state.lock();
         for (membership, place) in places {
+            if fate == AckKind::Done {
+                state.consumer.succeed(place, now);
+            }
             match state.answered(membership, place, now) {
                 Ok(count) => events.push(Handed { place, count }),
                 Err(error) => refused = refused.and(Err(error)),
@@ -250,7 +257,9 @@ impl DeliveryBuffer {
     /// Marks an event as being answered by a step; says how often it was delivered.
     pub(super) fn reserve(&self, membership: u64, place: Place) -> Result<u32> {
         let now = self.now();
-        self.state.lock().answered(membership, place, now)
+        let mut state = self.state.lock();
+        state.consumer.succeed(place, now);
+        state.answered(membership, place, now)
     }
 
     /// An event that was reserved is not this consumer's any more, as far as it is known.
@@ -419,6 +428,23 @@ impl DeliveryBuffer {
         state.acks.retain(|ack| !ack.events.is_empty());
         drop(state);
         late.into_iter().for_each(|told| drop(told.send(Err(too_late()))));
+    }
+
+    /// Notes for how long the event loop of its handlers has not answered.
+    pub(super) fn set_silence(&self, length: std::time::Duration) {
+        let blocked = &mut self.state.lock().blocked;
+        *blocked = (length >= BLOCKED).then(|| blocked.unwrap_or_else(|| time::now() - length));
+    }
+
+    /// How many events the program has answered, and what it does now.
+    pub(super) fn activity(&self, engine_now: u64) -> (u64, Activity) {
+        let state = self.state.lock();
+        let since = |blocked| engine_now.saturating_sub(time::whole_ms(time::since(blocked))) / 1_000 * 1_000;
+        let blocked_since = state.blocked.map_or(0, since);
+        (
+            state.consumer.answers(),
+            Activity { blocked_since, ..state.consumer.activity(self.now(), engine_now) },
+        )
     }
 
     /// The events whose time is over.

@@ -1,5 +1,6 @@
 //! Changes of a group or stream by an operator, while consumers run.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use ponos_macros::boxed;
@@ -26,6 +27,20 @@ pub struct GroupOptions {
     pub max_deliver: Option<u32>,
     /// The stream that gets events that are given up; empty for none.
     pub dead_letter: Option<String>,
+}
+
+/// The effect that a seek would have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SeekPreview {
+    /// The number of unsettled events that the group would never get.
+    pub dropped: u64,
+    /// The number of settled events that it would get again.
+    pub repeated: u64,
+    /// Whether these numbers are exact. With topics, or with order by key, they are upper bounds.
+    pub is_exact: bool,
+    /// The place that they are for. Seek behind it, so that events which are published meanwhile do not move that place.
+    pub position: EventId,
 }
 
 /// Changing a group. *Errors* of all of it: `NotFound` if there is no such group; `Invalid` for a bad name or option;
@@ -62,6 +77,30 @@ impl Stream {
             } else {
                 Err(changed_meanwhile())
             }
+        })
+        .await
+    }
+
+    /// Says how many events [`Stream::seek`] would drop, and how many it would deliver again. It changes nothing.
+    #[boxed]
+    pub async fn preview_seek(&self, group: &str, to: Start) -> Result<SeekPreview> {
+        self.call("stream.preview_seek", async {
+            let position = self.start(to).await?.0.at;
+            let Found { group, settings, tail, .. } = self.find(group).await?;
+            let clamped = |seq: u64| seq.clamp(tail.first - 1, tail.last.seq);
+            let behind = clamped(position.seq);
+            let cursors = || group.lanes().iter().map(|lane| clamped(lane.cursor));
+            let slowest = cursors().min().unwrap_or(0);
+            let fastest = cursors().max().unwrap_or(0);
+            let pending = |events: RangeInclusive<u64>| {
+                group.pending_events().filter(|pending| events.contains(&pending.seq)).count() as u64
+            };
+            Ok(SeekPreview {
+                dropped: pending(tail.first..=behind.min(slowest)) + behind.saturating_sub(slowest),
+                repeated: fastest.saturating_sub(behind).saturating_sub(pending(behind + 1..=fastest)),
+                is_exact: settings.topics.is_all() && slowest == fastest,
+                position,
+            })
         })
         .await
     }

@@ -6,9 +6,9 @@ use ponos_macros::boxed;
 
 use super::Stream;
 use crate::error::{Error, Result};
+use crate::model::name;
 use crate::model::stream::group::Group;
 use crate::model::stream::record::EventId;
-use crate::model::{lease, name};
 use crate::time;
 
 /// The state of a stream.
@@ -37,7 +37,7 @@ pub struct GroupInfo {
     pub pending: u64,
     /// For how long the oldest of these has been with its consumer; nothing if there is none.
     pub oldest_pending: Option<Duration>,
-    /// How many consumers it has: those with a heartbeat in the last five seconds.
+    /// How many consumers it has: those with a heartbeat within their lease.
     pub consumers: usize,
 }
 
@@ -129,15 +129,12 @@ impl Stream {
 }
 
 fn describe(name: String, group: &Group, last: u64, first: u64, now: u64) -> GroupInfo {
-    // In a group with order each lane has its share of what comes after its cursor: the one that is farthest behind
-    // says how many events are not looked at by all.
     let members = group.members().values();
-    let cursor = group.cursor();
     GroupInfo {
         name,
-        lag: last - cursor.clamp(first - 1, last),
+        lag: group.lag(first, last),
         pending: group.pending(),
         oldest_pending: group.oldest().map(|since| Duration::from_millis(now.saturating_sub(since))),
-        consumers: members.filter(|member| member.beat.saturating_add(lease::LEASE) > now).count(),
+        consumers: members.filter(|member| member.lives(now)).count(),
     }
 }

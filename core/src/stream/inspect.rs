@@ -9,7 +9,7 @@ use super::event::Event;
 use crate::engine::stream::Tail;
 use crate::error::{Error, Result, quoted};
 use crate::model::map::value::Deadline;
-use crate::model::stream::group::{Group, Pending};
+use crate::model::stream::group::{Activity, ConsumerId, Group, Member, Pending};
 use crate::model::stream::lineage::Lineage;
 use crate::model::stream::record::EventId;
 use crate::model::stream::settings::{Order, Settings, Start};
@@ -18,6 +18,9 @@ use crate::model::{format, name};
 use crate::time;
 use ponos_macros::boxed;
 use ponos_model::why::Why;
+
+/// Stands for an error whose text a group does not have.
+const NOT_KEPT: &str = "the error is not kept: the group has too many different ones";
 
 /// The most events of one call.
 const MOST: usize = 10_000;
@@ -52,6 +55,51 @@ pub struct GroupDetails {
     pub paused: bool,
     /// Up to which event it has settled all.
     pub position: EventId,
+    /// Each cause for which its events wait, with their number; the first to remove comes first.
+    pub causes: Vec<Why>,
+    /// How long ago the oldest event that it has not settled was published.
+    pub oldest: Duration,
+    /// Its living consumers.
+    pub consumers: Vec<ConsumerInfo>,
+}
+
+/// A consumer of a group, as it has reported up to five seconds ago. One that has had no events reports nothing.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ConsumerInfo {
+    /// Its id.
+    pub id: String,
+    /// The name of its machine or pod.
+    pub host: String,
+    /// The id of its process.
+    pub pid: u32,
+    /// How many events its program works on.
+    pub running: u64,
+    /// How many events it answers in a minute.
+    pub pace: u64,
+    /// Since when its event loop is blocked, if it is.
+    pub blocked_since: Option<Deadline>,
+    /// How many events it has dropped, because they used up `max_deliver` and the group has no dead letter.
+    pub dropped: u64,
+    /// When it has dropped the last of them.
+    pub last_dropped: Option<Deadline>,
+}
+
+impl ConsumerInfo {
+    fn new((id, member): (&ConsumerId, &Member)) -> Self {
+        let Activity { host, pid, running, pace, blocked_since, dropped, dropped_at, .. } =
+            member.activity.clone().unwrap_or_default();
+        Self {
+            id: format!("{id:x}"),
+            host,
+            pid,
+            running,
+            pace,
+            blocked_since: Deadline::new(blocked_since),
+            dropped,
+            last_dropped: Deadline::new(dropped_at),
+        }
+    }
 }
 
 /// An event that a group has taken and not settled.
@@ -66,7 +114,7 @@ pub struct PendingEvent {
     pub key: Option<String>,
     /// The consumer that works on it or has prefetched it; absent while it waits for its next delivery.
     pub consumer: Option<String>,
-    /// The start of the error of its last failed handler. A group keeps up to 32 errors.
+    /// The first line of the error of its last failed handler. Beyond 16 different errors, it says that the text is not kept.
     pub error: Option<String>,
     /// How often it has been delivered.
     pub deliveries: u32,
@@ -94,6 +142,11 @@ impl Found {
     /// Whether an event was published in this history of the stream.
     pub(super) fn has(&self, id: EventId) -> bool {
         id.seq > 0 && self.lineage.common(id).is_some_and(|common| common.seq == id.seq)
+    }
+
+    fn facts(&self, now: u64) -> Facts<'_> {
+        let Self { group, settings, tail, lineage } = self;
+        Facts { group, settings, lineage, first: tail.first, last: tail.last, now }
     }
 
     fn oldest(&self, max: usize, wanted: impl Fn(&Pending) -> bool) -> Vec<Pending> {
@@ -143,10 +196,17 @@ impl Stream {
         .await
     }
 
-    /// Returns the options and the position of a group. *Cost*: two round trips.
+    /// Returns the options, the position and the consumers of a group, and why its events wait. *Cost*: three round trips.
     #[boxed]
     pub async fn group(&self, group: &str) -> Result<GroupDetails> {
-        let found = self.call("stream.group", self.find(group)).await?;
+        let read = async {
+            let found = self.find(group).await?;
+            let published = self.oldest_unsettled(&found).await?;
+            Ok((found, published))
+        };
+        let (found, published) = self.call("stream.group", read).await?;
+        let now = self.shared.engine.now();
+        let living = found.group.members().iter().filter(|(_, member)| member.lives(now));
         let settings = &found.settings;
         let order = match settings.order {
             Order::None => "none",
@@ -164,7 +224,19 @@ impl Stream {
             dead_letter: Some(settings.dead_letter.clone()).filter(|name| !name.is_empty()),
             paused: found.group.control().is_paused,
             position: found.id(found.group.floor()),
+            causes: found.facts(now).causes(),
+            oldest: Duration::from_millis(published.map_or(0, |at| now.saturating_sub(at))),
+            consumers: living.map(ConsumerInfo::new).collect(),
         })
+    }
+
+    /// When the first event behind the position of a group was published.
+    async fn oldest_unsettled(&self, found: &Found) -> Result<Option<u64>> {
+        let mut next = found.tail.first.max(found.group.floor() + 1);
+        if next > found.tail.last.seq {
+            return Ok(None);
+        }
+        Ok(self.read_on(&mut next, 1).await?.and_then(|page| Some(page.first()?.at)))
     }
 
     /// Lists the oldest `max` events that a group has taken and not settled.
@@ -179,14 +251,15 @@ impl Stream {
             let mut events = self.summaries(pending.iter().map(|pending| pending.seq).collect()).await?;
             let now = self.shared.engine.now();
             let ago = |then| Duration::from_millis(now.saturating_sub(then));
-            let describe = |Pending { seq, count, holder, due, .. }| {
+            let text = |error: &str| if error.is_empty() { NOT_KEPT } else { error }.to_owned();
+            let describe = |pending @ Pending { seq, count, holder, due, .. }| {
                 let Summary { topic, key, at } = events.remove(&seq).unwrap_or_default();
                 PendingEvent {
                     id: found.id(seq),
                     topic,
                     key: Some(key).filter(|key| !key.is_empty()),
                     consumer: holder.map(|(consumer, _)| format!("{consumer:x}")),
-                    error: found.group.control().errors.get(&seq).cloned(),
+                    error: found.group.error_of(&pending).map(text),
                     deliveries: count,
                     age: ago(at.unwrap_or(now)),
                     held: holder.map(|(_, since)| ago(since)),
@@ -205,15 +278,8 @@ impl Stream {
     pub async fn why(&self, group: &str, event: Option<EventId>) -> Result<Why> {
         self.call("stream.why", async {
             let found = self.find(group).await?;
-            let Found { group, settings, tail, lineage } = &found;
-            let facts = Facts {
-                group,
-                settings,
-                lineage,
-                first: tail.first,
-                last: tail.last,
-                now: self.shared.engine.now(),
-            };
+            let facts = found.facts(self.shared.engine.now());
+            let settings = &found.settings;
             let Some(id) = event else { return Ok(facts.of_group()) };
             if !found.has(id) {
                 return Err(Error::not_found(format!("the stream has no event {id}")));

@@ -3,8 +3,10 @@
 use ponos_macros::boxed;
 
 use super::Stream;
+use super::info::GroupInfo;
 use crate::error::Result;
 use crate::metrics::{Calls, Counter, Exposition, Histogram, Labels, Named, names};
+use crate::model::why::WaitCause;
 
 #[derive(Debug, Default)]
 pub(crate) struct StreamMeters {
@@ -34,21 +36,40 @@ impl StreamMeters {
 }
 
 impl Stream {
+    /// Adds the metrics of what the server holds. An `extra` stream is one beyond the bound on names.
     #[boxed]
-    pub(crate) async fn expose_stored(&self, out: &mut Exposition, labels: &Labels) -> Result<()> {
+    pub(crate) async fn expose_stored(
+        &self,
+        out: &mut Exposition,
+        labels: &Labels,
+        is_extra: bool,
+    ) -> Result<()> {
         let Some(info) = self.info().await? else { return Ok(()) };
+        let has_backlog = |group: &GroupInfo| group.lag + group.pending > 0;
+        if is_extra && !out.admits_extra(info.groups.iter().any(has_backlog)) {
+            return Ok(());
+        }
         out.add(&names::STREAM_EVENTS, labels, info.len);
         out.add(&names::STREAM_BYTES, labels, info.bytes);
         out.add(&names::STREAM_PUBLISHED, labels, info.last.map_or(0, |last| last.seq));
-        for group in out.bounded(info.groups) {
+        for group in out.bounded_but(info.groups, has_backlog) {
             let labels = labels.with("group", &group.name);
+            let details = self.group(&group.name).await?;
             out.add(&names::GROUP_LAG, &labels, group.lag);
             out.add(&names::GROUP_PENDING, &labels, group.pending);
             // By its age: an event that fails again and again is never with a consumer for long.
             let oldest = if group.pending > 0 { self.pending(&group.name, 1).await?.pop() } else { None };
             out.add(&names::GROUP_OLDEST, &labels, oldest.map_or(0.0, |event| event.age.as_secs_f64()));
+            out.add(&names::GROUP_OLDEST_WAIT, &labels, details.oldest.as_secs_f64());
             out.add(&names::GROUP_CONSUMERS, &labels, group.consumers);
-            out.add(&names::GROUP_PAUSED, &labels, u8::from(self.group(&group.name).await?.paused));
+            out.add(&names::GROUP_PAUSED, &labels, u8::from(details.paused));
+            for why in details.causes.iter().filter(|why| why.cause != WaitCause::Running) {
+                out.add(
+                    &names::GROUP_BLOCKED,
+                    &labels.with("cause", why.cause.as_str()),
+                    why.count.unwrap_or(0),
+                );
+            }
         }
         Ok(())
     }

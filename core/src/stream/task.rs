@@ -21,6 +21,7 @@ use crate::error::Result;
 use crate::handler::Admission;
 use crate::model::stream::crashes::Crashes;
 use crate::model::stream::cursor::{self as history, Cursor};
+use crate::model::stream::failures::Failures;
 use crate::model::stream::group::{Answer, LaneId, Place, Request, Taking, Waiting};
 use crate::model::stream::settings::{Settings, Start};
 use crate::rt::Tasks;
@@ -30,10 +31,12 @@ mod ack;
 mod assignment;
 mod claim;
 mod membership;
+mod report;
 mod speculative;
 mod suspects;
 
 use claim::Scan;
+use report::Reported;
 
 /// How long to wait before an engine that is out of reach is asked again.
 const AGAIN: Duration = Duration::from_millis(100);
@@ -81,6 +84,7 @@ pub(super) struct Task {
     admission: Option<Admission>,
     /// Whether the quarantine holds it back.
     is_refused: bool,
+    reported: Reported,
 }
 
 /// What the task believes of a lane.
@@ -89,6 +93,7 @@ struct Lane {
     cursor: u64,
     waiting: BTreeMap<u64, Waiting>,
     crashes: BTreeMap<u64, Crashes>,
+    failures: Failures,
 }
 
 /// What a part of a turn came to.
@@ -146,6 +151,7 @@ impl Task {
             heartbeats: None,
             admission: None,
             is_refused: false,
+            reported: Reported::default(),
         }
     }
 
@@ -187,6 +193,9 @@ impl Task {
         }
         self.follow_history().await?;
         let mut turn = self.settle().await?;
+        if turn != Turn::Fenced {
+            self.report_if_due().await;
+        }
         if turn != Turn::Fenced && self.look {
             turn = turn.and(self.refresh_group().await?);
         }
@@ -238,7 +247,8 @@ impl Task {
         let waiting = self.lanes.values().flat_map(|lane| lane.waiting.values()).map(|waiting| waiting.due);
         // What was due and was not taken waits for room. What has become due since has only this timer.
         let due = waiting.filter(|due| *due > self.gathered).min().map(|due| due.saturating_sub(now));
-        let soonest = expiry.into_iter().chain(due).min().map(Duration::from_millis);
+        let soonest =
+            expiry.into_iter().chain(due).chain(self.until_report(now)).min().map(Duration::from_millis);
         let hoard = self.idle_for().map(|idle| HOARD.saturating_sub(idle).max(Duration::from_millis(1)));
         let soonest = soonest.into_iter().chain(hoard).chain(self.is_refused.then_some(AGAIN)).min();
         tokio::select! {
@@ -256,6 +266,7 @@ impl Task {
         self.heartbeats = None;
         self.buffer.lease.change(|lease, _| lease.revoke());
         self.lanes.clear();
+        self.reported = Reported::default();
         self.confirmed();
         self.scan = Scan::default();
         loop {

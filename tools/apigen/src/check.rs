@@ -54,8 +54,10 @@ fn of_type<'a>(surface: &'a Surface, name: &str) -> Allowed<'a> {
         allowed.push(by_hand());
         allowed
             .extend(["truth", "added_from", "renamed"].map(|it| (it, Takes::OneOf(names(&record.fields)))));
-    } else if surface.options.contains_key(name) {
+    } else if let Some(options) = surface.options.get(name) {
         allowed = simple("verbatim reusable", "go_option");
+        let fields = surface.each(&options.fields).into_iter().map(|field| field.name.as_str());
+        allowed.push(("conditions", Takes::SomeOf(fields.collect())));
         allowed.push(by_hand());
     } else if surface.choices.contains_key(name) {
         allowed = simple("numbered", "go_name go_prefix");

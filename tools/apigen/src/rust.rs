@@ -179,6 +179,10 @@ fn options(out: &mut String, name: &str, options: &Options, surface: &Surface) {
     if !flags.is_empty() {
         let _ = writeln!(out, "const FLAGS: &'static [&'static str] = &{flags:?};");
     }
+    let conditions = surface.marks(name).list("conditions");
+    if !conditions.is_empty() {
+        let _ = writeln!(out, "const CONDITIONS: &'static [&'static str] = &{conditions:?};");
+    }
     out.push_str("const NAMES: &'static [(&'static str, Option<&'static str>)] = &[\n");
     for Field { name: field, kind, .. } in surface.each(&options.fields).into_iter().chain(&options.hidden) {
         let wanted = match kind {

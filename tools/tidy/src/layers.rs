@@ -8,7 +8,7 @@ use crate::tree::{self, Source};
 const LAYERS: &[&[&str]] = &[
     &["error", "limits", "text", "url"],
     &["model"],
-    &["time", "rt", "retry", "metrics", "handler", "lease", "tls"],
+    &["time", "rt", "retry", "metrics", "handler", "lease", "tls", "host"],
     &["engine"],
     &["map", "stream"],
     &["step"],

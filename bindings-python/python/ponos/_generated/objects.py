@@ -30,7 +30,7 @@ from .._ponos import Delivery, Event, Handle, Merged, StreamEvent
 from ..checkpoint import encode_any, form_of
 from ..codec import Codec, Held, known, raw
 from ..deprecated import deprecated, renamed
-from ..encode import Headers, Topics, encode_all, given, packed, with_handles
+from ..encode import LEFT_OUT, Headers, Topics, by_name, encode_all, given, packed, with_handles
 from ..failure import described, is_failure
 from ..handling import taking
 from ..lending import lending
@@ -58,9 +58,11 @@ from .records import (
     Durability,
     Edited,
     Entry,
+    ErrorGroup,
     Finding,
     Gap,
     GroupDetails,
+    GroupSample,
     Kept,
     LimitInfo,
     Listing,
@@ -70,12 +72,15 @@ from .records import (
     Owners,
     PendingEvent,
     PoolInfo,
+    PoolSample,
     Published,
     Reconciled,
     Redriven,
     RingEvent,
     RingStatus,
     ScheduleInfo,
+    ScheduleRun,
+    SeekPreview,
     Sent,
     ServeCounts,
     SetResult,
@@ -85,6 +90,7 @@ from .records import (
     StreamInfo,
     TaskCount,
     TaskInfo,
+    TaskLog,
     TaskPage,
     TopicEvent,
     Transfer,
@@ -2208,10 +2214,11 @@ class Pool(Held[V]):
         await do(self._ask, "pool.close")
 
     async def info(self) -> PoolInfo:
-        """Returns the settings of the pool, and for each kind how many tasks are in each state.
+        """Returns the settings of the pool, for each kind how many tasks are in each state, and why tasks wait.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
-        Cost: twelve round trips and one for each long queue, however many tasks there are.
+        Cost: about ten round trips, and one for each long queue. Tasks that run, or wait for their key or for other
+        tasks, are read one by one: up to 20,000 of each sort.
         """
         return PoolInfo._of(await do(self._ask, "pool.info"))
 
@@ -2234,6 +2241,7 @@ class Pool(Held[V]):
         cursor: str | None = None,
         scan: int | None = None,
         max: int | None = None,
+        error_pattern: str | None = None,
     ) -> TaskPage:
         """Returns a page of the tasks that match a filter. They come state by state; those that have ended come newest
         first.
@@ -2243,7 +2251,7 @@ class Pool(Held[V]):
         - `tenant`: Their tenant.
         - `key`: Their key.
         - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The indented lines of a stack are not
+        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
           searched.
         - `payload`: A part of their payload as it is stored. A task that is done has none.
         - `worker`: The id of the worker that runs them, or has done them.
@@ -2253,6 +2261,7 @@ class Pool(Held[V]):
         - `scan`: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can
           show progress and stop. Default: no limit.
         - `max`: How many tasks a page has at most. Default: 100.
+        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
 
         Errors: `InvalidError` for a wrong cursor; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: a task that changes its state meanwhile may come twice or not at all.
@@ -2263,9 +2272,56 @@ class Pool(Held[V]):
             await do(
                 self._ask,
                 "pool.find",
-                [state, kind, tenant, key, task_id, error, payload, worker, since, until, cursor, scan, max],
+                [
+                    state,
+                    kind,
+                    tenant,
+                    key,
+                    task_id,
+                    error,
+                    payload,
+                    worker,
+                    since,
+                    until,
+                    cursor,
+                    scan,
+                    max,
+                    error_pattern,
+                ],
             )
         )
+
+    async def error_groups(
+        self,
+        *,
+        state: Literal[
+            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        ]
+        | None = None,
+        kind: str | None = None,
+        tenant: str | None = None,
+    ) -> list[ErrorGroup]:
+        """Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group is
+        first.
+
+        - `state`: Their state. Default: "dead", "parked" and "retrying".
+        - `kind`: Their kind.
+        - `tenant`: Their tenant.
+
+        Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: it reads all these tasks with their errors: four round trips for each 250.
+        """
+        return [ErrorGroup(*each) for each in await do(self._ask, "pool.error_groups", [state, kind, tenant])]
+
+    async def history(self) -> list[PoolSample]:
+        """Returns the numbers of the pool over the last day, oldest first: one sample a minute for the last hour, and
+        four an hour before that. Its workers store them, so there are none of a time without workers, or in which
+        nothing changed.
+
+        Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: one round trip.
+        """
+        return [PoolSample._of(each) for each in await do(self._ask, "pool.history")]
 
     async def events(self, *, cursor: str | None = None, wait: float | timedelta | None = None) -> TaskPage:
         """Returns the next page of the pool's feed: the tasks that became done, dead, parked or cancelled, in the order
@@ -2299,6 +2355,17 @@ class Pool(Held[V]):
         """
         return [LimitInfo._of(each) for each in await do(self._ask, "pool.limits")]
 
+    async def schedule_runs(self, name: str, *, tenant: str | None = None) -> list[ScheduleRun]:
+        """Returns the last five runs of a schedule that have ended or are parked, oldest first. One that was no longer
+        kept at the next tick is left out.
+
+        Errors*, *cost: as `schedule_info`.
+
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
+        """
+        return [ScheduleRun(*each) for each in await do(self._ask, "pool.schedule_runs", name, [tenant])]
+
     async def schedule_payload(self, name: str, *, tenant: str | None = None) -> V:
         """Returns the payload of a schedule's tasks.
 
@@ -2316,30 +2383,32 @@ class Pool(Held[V]):
         state: Literal[
             "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
         ]
-        | None = None,
-        kind: str | None = None,
-        tenant: str | None = None,
-        key: str | None = None,
-        task_id: str | None = None,
-        error: str | None = None,
-        payload: str | None = None,
-        worker: str | None = None,
-        since: float | datetime | None = None,
-        until: float | datetime | None = None,
+        | None = LEFT_OUT,
+        kind: str | None = LEFT_OUT,
+        tenant: str | None = LEFT_OUT,
+        key: str | None = LEFT_OUT,
+        task_id: str | None = LEFT_OUT,
+        error: str | None = LEFT_OUT,
+        payload: str | None = LEFT_OUT,
+        worker: str | None = LEFT_OUT,
+        since: float | datetime | None = LEFT_OUT,
+        until: float | datetime | None = LEFT_OUT,
         cursor: str | None = None,
         scan: int | None = None,
         dry_run: bool = False,
         all: bool = False,
+        error_pattern: str | None = LEFT_OUT,
+        at_most: int | None = None,
     ) -> BulkResult:
-        """Retries the dead and parked tasks that match, oldest first. With the state "retrying" or "delayed", it runs
-        those now.
+        """Retries the dead and parked tasks that match, oldest first, or with that state the cancelled ones. With the
+        state "retrying" or "delayed", it runs those now.
 
         - `state`: Their state.
         - `kind`: Their kind.
         - `tenant`: Their tenant.
         - `key`: Their key.
         - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The indented lines of a stack are not
+        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
           searched.
         - `payload`: A part of their payload as it is stored. A task that is done has none.
         - `worker`: The id of the worker that runs them, or has done them.
@@ -2350,6 +2419,9 @@ class Pool(Held[V]):
           show progress and stop. Default: no limit.
         - `dry_run`: The tasks are only counted.
         - `all`: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
+        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
+        - `at_most`: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and
+          changes nothing. So a value that is missing by mistake does little harm.
 
         Consistency: not atomic. Tasks that are enqueued or fail again meanwhile are left alone.
         Cost: that of `find`, and a round trip for about 20 changes.
@@ -2358,22 +2430,24 @@ class Pool(Held[V]):
             *await do(
                 self._ask,
                 "pool.resume_where",
-                [
-                    state,
-                    kind,
-                    tenant,
-                    key,
-                    task_id,
-                    error,
-                    payload,
-                    worker,
-                    since,
-                    until,
-                    cursor,
-                    scan,
-                    dry_run,
-                    all,
-                ],
+                by_name(
+                    state=state,
+                    kind=kind,
+                    tenant=tenant,
+                    key=key,
+                    task_id=task_id,
+                    error=error,
+                    payload=payload,
+                    worker=worker,
+                    since=since,
+                    until=until,
+                    cursor=cursor,
+                    scan=scan,
+                    dry_run=dry_run,
+                    all=all,
+                    error_pattern=error_pattern,
+                    at_most=at_most,
+                ),
             )
         )
 
@@ -2383,20 +2457,22 @@ class Pool(Held[V]):
         state: Literal[
             "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
         ]
-        | None = None,
-        kind: str | None = None,
-        tenant: str | None = None,
-        key: str | None = None,
-        task_id: str | None = None,
-        error: str | None = None,
-        payload: str | None = None,
-        worker: str | None = None,
-        since: float | datetime | None = None,
-        until: float | datetime | None = None,
+        | None = LEFT_OUT,
+        kind: str | None = LEFT_OUT,
+        tenant: str | None = LEFT_OUT,
+        key: str | None = LEFT_OUT,
+        task_id: str | None = LEFT_OUT,
+        error: str | None = LEFT_OUT,
+        payload: str | None = LEFT_OUT,
+        worker: str | None = LEFT_OUT,
+        since: float | datetime | None = LEFT_OUT,
+        until: float | datetime | None = LEFT_OUT,
         cursor: str | None = None,
         scan: int | None = None,
         dry_run: bool = False,
         all: bool = False,
+        error_pattern: str | None = LEFT_OUT,
+        at_most: int | None = None,
     ) -> BulkResult:
         """Cancels the tasks that match and have not ended.
 
@@ -2405,7 +2481,7 @@ class Pool(Held[V]):
         - `tenant`: Their tenant.
         - `key`: Their key.
         - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The indented lines of a stack are not
+        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
           searched.
         - `payload`: A part of their payload as it is stored. A task that is done has none.
         - `worker`: The id of the worker that runs them, or has done them.
@@ -2416,6 +2492,9 @@ class Pool(Held[V]):
           show progress and stop. Default: no limit.
         - `dry_run`: The tasks are only counted.
         - `all`: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
+        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
+        - `at_most`: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and
+          changes nothing. So a value that is missing by mistake does little harm.
 
         Consistency: as `resume_where`.
         """
@@ -2423,22 +2502,24 @@ class Pool(Held[V]):
             *await do(
                 self._ask,
                 "pool.cancel_where",
-                [
-                    state,
-                    kind,
-                    tenant,
-                    key,
-                    task_id,
-                    error,
-                    payload,
-                    worker,
-                    since,
-                    until,
-                    cursor,
-                    scan,
-                    dry_run,
-                    all,
-                ],
+                by_name(
+                    state=state,
+                    kind=kind,
+                    tenant=tenant,
+                    key=key,
+                    task_id=task_id,
+                    error=error,
+                    payload=payload,
+                    worker=worker,
+                    since=since,
+                    until=until,
+                    cursor=cursor,
+                    scan=scan,
+                    dry_run=dry_run,
+                    all=all,
+                    error_pattern=error_pattern,
+                    at_most=at_most,
+                ),
             )
         )
 
@@ -2448,20 +2529,22 @@ class Pool(Held[V]):
         state: Literal[
             "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
         ]
-        | None = None,
-        kind: str | None = None,
-        tenant: str | None = None,
-        key: str | None = None,
-        task_id: str | None = None,
-        error: str | None = None,
-        payload: str | None = None,
-        worker: str | None = None,
-        since: float | datetime | None = None,
-        until: float | datetime | None = None,
+        | None = LEFT_OUT,
+        kind: str | None = LEFT_OUT,
+        tenant: str | None = LEFT_OUT,
+        key: str | None = LEFT_OUT,
+        task_id: str | None = LEFT_OUT,
+        error: str | None = LEFT_OUT,
+        payload: str | None = LEFT_OUT,
+        worker: str | None = LEFT_OUT,
+        since: float | datetime | None = LEFT_OUT,
+        until: float | datetime | None = LEFT_OUT,
         cursor: str | None = None,
         scan: int | None = None,
         dry_run: bool = False,
         all: bool = False,
+        error_pattern: str | None = LEFT_OUT,
+        at_most: int | None = None,
     ) -> BulkResult:
         """Deletes the tasks that match. The filter needs an id, or a state other than "running".
 
@@ -2470,7 +2553,7 @@ class Pool(Held[V]):
         - `tenant`: Their tenant.
         - `key`: Their key.
         - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The indented lines of a stack are not
+        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
           searched.
         - `payload`: A part of their payload as it is stored. A task that is done has none.
         - `worker`: The id of the worker that runs them, or has done them.
@@ -2481,6 +2564,9 @@ class Pool(Held[V]):
           show progress and stop. Default: no limit.
         - `dry_run`: The tasks are only counted.
         - `all`: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
+        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
+        - `at_most`: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and
+          changes nothing. So a value that is missing by mistake does little harm.
 
         Consistency: as `resume_where`.
         """
@@ -2488,26 +2574,28 @@ class Pool(Held[V]):
             *await do(
                 self._ask,
                 "pool.delete_where",
-                [
-                    state,
-                    kind,
-                    tenant,
-                    key,
-                    task_id,
-                    error,
-                    payload,
-                    worker,
-                    since,
-                    until,
-                    cursor,
-                    scan,
-                    dry_run,
-                    all,
-                ],
+                by_name(
+                    state=state,
+                    kind=kind,
+                    tenant=tenant,
+                    key=key,
+                    task_id=task_id,
+                    error=error,
+                    payload=payload,
+                    worker=worker,
+                    since=since,
+                    until=until,
+                    cursor=cursor,
+                    scan=scan,
+                    dry_run=dry_run,
+                    all=all,
+                    error_pattern=error_pattern,
+                    at_most=at_most,
+                ),
             )
         )
 
-    async def pause(self, *, kind: str | None = None, tenant: str | None = None) -> None:
+    async def pause(self, *, kind: str | None = LEFT_OUT, tenant: str | None = LEFT_OUT) -> None:
         """Pauses the pool, a kind or a tenant. Its limits stay as they are, and setting them does not end the pause.
 
         - `kind`: The kind.
@@ -2516,16 +2604,16 @@ class Pool(Held[V]):
         Consistency: when this returns, no worker claims such a task; running tasks continue.
         Cost: one round trip.
         """
-        await do(self._ask, "pool.pause", [kind, tenant])
+        await do(self._ask, "pool.pause", by_name(kind=kind, tenant=tenant))
 
-    async def resume(self, *, kind: str | None = None, tenant: str | None = None) -> None:
+    async def resume(self, *, kind: str | None = LEFT_OUT, tenant: str | None = LEFT_OUT) -> None:
         """Ends a pause, also one that was set with a limit. The other limits stay, and so do pauses of other kinds and
         tenants.
 
         - `kind`: The kind.
         - `tenant`: The tenant.
         """
-        await do(self._ask, "pool.resume", [kind, tenant])
+        await do(self._ask, "pool.resume", by_name(kind=kind, tenant=tenant))
 
     async def pause_schedule(self, name: str, *, tenant: str | None = None) -> None:
         """Pauses a schedule, also if a program declares it again. Runs in between are not made up for.
@@ -2650,7 +2738,9 @@ class Task(Held[V]):
         return None if found is None else self._codec.decode_result(found.encoded())
 
     async def cancel(self) -> None:
-        """Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried."""
+        """Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried. If
+        the last worker of the pool has died with it, this waits for a lease to be sure of that.
+        """
         await do(self._ask, "task.cancel")
 
     async def resume(
@@ -2661,16 +2751,16 @@ class Task(Held[V]):
         forget_all: bool = False,
         keep: Topics = (),
     ) -> None:
-        """Starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it may
-        also be "waiting".
+        """Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget
+        checkpoints, it may also be "waiting". A cancelled task has lost its checkpoints, and begins anew.
 
         - `forget`: It forgets these.
         - `forget_from`: It forgets this one, and all that were stored after it.
         - `forget_all`: It forgets all.
         - `keep`: It forgets all but these.
 
-        Errors: `ConflictError` if it was not given up; `InvalidError` for the name of a checkpoint that it does not
-        have.
+        Errors: `ConflictError` in another state, and for a cancelled task that is a resident, followed others or
+        keeps its checkpoints; `InvalidError` for the name of a checkpoint that it does not have.
         """
         await do(self._ask, "task.resume", [forget, forget_from, forget_all, keep])
 
@@ -2720,9 +2810,17 @@ class Task(Held[V]):
         """Returns its attempts, oldest first: the last 20 that have failed, and the one that runs or has succeeded.
 
         Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
-        Cost: two round trips.
+        Cost: four round trips.
         """
         return [Attempt(*each) for each in await do(self._ask, "task.attempts")]
+
+    async def logs(self) -> TaskLog:
+        """Returns what its handlers have written with `log`: the newest 32 KiB, for as long as the task is kept.
+
+        Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: two round trips.
+        """
+        return TaskLog._of(await do(self._ask, "task.logs"))
 
     async def run_now(self) -> None:
         """Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A
@@ -2736,7 +2834,7 @@ class Task(Held[V]):
         """Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks that
         wait for it.
 
-        Errors: `ConflictError` if it runs.
+        Errors: `ConflictError` if it runs and is not cancelled.
         """
         await do(self._ask, "task.delete")
 
@@ -4294,12 +4392,30 @@ class Stream(Held[V]):
         return [StoredEvent._of(each) for each in await do(self._ask, "stream.events", start, max)]
 
     async def group(self, group: str) -> GroupDetails:
-        """Returns the options and the position of a group.
+        """Returns the options, the position and the consumers of a group, and why its events wait.
+
+        Errors: `NotFoundError` if there is no such group.
+        Cost: three round trips.
+        """
+        return GroupDetails._of(await do(self._ask, "stream.group", group))
+
+    async def history(self, group: str) -> list[GroupSample]:
+        """Returns the numbers of a group over the last day, oldest first: one sample a minute for the last hour, and
+        four an hour before that. Its consumers store them, so there are none of a time without consumers, or in which
+        nothing changed.
 
         Errors: `NotFoundError` if there is no such group.
         Cost: two round trips.
         """
-        return GroupDetails._of(await do(self._ask, "stream.group", group))
+        return [GroupSample._of(each) for each in await do(self._ask, "stream.history", group)]
+
+    async def preview_seek(self, group: str, start: Start) -> SeekPreview:
+        """Says how many events `seek` would drop, and how many it would deliver again. It changes nothing.
+
+        Errors: `NotFoundError` if there is no such group.
+        Cost: a few round trips.
+        """
+        return SeekPreview(*await do(self._ask, "stream.preview_seek", group, start))
 
     async def pending(self, group: str, max: int) -> list[PendingEvent]:
         """Lists the oldest `max` events that a group has taken and not settled.
@@ -4373,7 +4489,7 @@ class Stream(Held[V]):
         """
         return await do(self._ask, "stream.skip", group, id)
 
-    async def redrive(self, group: str, *, event: str | None = None, max: int | None = None) -> Redriven:
+    async def redrive(self, group: str, *, event: str | None = LEFT_OUT, max: int | None = None) -> Redriven:
         """Delivers the dead letters of a group to that group again, with their old ids and a new count of deliveries.
 
         - `event`: Only that of this event: the id in its header "ponos-id". Default: all of the group.
@@ -4384,7 +4500,7 @@ class Stream(Held[V]):
         Consistency: at least once, if a failed call is repeated.
         Cost: it reads the dead-letter stream, and takes up to three round trips for each letter.
         """
-        return Redriven(*await do(self._ask, "stream.redrive", group, [event, max]))
+        return Redriven(*await do(self._ask, "stream.redrive", group, by_name(event=event, max=max)))
 
     async def purge(self) -> int:
         """Trims all events, and returns how many they were. Groups and delayed events stay. Readers and groups get a gap
@@ -4730,6 +4846,17 @@ class Job(Held[V]):
         Cost: one round trip, which concurrent calls share.
         """
         await do(self._ask, "job.progress", text)
+
+    async def log(self, text: str) -> None:
+        """Adds a line to the log of the task, which `logs` of the task and its page in the dashboard show. A line is cut
+        after 2,000 bytes.
+
+        Errors: `FencedError` if another worker has the task by now: stop.
+        Consistency: the line is sent at once, and is stored before the task ends. A crash loses at most the last
+        line.
+        Cost: one write; the call waits only for earlier lines.
+        """
+        await do(self._ask, "job.log", text)
 
     async def enqueue(
         self,

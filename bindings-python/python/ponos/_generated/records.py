@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "1def68c1f4f199c6"
+SCHEMA = "bc6730581f33c6a1"
 
 
 class Announcement(Data, Generic[V]):
@@ -54,8 +54,12 @@ class Attempt(Data):
     """The id of its worker; empty if the task was left open for another program."""
     outcome: Literal["running", "done", "failed", "crashed"]
     """How it has ended."""
-    error: str | None = None
+    error: str | None
     """Its error, with the stack if the handler's language has one."""
+    host: str | None = None
+    """The machine or pod of its worker, if that has died under it or still lives."""
+    pid: int = 0
+    """The id of that worker's process; 0 if it is not known."""
 
 
 @dataclass(frozen=True)
@@ -93,6 +97,28 @@ class Batch(Data):
 
 
 @dataclass(frozen=True)
+class BlockedTasks(Data):
+    """The tasks of one kind and tenant that wait for one cause."""
+
+    kind: str
+    """Their kind."""
+    tenant: str
+    """Their tenant; empty if they have none."""
+    tasks: int
+    """The number of these tasks."""
+    oldest: float
+    """The wait of the oldest. In seconds."""
+    oldest_task: str
+    """The id of that task."""
+    why: Why
+    """Why it waits."""
+
+    @classmethod
+    def _of(cls, found: Any) -> BlockedTasks:
+        return cls(found[0], found[1], found[2], found[3] / 1e6, found[4], Why(*found[5]))
+
+
+@dataclass(frozen=True)
 class BulkResult(Data):
     """The result of a bulk change."""
 
@@ -104,8 +130,12 @@ class BulkResult(Data):
     """How many tasks were looked at, with the earlier calls."""
     total: int
     """About how many there are to look at."""
-    cursor: str | None = None
+    cursor: str | None
     """Where the next call goes on, if `scan` has stopped this one."""
+    followers: int = 0
+    """In a dry run, how many other tasks would be cancelled because they come `after` these. They count for
+    `at_most`.
+    """
 
 
 @dataclass(frozen=True)
@@ -148,6 +178,28 @@ class CheckpointInfo(Data):
     """The error of its last failure."""
     value: bytes
     """Its value as it is stored; empty unless it is done."""
+
+
+@dataclass(frozen=True)
+class ConsumerInfo(Data):
+    """A consumer of a group, as it has reported up to five seconds ago. One that has had no events reports nothing."""
+
+    id: str
+    """Its id."""
+    host: str
+    """The name of its machine or pod."""
+    pid: int
+    """The id of its process."""
+    running: int
+    """How many events its program works on."""
+    pace: int
+    """How many events it answers in a minute."""
+    blocked_since: float | None
+    """Since when its event loop is blocked, if it is."""
+    dropped: int
+    """How many events it has dropped, because they used up `max_deliver` and the group has no dead letter."""
+    last_dropped: float | None = None
+    """When it has dropped the last of them."""
 
 
 @dataclass(frozen=True)
@@ -245,6 +297,26 @@ class Entry(Data, Generic[V]):
 
 
 @dataclass(frozen=True)
+class ErrorGroup(Data):
+    """The tasks of one kind and state whose errors are alike."""
+
+    kind: str
+    """Their kind."""
+    state: Literal[
+        "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+    ]
+    """Their state."""
+    error_pattern: str
+    """The first line of their errors, with "…" for numbers, ids and addresses. A filter takes it as `error_pattern`."""
+    tasks: int
+    """The number of these tasks."""
+    latest_task: str
+    """The id of the one that has failed last."""
+    latest: float | None = None
+    """When that has ended, or was last started."""
+
+
+@dataclass(frozen=True)
 class Finding(Data):
     """The result of checking one setting of one server."""
 
@@ -299,6 +371,12 @@ class GroupDetails(Data):
     """Whether it is paused."""
     position: str
     """Up to which event it has settled all."""
+    causes: list[Why] = field(default_factory=list)
+    """Each cause for which its events wait, with their number; the first to remove comes first."""
+    oldest: float = None
+    """How long ago the oldest event that it has not settled was published. In seconds."""
+    consumers: list[ConsumerInfo] = field(default_factory=list)
+    """Its living consumers."""
 
     @classmethod
     def _of(cls, found: Any) -> GroupDetails:
@@ -313,6 +391,9 @@ class GroupDetails(Data):
             found[7],
             found[8],
             found[9],
+            [Why(*each) for each in found[10]],
+            found[11] / 1e6,
+            [ConsumerInfo(*each) for each in found[12]],
         )
 
 
@@ -329,11 +410,31 @@ class GroupInfo(Data):
     oldest_pending: float | None
     """For how long the oldest of these has been with its consumer; nothing if there is none. In seconds."""
     consumers: int
-    """How many consumers it has: those with a heartbeat in the last five seconds."""
+    """How many consumers it has: those with a heartbeat within their lease."""
 
     @classmethod
     def _of(cls, found: Any) -> GroupInfo:
         return cls(found[0], found[1], found[2], None if found[3] is None else found[3] / 1e6, found[4])
+
+
+@dataclass(frozen=True)
+class GroupSample(Data):
+    """The numbers of a consumer group at one moment."""
+
+    at: float | None
+    """The moment."""
+    published_total: int
+    """How many events were ever published to the stream."""
+    lag: int
+    """How many events no consumer had taken."""
+    pending: int
+    """How many were taken and not settled."""
+    longest_held: float
+    """The longest time for which a consumer had held one of these. In seconds."""
+
+    @classmethod
+    def _of(cls, found: Any) -> GroupSample:
+        return cls(found[0], found[1], found[2], found[3], found[4] / 1e6)
 
 
 @dataclass(frozen=True)
@@ -387,13 +488,21 @@ class KindInfo(Data):
     dead_total: int
     """How many tasks were given up as dead letters."""
     oldest: float
-    """The longest wait of the due tasks at the front of the queues, and of those on dead workers. With priorities,
-    or very many tenants or keys, another task may have waited longer: `backlog` is exact. In seconds.
-    """
+    """The longest wait of a task that is due, or on a dead worker. In seconds."""
     oldest_task: str | None
     """The id of that task; if none is due, of one that waits for other tasks."""
     waiting: int = 0
     """How many are suspended: they sleep, or wait for a signal or a child task."""
+    oldest_running: float = None
+    """How long its oldest running task has run. Residents do not count. In seconds."""
+    oldest_running_task: str | None = None
+    """The id of that task; if some hang, of the oldest of those."""
+    hung: int = 0
+    """How many running tasks seem to hang: they are silent for far longer than others have taken."""
+    recent_failures: int = 0
+    """How many of `recent_runs` have failed."""
+    recent_runs: int = 0
+    """The last runs, up to 32, of each worker on which one has failed within ten minutes."""
 
     @classmethod
     def _of(cls, found: Any) -> KindInfo:
@@ -416,6 +525,11 @@ class KindInfo(Data):
             found[15] / 1e6,
             found[16],
             found[17],
+            found[18] / 1e6,
+            found[19],
+            found[20],
+            found[21],
+            found[22],
         )
 
 
@@ -478,6 +592,18 @@ class Listing(Data):
     @classmethod
     def _of(cls, found: Any) -> Listing:
         return cls([ObjectInfo(*each) for each in found[0]], found[1])
+
+
+@dataclass(frozen=True)
+class LogLine(Data):
+    """A line of a task's log."""
+
+    at: float | None
+    """When it was written."""
+    attempt: int
+    """The number of the attempt that has written it."""
+    text: str
+    """Its text."""
 
 
 @dataclass(frozen=True)
@@ -587,7 +713,9 @@ class PendingEvent(Data):
     consumer: str | None
     """The consumer that works on it or has prefetched it; absent while it waits for its next delivery."""
     error: str | None
-    """The start of the error of its last failed handler. A group keeps up to 32 errors."""
+    """The first line of the error of its last failed handler. Beyond 16 different errors, it says that the text is
+    not kept.
+    """
     deliveries: int
     """How often it has been delivered."""
     age: float
@@ -628,6 +756,12 @@ class PoolInfo(Data):
     """Each kind that has ever had a task, sorted by name."""
     waiting: list[WaitingTasks] = field(default_factory=list)
     """The tasks that are suspended, by kind, group and version."""
+    blocked: list[BlockedTasks] = field(default_factory=list)
+    """The tasks that are due or follow others, by kind, tenant and cause. Those that have waited longest are first."""
+    unexamined: int = 0
+    """How many tasks `blocked` and the ages may leave out. It is 0 unless more than 10,000 run, or wait for their
+    key, for other tasks, for a timer or among other priorities.
+    """
 
     @classmethod
     def _of(cls, found: Any) -> PoolInfo:
@@ -638,6 +772,38 @@ class PoolInfo(Data):
             found[3],
             [KindInfo._of(each) for each in found[4]],
             [WaitingTasks(*each) for each in found[5]],
+            [BlockedTasks._of(each) for each in found[6]],
+            found[7],
+        )
+
+
+@dataclass(frozen=True)
+class PoolSample(Data):
+    """The numbers of a pool at one moment, summed over its kinds."""
+
+    at: float | None
+    """The moment."""
+    queued: int
+    """The number of queued tasks."""
+    running: int
+    """The number of running tasks."""
+    retrying: int
+    """The number of tasks that waited for a retry."""
+    oldest: float
+    """The longest wait. In seconds."""
+    enqueued_total: int
+    """How many tasks were ever enqueued."""
+    done_total: int
+    """How many have succeeded."""
+    failed_total: int
+    """How many attempts have failed."""
+    crashed_total: int
+    """How many attempts have ended by the death of their worker."""
+
+    @classmethod
+    def _of(cls, found: Any) -> PoolSample:
+        return cls(
+            found[0], found[1], found[2], found[3], found[4] / 1e6, found[5], found[6], found[7], found[8]
         )
 
 
@@ -696,10 +862,12 @@ class RingEvent(Data):
     """The partitions whose keys may be lost, because most of their owners were. An event has them before a read can
     miss such a key, and `moved` has them when the hand-over has ended. `owners` tells the partition of a key.
     """
+    at: float | None = None
+    """When this peer has seen it, in milliseconds since 1970."""
 
     @classmethod
     def _of(cls, found: Any) -> RingEvent:
-        return cls(found[0], found[1], found[2], found[3], found[4])
+        return cls(found[0], found[1], found[2], found[3], found[4], found[5])
 
 
 @dataclass(frozen=True)
@@ -818,6 +986,36 @@ class ScheduleInfo(Data):
             found[9],
             found[10],
         )
+
+
+@dataclass(frozen=True)
+class ScheduleRun(Data):
+    """How a run of a schedule has ended."""
+
+    task: str
+    """The id of its task."""
+    state: Literal[
+        "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+    ]
+    """The state of that: done, dead, parked or cancelled."""
+    ended: float | None = None
+    """When it got that state."""
+
+
+@dataclass(frozen=True)
+class SeekPreview(Data):
+    """The effect that a seek would have."""
+
+    dropped: int
+    """The number of unsettled events that the group would never get."""
+    repeated: int
+    """The number of settled events that it would get again."""
+    is_exact: bool
+    """Whether these numbers are exact. With topics, or with order by key, they are upper bounds."""
+    position: str
+    """The place that they are for. Seek behind it, so that events which are published meanwhile do not move that
+    place.
+    """
 
 
 @dataclass(frozen=True)
@@ -1000,6 +1198,24 @@ class TaskInfo(Data):
     """When it was last started."""
     ended: float | None = None
     """When it has ended, or was parked."""
+    size: int = 0
+    """About how many bytes its payload has, or had."""
+    cancelling: bool = False
+    """Whether it was cancelled, and its handler has not returned yet."""
+
+
+@dataclass(frozen=True)
+class TaskLog(Data):
+    """The lines that the handlers of a task have written."""
+
+    lines: list[LogLine]
+    """The newest lines, oldest first."""
+    dropped: int
+    """The number of older lines that were dropped."""
+
+    @classmethod
+    def _of(cls, found: Any) -> TaskLog:
+        return cls([LogLine(*each) for each in found[0]], found[1])
 
 
 @dataclass(frozen=True)
@@ -1014,10 +1230,12 @@ class TaskPage(Data):
     """How many tasks the search has looked at, with its earlier calls."""
     total: int
     """About how many it has to look at in all."""
+    caveat: str | None = None
+    """Which tasks the filter cannot find, if there are such."""
 
     @classmethod
     def _of(cls, found: Any) -> TaskPage:
-        return cls([TaskInfo(*each) for each in found[0]], found[1], found[2], found[3])
+        return cls([TaskInfo(*each) for each in found[0]], found[1], found[2], found[3], found[4])
 
 
 @dataclass(frozen=True)
@@ -1099,6 +1317,8 @@ class Why(Data):
         "sleep",
         "signal",
         "child",
+        "hung",
+        "worker_stuck",
     ]
     """The cause."""
     reason: str
@@ -1145,6 +1365,8 @@ class WorkerInfo(Data):
     """How many tasks and residents it runs."""
     started: float | None = None
     """When it joined."""
+    blocked_since: float | None = None
+    """Since when its event loop is blocked, if it is."""
 
 
 class Written(Data, Generic[V]):
@@ -1377,6 +1599,7 @@ __all__ = [
     "Attempt",
     "Backlog",
     "Batch",
+    "BlockedTasks",
     "BulkResult",
     "ChannelAnnounced",
     "ChannelDown",
@@ -1389,20 +1612,24 @@ __all__ = [
     "ChannelUp",
     "ChannelWithdrawn",
     "CheckpointInfo",
+    "ConsumerInfo",
     "Counted",
     "Decision",
     "Deleted",
     "Durability",
     "Edited",
     "Entry",
+    "ErrorGroup",
     "Finding",
     "Gap",
     "GroupDetails",
     "GroupInfo",
+    "GroupSample",
     "Kept",
     "KindInfo",
     "LimitInfo",
     "Listing",
+    "LogLine",
     "MapEntry",
     "MapInfo",
     "MapPage",
@@ -1411,12 +1638,15 @@ __all__ = [
     "Owners",
     "PendingEvent",
     "PoolInfo",
+    "PoolSample",
     "Published",
     "Reconciled",
     "Redriven",
     "RingEvent",
     "RingStatus",
     "ScheduleInfo",
+    "ScheduleRun",
+    "SeekPreview",
     "Sent",
     "ServeCounts",
     "SetResult",
@@ -1426,6 +1656,7 @@ __all__ = [
     "StreamInfo",
     "TaskCount",
     "TaskInfo",
+    "TaskLog",
     "TaskPage",
     "TopicEvent",
     "TopicGap",

@@ -6,6 +6,7 @@
 //! The primitives here are [`map`] and [`stream`]. The other modules are what several primitives use.
 //! The pool and the ring have the crates `ponos-pool-model` and `ponos-ring-model`.
 
+pub mod activity;
 pub mod backoff;
 pub mod call;
 pub mod clock;
@@ -18,6 +19,7 @@ pub mod map;
 pub mod name;
 pub mod number;
 pub mod op_id;
+pub mod samples;
 pub mod stream;
 pub mod suspect;
 pub mod topology;

@@ -6,6 +6,7 @@
 pub mod consumer;
 pub mod crashes;
 pub mod cursor;
+pub mod failures;
 pub mod group;
 pub mod lineage;
 pub mod log;

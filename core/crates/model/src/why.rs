@@ -41,6 +41,10 @@ pub enum WaitCause {
     Signal,
     /// Its handler waits for a child task.
     Child,
+    /// Its handler hangs, or the handlers that fill its workers or its limit do: they are silent for far longer than others take.
+    Hung,
+    /// The event loop of its worker or consumer is blocked.
+    WorkerStuck,
 }
 
 impl WaitCause {
@@ -65,6 +69,8 @@ impl WaitCause {
             Self::Sleep => "sleep",
             Self::Signal => "signal",
             Self::Child => "child",
+            Self::Hung => "hung",
+            Self::WorkerStuck => "worker_stuck",
         }
     }
 }

@@ -2,4 +2,4 @@
 
 pub mod pool;
 
-use ponos_model::{backoff, error, format, hash, map, stream, suspect, why};
+use ponos_model::{activity, backoff, error, format, hash, map, stream, suspect, why};

@@ -8,17 +8,22 @@
 //!
 //! Times are milliseconds by the engine's clock. Only leases are measured by each worker's own monotonic clock.
 
+pub mod activity;
 pub mod assign;
 pub mod attempts;
 pub mod checkpoint;
 pub mod command;
 pub mod cron;
+pub mod error_pattern;
 pub mod format2;
 pub mod history;
 pub mod journal;
 pub mod keys;
 pub mod limit;
+pub mod load;
+pub mod log;
 pub mod machine;
+pub mod oldest;
 mod pack;
 pub mod records;
 pub mod retention;

@@ -132,7 +132,7 @@ impl StreamState {
         let (Founded { settings, group }, log) = (self.groups.get_mut(name)?, &self.log);
         let is_done = [0, log.generation()].contains(&generation)
             && Arc::make_mut(group).edit(edit, log.first(), log.last());
-        if is_done && !matches!(edit, Edit::Errors(_)) {
+        if is_done && !matches!(edit, Edit::Samples(_)) {
             *settings = Settings::read(&group.control().settings)?;
             self.tell(|sink| sink.group_changed(name));
         }

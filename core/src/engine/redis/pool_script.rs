@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use crate::model::pool::attempts::Failure;
 use crate::model::pool::checkpoint::{Checkpoint, MAX_BYTES, MAX_CHECKPOINTS, Restart, Seen, Summary};
 use crate::model::pool::command::{
-    Accept, Add, Claim, Declare, End, Leave, Open, Post, Receive, Record, Resume, Row, Signal, Swept, Sync,
-    Synced, Tick, Write,
+    Accept, Add, Claim, Declare, End, Leave, Open, Post, Receive, Record, Report, Resume, Row, Signal, Swept,
+    Sync, Synced, Tick, Write,
 };
+use crate::model::pool::log::LOG_BYTES;
 use crate::model::pool::machine::{FEW_CLASSES, QUIET, SWEPT};
 use crate::model::pool::records::{
     Account, AgeCursor, Bounds, Extension, Head, Header, Holder, Inbox, Line, Member, Merged, Queue,
@@ -122,8 +123,8 @@ fn fill_in(script: String) -> String {
     let definitions = definitions! {
         Account AgeCursor Bounds Checkpoint Extension Failure Head Header Holder Inbox Line Member Merged Queue Retention Schedule Seat
         Restart Seen Served Session Settings Share Spec Summary Tally
-        Accept Add Claim Declare End Leave Open Post Receive Record Resume Row Signal Swept Sync Synced Tick Write;
-        BASE_FORMAT FORMAT FEW_CLASSES MAX_BYTES MAX_CHECKPOINTS QUIET SWEPT
+        Accept Add Claim Declare End Leave Open Post Receive Record Report Resume Row Signal Swept Sync Synced Tick Write;
+        BASE_FORMAT FORMAT FEW_CLASSES LOG_BYTES MAX_BYTES MAX_CHECKPOINTS QUIET SWEPT
     };
     definitions.iter().fold(script, |script, (name, value)| script.replace(&format!("<{name}>"), value))
 }

@@ -12,6 +12,7 @@ use tracing::Instrument;
 
 use super::done::Done;
 use super::job::Job;
+use super::observations::verdict;
 use super::run::{Run, SharedRun};
 use super::runner::{Runner, State};
 use crate::error::{ErrorKind, Result};
@@ -94,6 +95,7 @@ impl Runner {
         if let Some(meters) = self.meters.get(&run.task.spec.kind) {
             meters.record(&run.task, &outcome, now);
         }
+        let verdict = verdict(&run.task, &outcome);
         // Nobody here can end a handler of another language. It keeps its room until it has returned.
         let lingers = self.runtime.host == Host::Foreign && run.call.status().stage == Stage::Running;
         let fence = run.task.head.fence;
@@ -109,6 +111,9 @@ impl Runner {
         }
         let state = &mut *self.state.lock();
         state.runs.remove(&(run.task.id.clone(), fence));
+        if let Some(has_succeeded) = verdict {
+            state.observations.record(&run.task, has_succeeded, now);
+        }
         state.suspects.remove(|other| *other == fence);
         drop((permit, admission));
         self.report_end(state, end, !lingers);

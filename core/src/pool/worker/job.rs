@@ -13,7 +13,9 @@ use crate::handler::Cancellation;
 use crate::model::call::CancelLevel;
 use crate::model::pool::command::{Command, Write};
 use crate::model::pool::keys::part;
+use crate::model::pool::log::{LONGEST_LINE, LogEntry};
 use crate::model::pool::task::Outcome;
+use crate::model::pool::wire::Wire;
 use crate::pool::shared::fenced;
 use crate::pool::{BatchCounts, Task, TaskOptions};
 use crate::step::StepBuilder;
@@ -185,12 +187,42 @@ impl Job {
     pub async fn progress(&self, progress: impl Into<Bytes>) -> Result<()> {
         let progress = progress.into();
         self.check_size("job.progress", "the progress", &progress)?;
-        self.write_progress(progress).await.map_err(|error| error.at("job.progress", self.kind()))
+        self.write_part(part::PROGRESS, progress).await.map_err(|error| error.at("job.progress", self.kind()))
+    }
+
+    /// Adds a line to the [log](Task::logs) of the task, which its page in the dashboard shows. A line is cut after 2,000 bytes.
+    ///
+    /// *Errors*: `Fenced` if another worker owns the task now: stop. *Consistency*: the line is sent at once, and is stored before the
+    /// task ends. A crash loses at most the last line. *Cost*: one write; the call waits only for earlier lines.
+    ///
+    /// ```
+    /// # tokio::runtime::Runtime::new()?.block_on(async {
+    /// use ponos::pool::{Handlers, Job};
+    /// let pool = ponos::Ponos::open("memory://").await?.pool("mails").await?;
+    /// let _worker = pool.work(Handlers::new().on("send", async |job: Job| job.log("connected").await)).await?;
+    /// let task = pool.enqueue("send", "").await?;
+    /// task.result().await?;
+    /// assert_eq!(task.logs().await?.lines[0].text, "connected");
+    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub async fn log(&self, text: &str) -> Result<()> {
+        let end = text.floor_char_boundary(LONGEST_LINE);
+        let text = [&text[..end], if end < text.len() { "…" } else { "" }].concat();
+        let at = self.runner.pool.shared.engine.now();
+        let command = |number| {
+            let line = LogEntry { at, start: self.run.task.head.starts, number, text: text.into() };
+            Command::Write(Write {
+                claim: self.run.task.claim(),
+                part: part::LOG.into(),
+                value: line.encode(),
+            })
+        };
+        self.write_line(command).await.map_err(|error| error.at("job.log", self.kind()))
     }
 
     #[boxed]
-    async fn write_progress(&self, value: Bytes) -> Result<()> {
-        let write = Write { claim: self.run.task.claim(), part: part::PROGRESS.into(), value };
+    async fn write_part(&self, part: &'static [u8], value: Bytes) -> Result<()> {
+        let write = Write { claim: self.run.task.claim(), part: part.into(), value };
         self.write(Command::Write(write), None, |_, _| {}).await.map(drop)
     }
 

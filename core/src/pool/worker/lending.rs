@@ -54,7 +54,10 @@ impl Loan for LentRoom {
 
 impl Drop for LentRoom {
     fn drop(&mut self) {
-        self.run.control.send_modify(|control| control.loans -= 1);
+        self.run.control.send_modify(|control| {
+            control.loans -= 1;
+            control.last_sign = self.runner.pool.shared.engine.now();
+        });
         if self.run.control.borrow().loans == 0 {
             self.run.call.with(|calls, id| calls.reclaim_room(id, true));
         }

@@ -10,9 +10,9 @@ use super::session::Session;
 use crate::engine::pool::Topic;
 use crate::error::{Error, Result};
 use crate::lease::Duty;
+use crate::model::pool::activity::Activity;
 use crate::model::pool::assign::{Candidate, balanced_id};
 use crate::model::pool::command::{Command, Leave};
-use crate::model::pool::format2::OLD_WORKERS;
 use crate::model::pool::records::{self, Member};
 use crate::model::pool::wire::Wire;
 use crate::model::pool::{NEVER, WorkerId, keys};
@@ -32,6 +32,7 @@ impl Runner {
             kinds: self.handlers.served(),
             process: Some(crate::pool::workers::this_process(options.concurrency, shared.engine.now())),
             retention: Some(self.retention()),
+            activity: Some(Activity::default()),
         };
         let alike = shared.members().await?.into_iter().filter(|other| {
             !other.draining && other.member.group == member.group && other.member.kinds == member.kinds
@@ -43,7 +44,7 @@ impl Runner {
             let state = &mut *self.state.lock();
             self.runtime.lease.change(|lease, _| lease.revoke());
             state.must_sync = true;
-            std::mem::replace(&mut state.session, Session::new(me, member.profile())).me
+            std::mem::replace(&mut state.session, Session::new(me, member.clone())).me
         };
         self.link.ignore(Topic::Worker(before));
         for topic in [Topic::Workers, Topic::Worker(me)] {
@@ -62,7 +63,8 @@ impl Runner {
     /// Ends the membership. What the worker still holds returns to the queues, without counting as a crash.
     pub(super) async fn leave(&self) -> Result<()> {
         let worker = self.state.lock().session.me;
-        self.pool.shared.apply(Command::Leave(Leave { worker, beat: NEVER, crashed: false })).await.map(drop)
+        let leave = Leave { worker, beat: NEVER, ..Leave::default() };
+        self.pool.shared.apply(Command::Leave(leave)).await.map(drop)
     }
 
     #[boxed]
@@ -133,8 +135,7 @@ impl Runner {
         let dead = self.runtime.lease.change(|lease, now| lease.see(&beats, now)).unwrap_or_default();
         let mut has_evicted = false;
         for (worker, beat) in dead.into_iter().filter(|(worker, _)| *worker != me) {
-            let leave = Leave { worker, beat, crashed: worker != OLD_WORKERS };
-            if shared.apply(Command::Leave(leave)).await.is_ok() {
+            if shared.evict(worker, beat).await.is_ok() {
                 tracing::warn!(pool = self.pool.name(), worker = %format_args!("{worker:x}"), "a worker is silent: others take its tasks");
                 has_evicted = true;
             }
@@ -159,6 +160,7 @@ impl Runner {
             self.sync_now();
         }
         self.check_for_losses(me, stamp).await;
+        self.report_activity(me, stamp).await;
     }
 
     /// Ends a membership that the engine does not have any more, or of which it has lost writes.

@@ -67,6 +67,12 @@ pub(super) struct Control {
     pub(super) declined: Option<String>,
     /// How many of its writes are under way.
     pub(super) writes: usize,
+    /// When its handler last began a write or ended a wait for a task, by the engine's clock; 0 if it never has.
+    pub(super) last_sign: u64,
+    /// How many lines it has logged.
+    pub(super) lines: u32,
+    /// How many of these were sent and answered.
+    pub(super) sent_lines: u32,
     /// Its outcome, whatever its handler returns: after a step that has ended it, or a resident's last turn.
     pub(super) outcome: Option<Outcome>,
     /// Whether the end of its grace ends the task for good: it is a resident that was stopped.
@@ -132,6 +138,13 @@ impl Run {
     /// Lets a test's clock wait longer for this run than for other handlers. A sleep that began late would end after the test.
     pub(super) fn hold_test_clock(&self) {
         self.busy.get_or_init(Busy::library);
+    }
+
+    /// When its handler last showed that it lives. One that waits for a checkpoint or for another task does so all the time.
+    pub(super) fn last_sign(&self, now: u64) -> Option<u64> {
+        let has_waits = self.journal.lock().idle_mark().is_some();
+        let control = self.control.borrow();
+        if has_waits || control.loans > 0 { Some(now) } else { Some(control.last_sign).filter(|at| *at > 0) }
     }
 
     /// Waits until the control is as `is_so` wants it.

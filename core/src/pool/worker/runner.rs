@@ -14,12 +14,14 @@ use smol_str::SmolStr;
 use tokio::sync::{Notify, watch};
 
 use super::Handlers;
+use super::observations::Observations;
 use super::run::{Run, SharedRun};
 use super::session::Session;
 use crate::engine::pool::{PoolEngine, PoolSink};
 use crate::error::Result;
 use crate::handler::{Condition, Host, Runtime};
 use crate::lease::Lease;
+use crate::model::activity::BLOCKED;
 use crate::model::pool::command::{End, Notice};
 use crate::model::pool::{NEVER, TaskId};
 use crate::model::suspect::Suspects;
@@ -81,6 +83,7 @@ pub(super) struct State {
     pub(super) is_stalled: bool,
     /// Whether that has lasted for `max_blocked`. Then it does not renew its lease.
     pub(super) is_stuck: bool,
+    pub(super) observations: Observations,
 }
 
 #[derive(Default)]
@@ -194,6 +197,12 @@ impl Runner {
     /// Returns the tasks that a busy language does not fetch. The lease is safe meanwhile, but only for `max_blocked`.
     fn follow_silence(&self, length: Duration) {
         let mut state = self.state.lock();
+        let blocked_since = &mut state.observations.blocked_since;
+        if length < BLOCKED {
+            *blocked_since = 0;
+        } else if *blocked_since == 0 {
+            *blocked_since = self.pool.shared.engine.now().saturating_sub(time::whole_ms(length));
+        }
         let is_stalled =
             length >= UNFETCHED && (self.runtime.with(|calls| calls.return_queued()) || state.is_stalled);
         if std::mem::replace(&mut state.is_stalled, is_stalled) != is_stalled {

@@ -21,6 +21,8 @@ pub(super) struct Session {
     pub(super) last: Synced,
     /// Its [profile](records::Member::profile).
     pub(super) profile: u64,
+    /// Its member record, as it was stored last.
+    pub(super) member: records::Member,
     /// When it next sweeps, by the engine's clock.
     pub(super) sweep: u64,
     /// The first sweep also stores its retention.
@@ -34,8 +36,8 @@ pub(super) struct Session {
 }
 
 impl Session {
-    pub(super) fn new(me: WorkerId, profile: u64) -> Self {
-        Self { me, profile, ..Self::default() }
+    pub(super) fn new(me: WorkerId, member: records::Member) -> Self {
+        Self { me, profile: member.profile(), member, ..Self::default() }
     }
 
     /// Whether a sync would bring nothing new.

@@ -32,7 +32,10 @@ impl Job {
         let (Self { runner, run, .. }, (done, written)) = (self.clone(), oneshot::channel());
         let companion =
             step.map(|step| step.beside(runner.pool.shared.home(), runner.pool.name())).transpose();
-        run.control.send_modify(|control| control.writes += 1);
+        run.control.send_modify(|control| {
+            control.writes += 1;
+            control.last_sign = runner.pool.shared.engine.now();
+        });
         self.runner.tasks.spawn(async move {
             let (applied, companion) = match companion {
                 Ok(companion) => {
@@ -52,6 +55,36 @@ impl Job {
             }));
         });
         written.await.unwrap_or_else(|_| Err(fenced().with_maybe_applied(true)))
+    }
+
+    /// Writes a line of the log behind the earlier ones, and waits only for those. `command` gets the number of the line.
+    pub(super) async fn write_line(&self, command: impl FnOnce(u32) -> Command) -> Result<()> {
+        self.check_awake()?;
+        let Self { runner, run, .. } = self.clone();
+        if !runner.counts(&run) {
+            return Err(fenced());
+        }
+        let mut number = 0;
+        run.control.send_modify(|control| {
+            number = control.lines;
+            control.lines += 1;
+            control.writes += 1;
+            control.last_sign = runner.pool.shared.engine.now();
+        });
+        let command = Arc::new(command(number));
+        let is_next = move |control: &Control| control.sent_lines >= number || control.is_over;
+        self.runner.tasks.spawn(async move {
+            run.until(is_next).await;
+            if let Err(error) = runner.commit(&run, command, None).await {
+                tracing::debug!(id = ?run.task.id, %error, "a line of the log was not stored");
+            }
+            run.control.send_modify(|control| {
+                control.sent_lines += 1;
+                control.writes -= 1;
+            });
+        });
+        self.run.until(is_next).await;
+        Ok(())
     }
 }
 

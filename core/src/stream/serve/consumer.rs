@@ -65,7 +65,7 @@ impl Life {
         let Consumer { sink, runtime, counts, answers, .. } = &*self.0;
         tokio::select! {
             biased;
-            never = runtime.drive(drop, || counts.lock().blocked += 1) => match never {},
+            never = runtime.drive(|silence| sink.buffer().set_silence(silence), || counts.lock().blocked += 1) => match never {},
             never = self.0.keep_events() => match never {},
             () = runtime.until(Condition::IsClosed) => {}
         }

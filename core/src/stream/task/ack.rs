@@ -8,9 +8,10 @@ use super::{Task, Turn};
 use crate::engine::step::{Outcome, Settlement, Step};
 use crate::engine::stream::StreamId;
 use crate::error::{Error, Result};
+use crate::handler::first_line;
 use crate::model::hash;
 use crate::model::stream::consumer::{self, Handed};
-use crate::model::stream::group::{Answer, ERROR_SLOTS, Edit, LaneId, Request, Run, Settling};
+use crate::model::stream::group::{Answer, LaneId, Request, Run, Settling};
 use crate::model::stream::log::{Item, Publish, Retention};
 use crate::model::stream::record::{Draft, Record};
 use crate::model::stream::settings::Order;
@@ -24,8 +25,6 @@ use crate::time;
 pub(super) const EXHAUSTED: &str = "max_deliver";
 /// How many bytes of the reason, and of a handler's error, are kept with an event that is given up.
 const LONGEST_TEXT: usize = 1_000;
-/// How many bytes of a handler's error are kept with a pending event. Consumers read them with their group.
-const LONGEST_NOTE: usize = 200;
 
 impl Task {
     /// Sends all answers that there are.
@@ -98,9 +97,12 @@ impl Task {
             for Handed { place: (lane, seq), count } in ack.events.iter().copied() {
                 let part = parts.entry(lane).or_default();
                 let backoff = &self.settings.backoff;
-                let pause = match ack.fate {
+                let pause = match &ack.fate {
                     AckKind::Back(after) => after.unwrap_or_else(|| consumer::pause(backoff, count)),
-                    AckKind::Failed(_) => consumer::pause_after_failure(backoff, count),
+                    AckKind::Failed(error) => {
+                        part.errors.push((seq, first_line(error).to_owned()));
+                        consumer::pause_after_failure(backoff, count)
+                    }
                     AckKind::Interrupted => {
                         part.unread.push(seq);
                         continue;
@@ -114,8 +116,7 @@ impl Task {
             }
         }
         let parts = parts.into_iter().map(|(lane, part)| part.settling(lane)).collect();
-        let ((), answer) = tokio::join!(biased; self.note_errors(&acks), self.apply(Request::Settle { parts, whole: false }));
-        let answer = match answer {
+        let answer = match self.apply(Request::Settle { parts, whole: false }).await {
             Ok(answer) => answer,
             Err(error) => {
                 self.buffer.keep_acks(acks);
@@ -137,22 +138,6 @@ impl Task {
         self.forget(&acks);
         acks.into_iter().for_each(|ack| ack.tell(Ok(())));
         Ok(Turn::Worked)
-    }
-
-    /// Leaves the errors of handlers with the group, for operators. Nothing depends on them.
-    async fn note_errors(&self, acks: &[PendingAck]) {
-        let note = |ack: &PendingAck| {
-            let AckKind::Failed(error) = &ack.fate else { return None };
-            Some((ack.events.first()?.place.1, error[..error.floor_char_boundary(LONGEST_NOTE)].to_owned()))
-        };
-        let errors: Vec<_> = acks.iter().filter_map(note).take(ERROR_SLOTS as usize).collect();
-        if errors.is_empty() {
-            return;
-        }
-        let noting = self.shared.link.edit_group(&self.group, 0, Edit::Errors(errors));
-        if let Err(error) = time::within(self.shared.deadline(), "the group", noting).await {
-            tracing::debug!(group = self.group, %error, "the errors of handlers were not noted");
-        }
     }
 
     /// The group has these answers.
@@ -193,6 +178,9 @@ impl Task {
                 }
             }
             self.shared.meters.groups.get(&self.group).dead.add(1);
+            if reason == EXHAUSTED && self.settings.dead_letter.is_empty() {
+                self.reported.count_drop(self.shared.engine.now());
+            }
             self.buffer.with(|held| {
                 held.events.remove(&handed.place);
                 held.consumer.settled(handed.place);
@@ -291,11 +279,18 @@ struct Parts {
     done: Vec<u64>,
     back: Vec<(u64, u64)>,
     unread: Vec<u64>,
+    errors: Vec<(u64, String)>,
 }
 
 impl Parts {
     fn settling(self, lane: LaneId) -> Settling {
-        Settling { lane, done: runs(self.done), back: self.back, unread: runs(self.unread) }
+        Settling {
+            lane,
+            done: runs(self.done),
+            back: self.back,
+            unread: runs(self.unread),
+            errors: self.errors,
+        }
     }
 }
 

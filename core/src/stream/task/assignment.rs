@@ -43,6 +43,7 @@ impl Task {
                 lane.cursor = state.cursor;
                 lane.waiting.clone_from(&state.waiting);
                 lane.crashes.clone_from(&state.crashes);
+                lane.failures.clone_from(&state.failures);
             }
             Some(_) => self.share_out(&group).await?,
         }
@@ -143,8 +144,12 @@ impl Task {
                 held.consumer.returned((id, *seq), Some(key(event, order)));
             }
         });
-        let lane =
-            Lane { cursor: state.cursor, waiting: state.waiting.clone(), crashes: state.crashes.clone() };
+        let lane = Lane {
+            cursor: state.cursor,
+            waiting: state.waiting.clone(),
+            crashes: state.crashes.clone(),
+            failures: state.failures.clone(),
+        };
         self.lanes.insert(id, lane);
         Ok(())
     }

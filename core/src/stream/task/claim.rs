@@ -128,9 +128,14 @@ impl Task {
                 }
             }
         });
+        let give_up = |handed: Handed| {
+            let (lane, seq) = handed.place;
+            let error = self.lanes.get(&lane).and_then(|lane| lane.failures.of(seq)).unwrap_or_default();
+            let fate = AckKind::Dead { reason: super::ack::EXHAUSTED.to_owned(), error: error.to_owned() };
+            PendingAck { events: vec![handed], fate, told: None }
+        };
         if !exhausted.is_empty() {
-            let fate = AckKind::Dead { reason: super::ack::EXHAUSTED.to_owned(), error: String::new() };
-            self.buffer.keep_acks(vec![PendingAck { events: exhausted, fate, told: None }]);
+            self.buffer.keep_acks(exhausted.into_iter().map(give_up).collect());
         }
         claim.gone
     }

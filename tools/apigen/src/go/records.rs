@@ -232,6 +232,9 @@ pub(super) fn field_of(surface: &Surface, kind: &str) -> Option<(String, String)
             let name = typed(surface, choice)?;
             return Some((name.to_owned(), format!("{name}(a.text())")));
         }
+        record if surface.records.contains_key(record) => {
+            return Some((record.to_owned(), format!("read{record}(a)")));
+        }
         _ => {
             let of = inside(kind, "Vec")?;
             return Some((format!("[]{of}"), format!("all(read{of})(a)")));

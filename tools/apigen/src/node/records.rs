@@ -212,7 +212,7 @@ fn reader(
         if of.has_seq() {
             made.push("seq: id === undefined ? id : BigInt(id.slice(id.indexOf(\"-\") + 1))".to_owned());
         }
-        names.push(field.clone());
+        names.push(if *crosses == format!("{kind}Fields") { lower(crosses) } else { field.clone() });
     }
     let lazy = if late.is_empty() { "" } else { ", true" };
     let (taken, made, names, reads) = (taken.join(", "), made.join(", "), names.join(", "), lower(name));
@@ -280,6 +280,11 @@ fn field_of(surface: &Surface, field: &Member, is_value: bool) -> Option<Fielded
             (name, "number | undefined".to_owned(), "bigint | undefined".to_owned(), read)
         }
         choice if surface.choices.contains_key(choice) => same(choice),
+        record if surface.records.contains_key(record) => {
+            // Its parameter is named by its type, so that it does not hide the function that reads it.
+            let read = format!("{reader}({reader}Fields)", reader = lower(record));
+            (camel, record.to_owned(), format!("{record}Fields"), read)
+        }
         _ => {
             let of = inside(kind, "Vec")?;
             (camel.clone(), format!("{of}[]"), format!("{of}Fields[]"), format!("{camel}.map({})", lower(of)))

@@ -6,7 +6,7 @@ use super::form::Form;
 use super::records::made;
 use super::{annotation, default, docstring, inside, listed, literal, named, sent};
 use crate::classes::{Class, Role};
-use crate::surface::{Object, Operation, Surface};
+use crate::surface::{Field, Object, Operation, Surface};
 use crate::template::render;
 use crate::types::Type;
 
@@ -122,8 +122,14 @@ fn method(out: &mut String, io: Form<'_>, operation: &Operation, object: &Object
     let options = surface.each(surface.options(operation));
     if !options.is_empty() {
         takes.push("*".to_owned());
-        takes.extend(named(surface, &options, default));
-        sends.push(listed(&options));
+        let conditions = operation.options.as_ref().map(|set| surface.marks(set).list("conditions"));
+        match conditions.filter(|conditions| !conditions.is_empty()) {
+            Some(conditions) => pass_conditions(surface, &options, &conditions, &mut takes, &mut sends),
+            None => {
+                takes.extend(named(surface, &options, default));
+                sends.push(listed(&options));
+            }
+        }
     }
     takes.insert(0, "self".to_owned());
     sends.insert(0, format!("{id:?}"));
@@ -177,6 +183,26 @@ fn method(out: &mut String, io: Form<'_>, operation: &Operation, object: &Object
         deprecated
     );
     Ok(())
+}
+
+/// The core has to tell a condition that is `None` from one that is left out, so these options cross by name.
+fn pass_conditions(
+    surface: &Surface,
+    options: &[&Field],
+    conditions: &[&str],
+    takes: &mut Vec<String>,
+    sends: &mut Vec<String>,
+) {
+    for field in options {
+        let is_condition = conditions.contains(&field.name.as_str());
+        takes.extend(named(
+            surface,
+            &[field],
+            |kind| if is_condition { " = LEFT_OUT" } else { default(kind) },
+        ));
+    }
+    let pairs = options.iter().map(|Field { name, kind, .. }| format!("{name}={}", sent(name, kind)));
+    sends.push(format!("by_name({})", pairs.collect::<Vec<_>>().join(", ")));
 }
 
 /// A method that returns the value of a checkpoint. It takes `type` after its other options.

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{default, docstring, field_of, inside, named, sent, spelled};
-use crate::surface::{Field, Member, Record, Surface, Union, snake};
+use crate::surface::{Field, Record, Surface, Union, snake};
 use crate::template::render;
 
 const LATER: &str = "It is decoded when it is first asked for.";
@@ -61,12 +61,10 @@ fn tagged(out: &mut String, surface: &Surface, name: &str, union: &Union) -> Res
 }
 
 /// Whether the fields of a record cross as they are.
-fn is_direct(record: &Record) -> bool {
-    record
-        .fields
-        .0
-        .iter()
-        .all(|Member { kind, .. }| !kind.contains("Duration") && kind != "Headers" && listed(kind).is_none())
+fn is_direct(surface: &Surface, record: &Record) -> bool {
+    let is_nested = |kind: &str| listed(kind).is_some() || surface.records.contains_key(kind);
+    let is_converted = |kind: &str| kind.contains("Duration") || kind == "Headers" || is_nested(kind);
+    !record.fields.0.iter().any(|field| is_converted(&field.kind))
 }
 
 /// The records that a field lists.
@@ -77,7 +75,7 @@ fn listed(kind: &str) -> Option<&str> {
 /// What makes a record of what crosses.
 pub(super) fn made(surface: &Surface, name: &str, found: &str) -> String {
     match surface.records.get(name) {
-        Some(record) if !is_direct(record) => format!("{name}._of({found})"),
+        Some(record) if !is_direct(surface, record) => format!("{name}._of({found})"),
         None if surface.tagged.contains_key(name) => format!("{}({found})", snake(name)),
         _ => format!("{name}(*{found})"),
     }
@@ -105,7 +103,7 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
             "String" => " = \"\"",
             "bool" => " = False",
             list if list.starts_with("Vec<") => " = field(default_factory=list)",
-            "u8" | "u64" | "usize" => " = 0",
+            "u8" | "u32" | "u64" | "usize" => " = 0",
             _ => " = None",
         };
         let kind = field_of(surface, &record.fields, field)?;
@@ -118,6 +116,7 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
             Some(of) => format!("[{} for each in {found}]", made(surface, of, "each")),
             None if field.kind == "Option<Duration>" => format!("None if {found} is None else {found} / 1e6"),
             None if field.kind == "Duration" => format!("{found} / 1e6"),
+            None if surface.records.contains_key(&field.kind) => made(surface, &field.kind, &found),
             None => found,
         });
     }
@@ -128,7 +127,7 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
     if let Some(field) = marks.get("truth") {
         *out += &render!("python/records.py#truth", field);
     }
-    if !is_direct(record) {
+    if !is_direct(surface, record) {
         let read = read.join(", ");
         *out += &render!("python/records.py#reader", name, read);
     }

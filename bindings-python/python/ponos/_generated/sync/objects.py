@@ -28,7 +28,7 @@ from ...blocking import Handled, answer, do
 from ...checkpoint import encode_any, form_of
 from ...codec import Codec, Held, known, raw
 from ...deprecated import deprecated, renamed
-from ...encode import Headers, Topics, encode_all, given, packed, with_handles
+from ...encode import LEFT_OUT, Headers, Topics, by_name, encode_all, given, packed, with_handles
 from ...failure import described, is_failure
 from ...handling import taking
 from ...lending import lending
@@ -52,9 +52,11 @@ from ..records import (
     Durability,
     Edited,
     Entry,
+    ErrorGroup,
     Finding,
     Gap,
     GroupDetails,
+    GroupSample,
     Kept,
     LimitInfo,
     Listing,
@@ -64,12 +66,15 @@ from ..records import (
     Owners,
     PendingEvent,
     PoolInfo,
+    PoolSample,
     Published,
     Reconciled,
     Redriven,
     RingEvent,
     RingStatus,
     ScheduleInfo,
+    ScheduleRun,
+    SeekPreview,
     Sent,
     ServeCounts,
     SetResult,
@@ -79,6 +84,7 @@ from ..records import (
     StreamInfo,
     TaskCount,
     TaskInfo,
+    TaskLog,
     TaskPage,
     TopicEvent,
     Transfer,
@@ -2185,10 +2191,11 @@ class Pool(Held[V]):
         do(self._ask, "pool.close")
 
     def info(self) -> PoolInfo:
-        """Returns the settings of the pool, and for each kind how many tasks are in each state.
+        """Returns the settings of the pool, for each kind how many tasks are in each state, and why tasks wait.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
-        Cost: twelve round trips and one for each long queue, however many tasks there are.
+        Cost: about ten round trips, and one for each long queue. Tasks that run, or wait for their key or for other
+        tasks, are read one by one: up to 20,000 of each sort.
         """
         return PoolInfo._of(do(self._ask, "pool.info"))
 
@@ -2211,6 +2218,7 @@ class Pool(Held[V]):
         cursor: str | None = None,
         scan: int | None = None,
         max: int | None = None,
+        error_pattern: str | None = None,
     ) -> TaskPage:
         """Returns a page of the tasks that match a filter. They come state by state; those that have ended come newest
         first.
@@ -2220,7 +2228,7 @@ class Pool(Held[V]):
         - `tenant`: Their tenant.
         - `key`: Their key.
         - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The indented lines of a stack are not
+        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
           searched.
         - `payload`: A part of their payload as it is stored. A task that is done has none.
         - `worker`: The id of the worker that runs them, or has done them.
@@ -2230,6 +2238,7 @@ class Pool(Held[V]):
         - `scan`: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can
           show progress and stop. Default: no limit.
         - `max`: How many tasks a page has at most. Default: 100.
+        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
 
         Errors: `InvalidError` for a wrong cursor; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: a task that changes its state meanwhile may come twice or not at all.
@@ -2240,9 +2249,56 @@ class Pool(Held[V]):
             do(
                 self._ask,
                 "pool.find",
-                [state, kind, tenant, key, task_id, error, payload, worker, since, until, cursor, scan, max],
+                [
+                    state,
+                    kind,
+                    tenant,
+                    key,
+                    task_id,
+                    error,
+                    payload,
+                    worker,
+                    since,
+                    until,
+                    cursor,
+                    scan,
+                    max,
+                    error_pattern,
+                ],
             )
         )
+
+    def error_groups(
+        self,
+        *,
+        state: Literal[
+            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        ]
+        | None = None,
+        kind: str | None = None,
+        tenant: str | None = None,
+    ) -> list[ErrorGroup]:
+        """Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group is
+        first.
+
+        - `state`: Their state. Default: "dead", "parked" and "retrying".
+        - `kind`: Their kind.
+        - `tenant`: Their tenant.
+
+        Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: it reads all these tasks with their errors: four round trips for each 250.
+        """
+        return [ErrorGroup(*each) for each in do(self._ask, "pool.error_groups", [state, kind, tenant])]
+
+    def history(self) -> list[PoolSample]:
+        """Returns the numbers of the pool over the last day, oldest first: one sample a minute for the last hour, and
+        four an hour before that. Its workers store them, so there are none of a time without workers, or in which
+        nothing changed.
+
+        Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: one round trip.
+        """
+        return [PoolSample._of(each) for each in do(self._ask, "pool.history")]
 
     def events(self, *, cursor: str | None = None, wait: float | timedelta | None = None) -> TaskPage:
         """Returns the next page of the pool's feed: the tasks that became done, dead, parked or cancelled, in the order
@@ -2276,6 +2332,17 @@ class Pool(Held[V]):
         """
         return [LimitInfo._of(each) for each in do(self._ask, "pool.limits")]
 
+    def schedule_runs(self, name: str, *, tenant: str | None = None) -> list[ScheduleRun]:
+        """Returns the last five runs of a schedule that have ended or are parked, oldest first. One that was no longer
+        kept at the next tick is left out.
+
+        Errors*, *cost: as `schedule_info`.
+
+        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
+          tenant, or else that of the only tenant that has this key or name.
+        """
+        return [ScheduleRun(*each) for each in do(self._ask, "pool.schedule_runs", name, [tenant])]
+
     def schedule_payload(self, name: str, *, tenant: str | None = None) -> V:
         """Returns the payload of a schedule's tasks.
 
@@ -2293,30 +2360,32 @@ class Pool(Held[V]):
         state: Literal[
             "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
         ]
-        | None = None,
-        kind: str | None = None,
-        tenant: str | None = None,
-        key: str | None = None,
-        task_id: str | None = None,
-        error: str | None = None,
-        payload: str | None = None,
-        worker: str | None = None,
-        since: float | datetime | None = None,
-        until: float | datetime | None = None,
+        | None = LEFT_OUT,
+        kind: str | None = LEFT_OUT,
+        tenant: str | None = LEFT_OUT,
+        key: str | None = LEFT_OUT,
+        task_id: str | None = LEFT_OUT,
+        error: str | None = LEFT_OUT,
+        payload: str | None = LEFT_OUT,
+        worker: str | None = LEFT_OUT,
+        since: float | datetime | None = LEFT_OUT,
+        until: float | datetime | None = LEFT_OUT,
         cursor: str | None = None,
         scan: int | None = None,
         dry_run: bool = False,
         all: bool = False,
+        error_pattern: str | None = LEFT_OUT,
+        at_most: int | None = None,
     ) -> BulkResult:
-        """Retries the dead and parked tasks that match, oldest first. With the state "retrying" or "delayed", it runs
-        those now.
+        """Retries the dead and parked tasks that match, oldest first, or with that state the cancelled ones. With the
+        state "retrying" or "delayed", it runs those now.
 
         - `state`: Their state.
         - `kind`: Their kind.
         - `tenant`: Their tenant.
         - `key`: Their key.
         - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The indented lines of a stack are not
+        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
           searched.
         - `payload`: A part of their payload as it is stored. A task that is done has none.
         - `worker`: The id of the worker that runs them, or has done them.
@@ -2327,6 +2396,9 @@ class Pool(Held[V]):
           show progress and stop. Default: no limit.
         - `dry_run`: The tasks are only counted.
         - `all`: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
+        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
+        - `at_most`: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and
+          changes nothing. So a value that is missing by mistake does little harm.
 
         Consistency: not atomic. Tasks that are enqueued or fail again meanwhile are left alone.
         Cost: that of `find`, and a round trip for about 20 changes.
@@ -2335,22 +2407,24 @@ class Pool(Held[V]):
             *do(
                 self._ask,
                 "pool.resume_where",
-                [
-                    state,
-                    kind,
-                    tenant,
-                    key,
-                    task_id,
-                    error,
-                    payload,
-                    worker,
-                    since,
-                    until,
-                    cursor,
-                    scan,
-                    dry_run,
-                    all,
-                ],
+                by_name(
+                    state=state,
+                    kind=kind,
+                    tenant=tenant,
+                    key=key,
+                    task_id=task_id,
+                    error=error,
+                    payload=payload,
+                    worker=worker,
+                    since=since,
+                    until=until,
+                    cursor=cursor,
+                    scan=scan,
+                    dry_run=dry_run,
+                    all=all,
+                    error_pattern=error_pattern,
+                    at_most=at_most,
+                ),
             )
         )
 
@@ -2360,20 +2434,22 @@ class Pool(Held[V]):
         state: Literal[
             "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
         ]
-        | None = None,
-        kind: str | None = None,
-        tenant: str | None = None,
-        key: str | None = None,
-        task_id: str | None = None,
-        error: str | None = None,
-        payload: str | None = None,
-        worker: str | None = None,
-        since: float | datetime | None = None,
-        until: float | datetime | None = None,
+        | None = LEFT_OUT,
+        kind: str | None = LEFT_OUT,
+        tenant: str | None = LEFT_OUT,
+        key: str | None = LEFT_OUT,
+        task_id: str | None = LEFT_OUT,
+        error: str | None = LEFT_OUT,
+        payload: str | None = LEFT_OUT,
+        worker: str | None = LEFT_OUT,
+        since: float | datetime | None = LEFT_OUT,
+        until: float | datetime | None = LEFT_OUT,
         cursor: str | None = None,
         scan: int | None = None,
         dry_run: bool = False,
         all: bool = False,
+        error_pattern: str | None = LEFT_OUT,
+        at_most: int | None = None,
     ) -> BulkResult:
         """Cancels the tasks that match and have not ended.
 
@@ -2382,7 +2458,7 @@ class Pool(Held[V]):
         - `tenant`: Their tenant.
         - `key`: Their key.
         - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The indented lines of a stack are not
+        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
           searched.
         - `payload`: A part of their payload as it is stored. A task that is done has none.
         - `worker`: The id of the worker that runs them, or has done them.
@@ -2393,6 +2469,9 @@ class Pool(Held[V]):
           show progress and stop. Default: no limit.
         - `dry_run`: The tasks are only counted.
         - `all`: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
+        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
+        - `at_most`: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and
+          changes nothing. So a value that is missing by mistake does little harm.
 
         Consistency: as `resume_where`.
         """
@@ -2400,22 +2479,24 @@ class Pool(Held[V]):
             *do(
                 self._ask,
                 "pool.cancel_where",
-                [
-                    state,
-                    kind,
-                    tenant,
-                    key,
-                    task_id,
-                    error,
-                    payload,
-                    worker,
-                    since,
-                    until,
-                    cursor,
-                    scan,
-                    dry_run,
-                    all,
-                ],
+                by_name(
+                    state=state,
+                    kind=kind,
+                    tenant=tenant,
+                    key=key,
+                    task_id=task_id,
+                    error=error,
+                    payload=payload,
+                    worker=worker,
+                    since=since,
+                    until=until,
+                    cursor=cursor,
+                    scan=scan,
+                    dry_run=dry_run,
+                    all=all,
+                    error_pattern=error_pattern,
+                    at_most=at_most,
+                ),
             )
         )
 
@@ -2425,20 +2506,22 @@ class Pool(Held[V]):
         state: Literal[
             "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
         ]
-        | None = None,
-        kind: str | None = None,
-        tenant: str | None = None,
-        key: str | None = None,
-        task_id: str | None = None,
-        error: str | None = None,
-        payload: str | None = None,
-        worker: str | None = None,
-        since: float | datetime | None = None,
-        until: float | datetime | None = None,
+        | None = LEFT_OUT,
+        kind: str | None = LEFT_OUT,
+        tenant: str | None = LEFT_OUT,
+        key: str | None = LEFT_OUT,
+        task_id: str | None = LEFT_OUT,
+        error: str | None = LEFT_OUT,
+        payload: str | None = LEFT_OUT,
+        worker: str | None = LEFT_OUT,
+        since: float | datetime | None = LEFT_OUT,
+        until: float | datetime | None = LEFT_OUT,
         cursor: str | None = None,
         scan: int | None = None,
         dry_run: bool = False,
         all: bool = False,
+        error_pattern: str | None = LEFT_OUT,
+        at_most: int | None = None,
     ) -> BulkResult:
         """Deletes the tasks that match. The filter needs an id, or a state other than "running".
 
@@ -2447,7 +2530,7 @@ class Pool(Held[V]):
         - `tenant`: Their tenant.
         - `key`: Their key.
         - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The indented lines of a stack are not
+        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
           searched.
         - `payload`: A part of their payload as it is stored. A task that is done has none.
         - `worker`: The id of the worker that runs them, or has done them.
@@ -2458,6 +2541,9 @@ class Pool(Held[V]):
           show progress and stop. Default: no limit.
         - `dry_run`: The tasks are only counted.
         - `all`: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
+        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
+        - `at_most`: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and
+          changes nothing. So a value that is missing by mistake does little harm.
 
         Consistency: as `resume_where`.
         """
@@ -2465,26 +2551,28 @@ class Pool(Held[V]):
             *do(
                 self._ask,
                 "pool.delete_where",
-                [
-                    state,
-                    kind,
-                    tenant,
-                    key,
-                    task_id,
-                    error,
-                    payload,
-                    worker,
-                    since,
-                    until,
-                    cursor,
-                    scan,
-                    dry_run,
-                    all,
-                ],
+                by_name(
+                    state=state,
+                    kind=kind,
+                    tenant=tenant,
+                    key=key,
+                    task_id=task_id,
+                    error=error,
+                    payload=payload,
+                    worker=worker,
+                    since=since,
+                    until=until,
+                    cursor=cursor,
+                    scan=scan,
+                    dry_run=dry_run,
+                    all=all,
+                    error_pattern=error_pattern,
+                    at_most=at_most,
+                ),
             )
         )
 
-    def pause(self, *, kind: str | None = None, tenant: str | None = None) -> None:
+    def pause(self, *, kind: str | None = LEFT_OUT, tenant: str | None = LEFT_OUT) -> None:
         """Pauses the pool, a kind or a tenant. Its limits stay as they are, and setting them does not end the pause.
 
         - `kind`: The kind.
@@ -2493,16 +2581,16 @@ class Pool(Held[V]):
         Consistency: when this returns, no worker claims such a task; running tasks continue.
         Cost: one round trip.
         """
-        do(self._ask, "pool.pause", [kind, tenant])
+        do(self._ask, "pool.pause", by_name(kind=kind, tenant=tenant))
 
-    def resume(self, *, kind: str | None = None, tenant: str | None = None) -> None:
+    def resume(self, *, kind: str | None = LEFT_OUT, tenant: str | None = LEFT_OUT) -> None:
         """Ends a pause, also one that was set with a limit. The other limits stay, and so do pauses of other kinds and
         tenants.
 
         - `kind`: The kind.
         - `tenant`: The tenant.
         """
-        do(self._ask, "pool.resume", [kind, tenant])
+        do(self._ask, "pool.resume", by_name(kind=kind, tenant=tenant))
 
     def pause_schedule(self, name: str, *, tenant: str | None = None) -> None:
         """Pauses a schedule, also if a program declares it again. Runs in between are not made up for.
@@ -2626,7 +2714,9 @@ class Task(Held[V]):
         return None if found is None else self._codec.decode_result(found.encoded())
 
     def cancel(self) -> None:
-        """Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried."""
+        """Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried. If
+        the last worker of the pool has died with it, this waits for a lease to be sure of that.
+        """
         do(self._ask, "task.cancel")
 
     def resume(
@@ -2637,16 +2727,16 @@ class Task(Held[V]):
         forget_all: bool = False,
         keep: Topics = (),
     ) -> None:
-        """Starts it again after it was given up or parked, with all its retries. If it is to forget checkpoints, it may
-        also be "waiting".
+        """Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget
+        checkpoints, it may also be "waiting". A cancelled task has lost its checkpoints, and begins anew.
 
         - `forget`: It forgets these.
         - `forget_from`: It forgets this one, and all that were stored after it.
         - `forget_all`: It forgets all.
         - `keep`: It forgets all but these.
 
-        Errors: `ConflictError` if it was not given up; `InvalidError` for the name of a checkpoint that it does not
-        have.
+        Errors: `ConflictError` in another state, and for a cancelled task that is a resident, followed others or
+        keeps its checkpoints; `InvalidError` for the name of a checkpoint that it does not have.
         """
         do(self._ask, "task.resume", [forget, forget_from, forget_all, keep])
 
@@ -2696,9 +2786,17 @@ class Task(Held[V]):
         """Returns its attempts, oldest first: the last 20 that have failed, and the one that runs or has succeeded.
 
         Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
-        Cost: two round trips.
+        Cost: four round trips.
         """
         return [Attempt(*each) for each in do(self._ask, "task.attempts")]
+
+    def logs(self) -> TaskLog:
+        """Returns what its handlers have written with `log`: the newest 32 KiB, for as long as the task is kept.
+
+        Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: two round trips.
+        """
+        return TaskLog._of(do(self._ask, "task.logs"))
 
     def run_now(self) -> None:
         """Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A
@@ -2712,7 +2810,7 @@ class Task(Held[V]):
         """Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks that
         wait for it.
 
-        Errors: `ConflictError` if it runs.
+        Errors: `ConflictError` if it runs and is not cancelled.
         """
         do(self._ask, "task.delete")
 
@@ -4254,12 +4352,30 @@ class Stream(Held[V]):
         return [StoredEvent._of(each) for each in do(self._ask, "stream.events", start, max)]
 
     def group(self, group: str) -> GroupDetails:
-        """Returns the options and the position of a group.
+        """Returns the options, the position and the consumers of a group, and why its events wait.
+
+        Errors: `NotFoundError` if there is no such group.
+        Cost: three round trips.
+        """
+        return GroupDetails._of(do(self._ask, "stream.group", group))
+
+    def history(self, group: str) -> list[GroupSample]:
+        """Returns the numbers of a group over the last day, oldest first: one sample a minute for the last hour, and
+        four an hour before that. Its consumers store them, so there are none of a time without consumers, or in which
+        nothing changed.
 
         Errors: `NotFoundError` if there is no such group.
         Cost: two round trips.
         """
-        return GroupDetails._of(do(self._ask, "stream.group", group))
+        return [GroupSample._of(each) for each in do(self._ask, "stream.history", group)]
+
+    def preview_seek(self, group: str, start: Start) -> SeekPreview:
+        """Says how many events `seek` would drop, and how many it would deliver again. It changes nothing.
+
+        Errors: `NotFoundError` if there is no such group.
+        Cost: a few round trips.
+        """
+        return SeekPreview(*do(self._ask, "stream.preview_seek", group, start))
 
     def pending(self, group: str, max: int) -> list[PendingEvent]:
         """Lists the oldest `max` events that a group has taken and not settled.
@@ -4333,7 +4449,7 @@ class Stream(Held[V]):
         """
         return do(self._ask, "stream.skip", group, id)
 
-    def redrive(self, group: str, *, event: str | None = None, max: int | None = None) -> Redriven:
+    def redrive(self, group: str, *, event: str | None = LEFT_OUT, max: int | None = None) -> Redriven:
         """Delivers the dead letters of a group to that group again, with their old ids and a new count of deliveries.
 
         - `event`: Only that of this event: the id in its header "ponos-id". Default: all of the group.
@@ -4344,7 +4460,7 @@ class Stream(Held[V]):
         Consistency: at least once, if a failed call is repeated.
         Cost: it reads the dead-letter stream, and takes up to three round trips for each letter.
         """
-        return Redriven(*do(self._ask, "stream.redrive", group, [event, max]))
+        return Redriven(*do(self._ask, "stream.redrive", group, by_name(event=event, max=max)))
 
     def purge(self) -> int:
         """Trims all events, and returns how many they were. Groups and delayed events stay. Readers and groups get a gap
@@ -4690,6 +4806,17 @@ class Job(Held[V]):
         Cost: one round trip, which concurrent calls share.
         """
         do(self._ask, "job.progress", text)
+
+    def log(self, text: str) -> None:
+        """Adds a line to the log of the task, which `logs` of the task and its page in the dashboard show. A line is cut
+        after 2,000 bytes.
+
+        Errors: `FencedError` if another worker has the task by now: stop.
+        Consistency: the line is sent at once, and is stored before the task ends. A crash loses at most the last
+        line.
+        Cost: one write; the call waits only for earlier lines.
+        """
+        do(self._ask, "job.log", text)
 
     def enqueue(
         self,

@@ -6,6 +6,9 @@ use std::fmt::{Display, Write};
 use super::NAMES;
 use super::names::{Metric, NAMES_OMITTED};
 
+/// How many names beyond the bound get series in all, because they are in trouble.
+const EXTRA_NAMES: usize = 1_000;
+
 /// Labels, as they stand between the braces.
 #[derive(Clone, Debug, Default)]
 pub struct Labels(String);
@@ -27,6 +30,7 @@ impl Labels {
 pub struct Exposition {
     families: BTreeMap<&'static str, String>,
     pub(super) omitted: usize,
+    extra: usize,
 }
 
 impl Exposition {
@@ -53,6 +57,27 @@ impl Exposition {
         self.omitted += named.len().saturating_sub(NAMES);
         named.truncate(NAMES);
         named
+    }
+
+    /// The same, and those of the others that are in trouble: the bound must not silence an alert.
+    pub fn bounded_but<T>(&mut self, mut named: Vec<T>, is_in_trouble: impl Fn(&T) -> bool) -> Vec<T> {
+        let others = named.split_off(named.len().min(NAMES));
+        named.extend(others.into_iter().filter(|other| self.admits_extra(is_in_trouble(other))));
+        named
+    }
+
+    /// Whether this name is within the bound.
+    #[must_use]
+    pub const fn is_within_bound(position: usize) -> bool {
+        position < NAMES
+    }
+
+    /// Whether a name beyond the bound gets series.
+    pub fn admits_extra(&mut self, is_in_trouble: bool) -> bool {
+        let is_admitted = is_in_trouble && self.extra < EXTRA_NAMES;
+        self.extra += usize::from(is_admitted);
+        self.omitted += usize::from(!is_admitted);
+        is_admitted
     }
 
     pub fn finish(mut self) -> String {

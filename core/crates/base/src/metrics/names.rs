@@ -58,10 +58,18 @@ metrics! {
     TASKS: gauge tasks;
     /// Tasks of a tenant that wait or run.
     TENANT_TASKS: gauge tenant_tasks;
-    /// Queued tasks of a kind, with the cause of the longest wait.
+    /// Tasks of a kind that are due or follow others, by the cause of their wait.
     TASKS_BLOCKED: gauge tasks_blocked;
-    /// The longest wait of the due tasks at the front of the queues.
+    /// Tasks that the causes and the ages leave out, because there are too many to read.
+    TASKS_UNEXAMINED: gauge tasks_unexamined;
+    /// The longest wait of a task that is due.
     OLDEST_WAIT: gauge task_oldest_wait_seconds;
+    /// How long the oldest running task has run.
+    OLDEST_RUNNING: gauge task_oldest_running_seconds;
+    /// Running tasks that are silent for far longer than others of their kind take.
+    TASKS_HUNG: gauge tasks_hung;
+    /// The longest wait of a tenant's tasks.
+    TENANT_OLDEST_WAIT: gauge tenant_oldest_wait_seconds;
     /// Tasks that were enqueued.
     ENQUEUED: counter tasks_enqueued_total;
     /// Attempts that have started.
@@ -76,6 +84,8 @@ metrics! {
     PAUSED: gauge limit_paused;
     /// Living workers that take tasks.
     WORKERS: gauge workers;
+    /// Living workers whose event loop is blocked.
+    WORKERS_STUCK: gauge workers_stuck;
     /// Tasks and residents that the workers run.
     WORKER_RUNNING: gauge worker_running;
     /// Tasks that the workers can run at once.
@@ -86,7 +96,9 @@ metrics! {
     SCHEDULE_MISSED: counter schedule_missed_total;
     /// When a schedule that is not paused adds its next task.
     SCHEDULE_NEXT: gauge schedule_next_timestamp_seconds;
-    /// When the last task of a schedule has succeeded, while that task is kept.
+    /// Whether the last run of a schedule that has ended was given up.
+    SCHEDULE_FAILED: gauge schedule_last_failed;
+    /// When a schedule has last succeeded, of its last five runs.
     SCHEDULE_SUCCESS: gauge schedule_last_success_timestamp_seconds;
     /// Events in a stream.
     STREAM_EVENTS: gauge stream_events;
@@ -100,6 +112,10 @@ metrics! {
     GROUP_PENDING: gauge group_pending;
     /// How long ago the oldest pending event was published.
     GROUP_OLDEST: gauge group_oldest_pending_seconds;
+    /// How long ago the oldest event was published that a group has not settled.
+    GROUP_OLDEST_WAIT: gauge group_oldest_wait_seconds;
+    /// Events of a group, by the cause of their wait.
+    GROUP_BLOCKED: gauge group_blocked;
     /// Whether a group is paused.
     GROUP_PAUSED: gauge group_paused;
     /// Living consumers of a group.

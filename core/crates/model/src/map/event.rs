@@ -106,6 +106,19 @@ pub enum Event {
     },
 }
 
+impl Reason {
+    /// Why a log does not lead from one position to another.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of_gap(from: Position, to: Position) -> Self {
+        match from.generation == to.generation {
+            true if from > to => Self::Forked,
+            true => Self::Trimmed,
+            false => Self::NewGeneration,
+        }
+    }
+}
+
 impl Event {
     /// The key it is about; `None` for events about the whole map.
     #[must_use]

@@ -11,7 +11,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use foldhash::fast::RandomState;
 
-use super::group::{LaneId, Place};
+use super::group::{Activity, LaneId, Place};
+use crate::activity::{REPORT, Runs};
 use crate::backoff;
 use crate::suspect::Suspects;
 
@@ -40,6 +41,8 @@ pub type BatchId = u64;
 struct Out {
     count: u32,
     deadline: u64,
+    /// When it was handed out, or when the program has last said that it works on it.
+    silent_since: u64,
     /// Whether the program has answered: what it said is on its way to the group.
     answered: bool,
     batch: BatchId,
@@ -103,6 +106,9 @@ pub struct Consumer {
     overtaken: Vec<Place>,
     /// Those of its events that have been in crashes.
     pub suspects: Suspects<Place>,
+    /// How many events the program has answered, and how long that took.
+    answers: u64,
+    runs: Runs,
 }
 
 impl Consumer {
@@ -125,13 +131,20 @@ impl Consumer {
             is_paused: false,
             overtaken: Vec::new(),
             suspects: Suspects::default(),
+            answers: 0,
+            runs: Runs::default(),
         }
     }
 
     /// An empty one for the same program.
     #[must_use]
     pub fn emptied(&self) -> Self {
-        Self { waiting: self.waiting, ..Self::new(self.rules.clone()) }
+        Self {
+            waiting: self.waiting,
+            answers: self.answers,
+            runs: self.runs,
+            ..Self::new(self.rules.clone())
+        }
     }
 
     /// Follows an edit of its group. Events that are out keep their deadlines.
@@ -149,6 +162,41 @@ impl Consumer {
     #[must_use]
     pub fn in_flight(&self) -> usize {
         self.out.len()
+    }
+
+    /// How many events the program has answered so far.
+    #[must_use]
+    pub const fn answers(&self) -> u64 {
+        self.answers
+    }
+
+    /// Its activity at `now`, which is `engine_now` by the engine's clock.
+    #[must_use]
+    pub fn activity(&self, now: u64, engine_now: u64) -> Activity {
+        let running = || self.out.iter().filter(|(_, out)| !out.answered);
+        let oldest = running().map(|((_, seq), out)| (self.silent_since(out), *seq)).min();
+        // In whole seconds, so that it stays the same from report to report.
+        let since = |(since, _)| engine_now.saturating_sub(now.saturating_sub(since)) / 1_000 * 1_000;
+        Activity {
+            running: running().count() as u64,
+            unstarted: self.ready.len() as u64,
+            oldest: oldest.map_or(0, |(_, seq)| seq),
+            silent_since: oldest.map_or(0, since),
+            longest: self.runs.longest(),
+            ..Activity::default()
+        }
+    }
+
+    /// An event of a batch waits while the program answers others of it.
+    fn silent_since(&self, out: &Out) -> u64 {
+        self.batches.get(&out.batch).map_or(0, |working| working.answered).max(out.silent_since)
+    }
+
+    /// Notes how long the program has needed for an event that it is about to acknowledge.
+    pub fn succeed(&mut self, place: Place, now: u64) {
+        if let Some(out) = self.out.get(&place).filter(|out| !out.answered) {
+            self.runs.succeed(now.saturating_sub(self.silent_since(out)));
+        }
     }
 
     /// How many more events it wants to take.
@@ -243,7 +291,7 @@ impl Consumer {
         let (&place, &count) = self.ready.iter().find(|(place, _)| self.may_go(**place))?;
         self.ready.remove(&place);
         let deadline = now.saturating_add(self.rules.ack_wait);
-        self.out.insert(place, Out { count, deadline, answered: false, batch });
+        self.out.insert(place, Out { count, deadline, silent_since: now, answered: false, batch });
         if batch != 0 {
             self.batches.entry(batch).or_insert(Working { left: 0, answered: now }).left += 1;
         }
@@ -308,6 +356,7 @@ impl Consumer {
         if std::mem::replace(&mut out.answered, true) {
             return Answered::Again;
         }
+        self.answers += 1;
         self.deadlines.remove(&(out.deadline, place));
         if let Some(working) = self.batches.get_mut(&out.batch) {
             working.answered = now;
@@ -339,6 +388,12 @@ impl Consumer {
 
     /// The program works on it: its time begins again. Whether it was handed out.
     pub fn progress(&mut self, place: Place, now: u64) -> bool {
+        // The next sign may come just after a report.
+        self.out.entry(place).and_modify(|out| out.silent_since = now + REPORT);
+        self.extend(place, now)
+    }
+
+    fn extend(&mut self, place: Place, now: u64) -> bool {
         let Some(out) = self.out.get_mut(&place).filter(|out| !out.answered) else { return false };
         self.deadlines.remove(&(out.deadline, place));
         out.deadline = now.saturating_add(self.rules.ack_wait);
@@ -347,7 +402,7 @@ impl Consumer {
 
     /// As [`Consumer::progress`], for a handler that holds the event until its answer has arrived: whether it is still held.
     pub fn holds(&mut self, place: Place, now: u64) -> bool {
-        self.progress(place, now) || self.out.contains_key(&place)
+        self.extend(place, now) || self.out.contains_key(&place)
     }
 
     /// Whether an event is handed out, and its time is not over.

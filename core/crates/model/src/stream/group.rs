@@ -11,16 +11,20 @@
 //! owner at a time. Acknowledging touches nothing but what the consumer itself holds, so consumers do not get in each
 //! other's way; [`Group::touches`] says to an engine which parts an operation reads and writes.
 
+mod activity;
 mod edit;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-pub use self::edit::{Control, ERROR_SLOTS, Edit, Pending};
+pub use self::activity::Activity;
+pub use self::edit::{Control, Edit, Pending};
 use super::crashes::Crashes;
+use super::failures::Failures;
 use super::ranges::{Held, Ranges};
 pub use super::settings::LaneId;
 use super::settings::Settings;
+use crate::lease::LEASE;
 
 /// Names a consumer of a group: drawn by chance for each membership.
 pub type ConsumerId = u64;
@@ -51,6 +55,8 @@ pub struct Lane {
     pub waiting: BTreeMap<u64, Waiting>,
     /// Of its pending events, and of some that were settled since it was last taken from.
     pub crashes: BTreeMap<u64, Crashes>,
+    /// The errors of the same events.
+    pub failures: Failures,
 }
 
 /// A consumer of the group.
@@ -64,6 +70,16 @@ pub struct Member {
     pub is_leaving: bool,
     /// What it holds of each lane.
     pub held: BTreeMap<LaneId, Ranges>,
+    /// Its last report.
+    pub activity: Option<Activity>,
+}
+
+impl Member {
+    /// Whether its last heartbeat is younger than its lease. Only operators judge by the engine's clock.
+    #[must_use]
+    pub fn lives(&self, now: u64) -> bool {
+        self.beat.saturating_add(self.lease.unwrap_or(LEASE)) > now
+    }
 }
 
 /// The state of a group.
@@ -135,6 +151,8 @@ pub struct Settling {
     pub back: Vec<(u64, u64)>,
     /// These never reached anybody: they are to be delivered as if for the first time.
     pub unread: Vec<Run>,
+    /// The errors of those in `back` whose handlers have failed.
+    pub errors: Vec<(u64, String)>,
 }
 
 impl Settling {
@@ -157,6 +175,8 @@ pub enum Request {
     Lease(u64),
     /// Tell them that it is about to leave.
     Drain,
+    /// Tell operators what it does.
+    Report(Activity),
     /// Take events, from all of these lanes or from none.
     Take(Vec<Taking>),
     /// Be done with events that it holds.
@@ -190,7 +210,7 @@ impl Request {
     #[must_use]
     pub fn concerns_others(&self) -> bool {
         match self {
-            Self::Take(_) => false,
+            Self::Take(_) | Self::Report(_) => false,
             Self::Settle { parts, .. } => parts.iter().any(Settling::returns),
             _ => true,
         }
@@ -289,7 +309,7 @@ impl Group {
     pub fn touches(&self, consumer: ConsumerId, request: &Request) -> Vec<Part> {
         let me = Part::Member(consumer);
         let lanes: Vec<LaneId> = match request {
-            Request::Join { .. } | Request::Lease(_) | Request::Drain => Vec::new(),
+            Request::Join { .. } | Request::Lease(_) | Request::Drain | Request::Report(_) => Vec::new(),
             Request::Take(lanes) => lanes.iter().map(|taking| taking.lane).collect(),
             Request::Settle { parts, .. } => {
                 parts.iter().filter(|part| part.returns()).map(|part| part.lane).collect()
@@ -330,6 +350,10 @@ impl Group {
                 self.members.entry(consumer).or_default().is_leaving = true;
                 Answer::Done
             }
+            Request::Report(activity) => {
+                self.members.entry(consumer).or_default().activity = Some(activity.clone());
+                Answer::Done
+            }
             Request::Take(lanes) => self.take(consumer, lanes, now),
             Request::Settle { parts, whole } => self.settle(consumer, parts, *whole),
             Request::Claim(lane) => self.claim(consumer, *lane),
@@ -362,15 +386,17 @@ impl Group {
             return Answer::Moved(moved);
         }
         for taking in lanes {
-            self.forget_crashes(taking.lane);
+            self.forget_settled(taking.lane);
             self.take_from(consumer, taking, now);
         }
         Answer::Done
     }
 
-    /// Drops the crashes of settled events. An acknowledgement cannot, because it does not write the lane.
-    fn forget_crashes(&mut self, id: LaneId) {
-        let Some(Lane { waiting, crashes, .. }) = self.lanes.get_mut(usize::from(id)) else { return };
+    /// Drops the crashes and the errors of settled events. An acknowledgement cannot, because it does not write the lane.
+    fn forget_settled(&mut self, id: LaneId) {
+        let Some(Lane { waiting, crashes, failures, .. }) = self.lanes.get_mut(usize::from(id)) else {
+            return;
+        };
         let is_held = |seq| {
             self.members
                 .values()
@@ -378,6 +404,7 @@ impl Group {
                 .any(|held| held.get(seq).is_some())
         };
         crashes.retain(|seq, _| waiting.contains_key(seq) || is_held(*seq));
+        failures.retain(|seq| waiting.contains_key(&seq) || is_held(seq));
     }
 
     fn take_from(&mut self, consumer: ConsumerId, taking: &Taking, now: u64) {
@@ -441,6 +468,9 @@ impl Group {
                 }
                 None => lost.push((part.lane, seq)),
             }
+        }
+        for (seq, error) in part.errors.iter().filter(|(seq, _)| lane.waiting.contains_key(seq)) {
+            lane.failures.add(*seq, error);
         }
         if !held.is_empty() {
             member.held.insert(part.lane, held);

@@ -27,7 +27,10 @@ fn again(cursor: u64, seqs: &[u64]) -> Request {
 
 fn settle(done: &[Run], back: &[(u64, u64)], unread: &[Run]) -> Request {
     let (done, back, unread) = (done.to_vec(), back.to_vec(), unread.to_vec());
-    Request::Settle { parts: vec![Settling { lane: 0, done, back, unread }], whole: false }
+    Request::Settle {
+        parts: vec![Settling { lane: 0, done, back, unread, errors: Vec::new() }],
+        whole: false,
+    }
 }
 
 fn held(group: &Group, consumer: ConsumerId) -> Vec<(u64, u32)> {

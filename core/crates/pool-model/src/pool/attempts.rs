@@ -6,6 +6,7 @@
 use bytes::Bytes;
 
 use super::WorkerId;
+use super::keys::part;
 use super::wire::{Wire, structs};
 
 /// How many attempts are kept, and about how many bytes.
@@ -28,6 +29,12 @@ structs! {
         /// The error of the failure before, if that differs.
         pub replaced: Bytes,
     }
+}
+
+/// The part with the place of a start whose worker has died. Later starts use the same parts again, so they stay few.
+#[must_use]
+pub fn place_part(start: u32) -> Vec<u8> {
+    [part::PLACE, &[(start % KEPT as u32) as u8]].concat()
 }
 
 /// Adds a failure to the stored ones, and drops the oldest.

@@ -27,9 +27,9 @@ tagged! {
         Complete(End) = 5,
         /// A handler writes a part of its task.
         Write(Write) = 6,
-        /// Cancels a task.
+        /// Cancels a task. [`Reply::Existing`] says that it still runs, and that its worker is told.
         Cancel(TaskId) = 7,
-        /// Starts a task again that was given up.
+        /// Starts a task again that was given up or cancelled.
         Resume(Resume) = 8,
         /// Sends a message to a resident, or stops it.
         Post(Post) = 9,
@@ -79,6 +79,8 @@ tagged! {
         Signal(Signal) = 31,
         /// A handler adds a child, whose outcome becomes a checkpoint.
         Call(Box<Call>) = 32,
+        /// A worker stores what operators see of it and of the pool.
+        Report(Report) = 33,
     }
 }
 
@@ -396,6 +398,18 @@ structs! {
         pub beat: u64,
         /// Whether its tasks count a crash.
         pub crashed: bool,
+        /// Then its encoded [`Place`](super::activity::Place), if that is known.
+        pub place: Bytes,
+    }
+
+    /// See [`Command::Report`].
+    pub struct Report {
+        /// The worker.
+        pub worker: WorkerId,
+        /// Its encoded [`Member`] with a new activity; empty to keep the old one.
+        pub member: Bytes,
+        /// The encoded [`Notes`](super::activity::Notes) of the pool; empty to keep the old ones.
+        pub notes: Bytes,
     }
 
     /// See [`Command::Declare`], and [`Schedule`](super::records::Schedule) for the fields.

@@ -125,6 +125,7 @@ impl Migration {
             next,
             shown,
             extras: Default::default(),
+            outcomes: Vec::new(),
         }
         .declare(version);
         let last = old.last.map(|last| format_smolstr!("{slot}.{last}")).unwrap_or_default();

@@ -73,6 +73,10 @@ pub const EXTENSION: &[u8] = b"X";
 pub const AGE_CURSORS: &[u8] = b"G";
 /// The record with the retention of the kinds that have none of their own.
 pub const OTHER_RETENTION: &[u8] = b"g";
+/// The record of the [`Notes`](super::activity::Notes).
+pub const NOTES: &[u8] = b"Y";
+/// The prefix of the entries that say which [priorities](priority) the kinds have had.
+pub const PRIORITIES: &[u8] = b"P";
 /// The prefix of all workers in the index.
 pub const MEMBERS: &[u8] = b"M";
 /// The prefix of all residents in the index.
@@ -166,6 +170,28 @@ pub fn key_limit_of(Task { head, spec, .. }: &Task) -> Option<Key> {
         KeyLimit::Shared => Some(key_limit(&*spec.key)),
         KeyLimit::OfTenant => Some(tenant_key_limit(&spec.tenant, &spec.key)),
     }
+}
+
+/// The names of the limits that count a task.
+#[must_use]
+pub fn limits_of(task: &Task) -> Vec<Key> {
+    let Task { head, spec, .. } = task;
+    let mut names = vec![tenant_limit(&*spec.tenant), kind_limit(&*spec.kind)];
+    names.extend(key_limit_of(task));
+    names.extend(head.counts_for_pool.then(|| POOL.to_vec()));
+    names
+}
+
+/// The entry that says that a task of this kind and priority has been ready. Priority 0 has none.
+#[must_use]
+pub fn priority(spec: &Spec) -> Key {
+    PRIORITIES.to_vec().then([spec.priority]).then(&*spec.kind)
+}
+
+/// The record of a dead worker's [`Place`](super::activity::Place), until its claims have returned.
+#[must_use]
+pub fn place(worker: WorkerId) -> Key {
+    key(b'W').number(worker)
 }
 
 /// The record with the [`Retention`](super::retention::Retention) of a kind in a group.
@@ -296,6 +322,10 @@ pub mod part {
     pub const FAILURES: &[u8] = b"f";
     /// The last progress.
     pub const PROGRESS: &[u8] = b"g";
+    /// With a [slot](crate::pool::attempts::place_part): the start at which a worker died, and its place.
+    pub const PLACE: &[u8] = b"h";
+    /// The [log](crate::pool::log).
+    pub const LOG: &[u8] = b"l";
     /// What the following ones begin with.
     pub const TRANSIENT: &[u8] = b"t";
     /// With a name: the order and the id of the child that this checkpoint has added, until that ends.

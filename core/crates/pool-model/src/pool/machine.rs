@@ -165,6 +165,7 @@ impl Machine<'_> {
             Command::Record(record) => self.record_checkpoint(record),
             Command::Signal(signal) => self.send_signal(signal),
             Command::Call(call) => self.call(call),
+            Command::Report(report) => self.report(report),
         }
     }
 

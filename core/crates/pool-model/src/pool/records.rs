@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use smol_str::SmolStr;
 
+use super::activity::Activity;
 use super::wire::{Wire, codes, structs};
 use super::{SlotId, TaskId, WorkerId};
 pub use crate::suspect::SUSPECTS;
@@ -471,6 +472,8 @@ structs! {
         pub process: Option<Process>,
         /// What it wants kept of its kinds. Release 0.2.0 does not say.
         pub retention: Option<Retention>,
+        /// Its last report. Release 0.2.0 does not report.
+        pub activity: Option<Activity>,
     }
 
     /// What operators see of a worker. The machine does not read it.

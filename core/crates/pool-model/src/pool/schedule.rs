@@ -12,11 +12,11 @@ use smol_str::SmolStr;
 use super::command::{Add, Declare, Tick};
 use super::cron::Cron;
 use super::pack::{Pack, pack, unpack, variants};
-use super::records::{self, Routing, Task};
+use super::records::{self, Routing, State, Task};
 use super::task::{self, Template};
 use super::wire::{Wire, codes, structs};
 use super::zone::Zone;
-use super::{NEVER, keys};
+use super::{NEVER, TaskId, keys};
 
 /// How many ticks one step adds.
 const AT_ONCE: usize = 100;
@@ -140,6 +140,8 @@ pub struct Schedule {
     pub shown: u64,
     /// What release 0.2.0 does not store.
     pub extras: Extras,
+    /// How its last runs had ended when the next one was added, oldest first.
+    pub outcomes: Vec<RunOutcome>,
 }
 
 structs! {
@@ -152,7 +154,20 @@ structs! {
         /// How long after it was added each task expires; 0 for never.
         pub expires: u64,
     }
+
+    /// How a run has ended. The plan of a schedule has these behind the fields that 0.2.0 reads.
+    pub struct RunOutcome {
+        /// Its task.
+        pub id: TaskId,
+        /// The state of that.
+        pub state: State,
+        /// When it got that state.
+        pub at: u64,
+    }
 }
+
+/// How many outcomes a schedule keeps.
+const OUTCOMES: usize = 5;
 
 /// What a record has as its template: the task, how runs are added, and the cron expression.
 type Stored = ((Template, Bytes), ((CatchUp, Overlap), (bool, Option<Bytes>)));
@@ -162,7 +177,8 @@ impl Schedule {
     #[must_use]
     pub fn decode(name: &str, record: &records::Schedule) -> Option<Self> {
         let (mut rule, zone) = unpack(&record.timing)?;
-        let (first, shown) = Wire::decode(record.plan.clone())?;
+        let mut plan = record.plan.clone();
+        let (first, shown) = Wire::read(&mut plan)?;
         if let Rule::Every { from, .. } = &mut rule {
             *from = first;
         }
@@ -182,6 +198,7 @@ impl Schedule {
             next,
             shown,
             extras: Extras::decode(stored).unwrap_or_default(),
+            outcomes: Wire::decode(plan).unwrap_or_default(),
         })
     }
 
@@ -209,7 +226,22 @@ impl Schedule {
 
     fn encode_plan(&self) -> Bytes {
         let from = if let Rule::Every { from, .. } = self.rule { from } else { 0 };
-        (from, self.shown).encode()
+        let outcomes = Some(self.outcomes.clone()).filter(|outcomes| !outcomes.is_empty());
+        ((from, self.shown), outcomes).encode()
+    }
+
+    /// Notes how one of its tasks has ended, if it has. A dead letter may have succeeded since it was noted.
+    pub fn note_outcome(&mut self, task: &Task) {
+        let state = task.head.state;
+        if !state.has_ended() && state != State::Parked {
+            return;
+        }
+        let outcome = RunOutcome { id: task.id.clone(), state, at: task.head.at / 1_000 };
+        match self.outcomes.iter_mut().find(|known| known.id == task.id) {
+            Some(known) => *known = outcome,
+            None => self.outcomes.push(outcome),
+        }
+        self.outcomes.drain(..self.outcomes.len().saturating_sub(OUTCOMES));
     }
 
     /// Sets its next tick.
@@ -246,6 +278,7 @@ impl Schedule {
     /// The command that ticks it. `last` is the task that it has added last.
     #[must_use]
     pub fn tick(mut self, revision: u64, now: u64, zone: &Zone, last: Option<&Task>) -> Tick {
+        last.into_iter().for_each(|last| self.note_outcome(last));
         let (mut ticks, mut missed) = self.due(now, zone);
         let is_behind = ticks.len() > 1 || ticks.first().is_some_and(|tick| now - tick > LATE);
         let catches_up = self.catch_up == CatchUp::All && is_behind;

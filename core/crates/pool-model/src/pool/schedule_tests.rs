@@ -19,6 +19,7 @@ fn with_rule(rule: Rule, zone: &Zone) -> Schedule {
         next,
         shown,
         extras: Default::default(),
+        outcomes: Vec::new(),
     };
     schedule.plan(rule.next(0, zone), zone);
     schedule

@@ -7,8 +7,8 @@ use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::command::{
-    Accept, Add, Claim, Command, Declare, End, Ending, Import, Leave, OnTaken, Open, Post, Receive, Resume,
-    Row, Sync, Tick, Write,
+    Accept, Add, Claim, Command, Declare, End, Ending, Import, Leave, OnTaken, Open, Post, Receive, Report,
+    Resume, Row, Sync, Tick, Write,
 };
 use super::keys::{self, Fields, part};
 use super::records::{
@@ -313,6 +313,7 @@ impl Traffic {
         });
         let kinds = kinds.collect();
         Member {
+            activity: None,
             kinds,
             group: self.group(),
             weight: 1 + self.below(3) as u32,
@@ -448,7 +449,12 @@ impl Traffic {
                     worker,
                     beat: self.pick(&[NEVER, beat, beat, 7]),
                     crashed: !self.one_in(3),
+                    place: self.value(),
                 })
+            }
+            3 => {
+                let member = self.store.get(Table::Records, &keys::member(worker)).filter(|_| self.one_in(2));
+                Command::Report(Report { worker, member: member.unwrap_or_default(), notes: self.value() })
             }
             _ => self.route(),
         }
@@ -500,11 +506,13 @@ impl Traffic {
             81..85 => self.limit(),
             85..89 => Command::Cancel(self.id_in(b"rudylkbapo")),
             89..92 => {
-                let (token, id, body) = (self.token(), self.id_in(b"xxppydr"), self.value());
+                let token = self.token();
+                let id = self.id_in(b"xxccppydr");
+                let body = self.value();
                 Command::Resume(Resume { token, id, body, forget: Vec::new() })
             }
             92..95 => {
-                let part = self.pick(&[part::PROGRESS, b"tsone", b"tstwo"]).into();
+                let part = self.pick(&[part::PROGRESS, part::LOG, b"tsone", b"tstwo"]).into();
                 Command::Write(Write { claim: self.claim(State::Running), part, value: self.value() })
             }
             95..97 => {

@@ -1,9 +1,14 @@
 //! Why a task waits. The rules follow those of a claim, in the order in which an operator has to remove the causes.
 
+mod runs;
+
 use smol_str::SmolStr;
 
+use self::runs::{running, stuck, with_holders};
+use super::activity::Notes;
 use super::checkpoint::{Checkpoint, CheckpointKind};
 use super::limit::Limit;
+use super::load::{Holders, Load};
 use super::records::{Account, Bounds, Member, Routing, State, Task};
 use super::{NEVER, WorkerId, keys};
 use crate::error::{excerpt, quoted};
@@ -49,6 +54,12 @@ pub struct Facts {
     pub limits: Vec<LimitFacts>,
     /// The living workers.
     pub workers: Vec<WorkerFacts>,
+    /// Those that have died, and that no other one has evicted yet.
+    pub silent: Vec<WorkerFacts>,
+    /// The notes of the pool, with what its workers report now.
+    pub notes: Notes,
+    /// The runs that fill the workers and the limits.
+    pub load: Load,
     /// How many tasks are ahead of it in its queue or line.
     pub ahead: usize,
     /// The predecessor or the child that it waits for, or the holder of its key, and why that has not ended.
@@ -59,6 +70,16 @@ pub struct Facts {
     pub failed: Option<SmolStr>,
     /// How it has failed, in one line.
     pub failure: String,
+    /// How many messages it has not processed, if it is a resident.
+    pub messages: u64,
+}
+
+impl Facts {
+    /// The living worker with this id.
+    #[must_use]
+    pub fn worker(&self, id: WorkerId) -> Option<&WorkerFacts> {
+        self.workers.iter().find(|worker| worker.id == id)
+    }
 }
 
 /// Says why a task has not ended.
@@ -108,6 +129,16 @@ pub fn why(task: &Task, facts: &Facts) -> Why {
         },
         State::Delayed | State::Retrying | State::Waiting | State::Held | State::Ready => due(task, facts),
     }
+}
+
+/// The answer about a task that is reached again while the waits of that task are followed.
+#[must_use]
+pub fn deadlock(task: &Task) -> Why {
+    let remedy = format!(
+        "waiting cannot end this: give the child another key; to go on now, cancel the task {}",
+        quoted(&task.id)
+    );
+    Why::new(WaitCause::Key, "these tasks wait for each other, which is a deadlock", remedy)
 }
 
 /// Of several checkpoints it names the one that an operator can do most about.
@@ -173,57 +204,66 @@ fn in_line(task: &Task, facts: &Facts) -> Why {
     why.counting(Some(facts.ahead), Some(at_once))
 }
 
-fn running(task: &Task, facts: &Facts) -> Why {
-    let (head, time) = (&task.head, rounded(facts.now.saturating_sub(task.head.at)));
-    let Some(worker) = facts.workers.iter().find(|worker| worker.id == head.worker) else {
-        return lost(head.worker);
-    };
-    let reason = format!("it has run for {time} on {}", worker.name());
-    let why = if head.cancelled {
-        let remedy = "wait until its handler returns, or restart its worker";
-        Why::new(WaitCause::Running, format!("{reason}, and is cancelled"), remedy)
-    } else {
-        Why::new(WaitCause::Running, reason, format!("wait, or cancel the task {}", quoted(&task.id)))
-    };
-    why.about(format!("{:x}", worker.id))
+fn lost(worker: WorkerId, facts: &Facts) -> Why {
+    let known = facts.silent.iter().find(|silent| silent.id == worker);
+    let name = known.map_or_else(|| format!("the worker {worker:x}"), WorkerFacts::name);
+    let remedy = "another worker takes it over within a lease: start one if there is none";
+    Why::new(WaitCause::WorkerLost, format!("{name} sends no heartbeats"), remedy)
+        .about(format!("{worker:x}"))
 }
 
-fn lost(worker: WorkerId) -> Why {
-    let remedy = "another worker takes it over within a lease: start one if there is none";
-    let why = Why::new(WaitCause::WorkerLost, format!("its worker {worker:x} sends no heartbeats"), remedy);
-    why.about(format!("{worker:x}"))
+/// The first of several causes, whose texts name the others too.
+fn with_others(first: Why, others: impl Iterator<Item = Why>) -> Why {
+    others.fold(first, |mut why, other| {
+        why.reason += &format!("; also, {}", other.reason);
+        why.remedy += &format!("; then {}", other.remedy.trim_start_matches("wait, or "));
+        why
+    })
 }
 
 /// A task that only limits and workers keep waiting.
 fn due(task: &Task, facts: &Facts) -> Why {
-    if let Some(limit) = facts.limits.iter().find(|limit| limit.paused) {
-        let name = limit.name();
-        let cure = if limit.limit.rate.is_some_and(|rate| rate.count == 0) {
-            "raise the rate of 0 of"
-        } else {
-            "resume"
-        };
-        return limit.why(WaitCause::Paused, format!("{name} is paused"), format!("{cure} {name}"));
+    let able = able_workers(task, facts);
+    let mut pauses = facts.limits.iter().filter_map(LimitFacts::if_paused);
+    if let Some(first) = pauses.next() {
+        return with_others(first, pauses.chain(able.err().map(|why| *why)));
     }
+    let able = match able {
+        Ok(able) => able,
+        Err(why) => return *why,
+    };
+    let has_room = able.iter().any(|worker| worker.is_idle);
+    let limits = || facts.limits.iter();
+    let throttled =
+        limits().filter_map(|limit| limit.if_throttled(facts.now, has_room)).max_by_key(|why| why.until);
+    let mut causes = limits().filter_map(|limit| limit.if_full(facts)).chain(throttled);
+    let of_workers = busy(task, facts, &able, has_room);
+    match causes.next() {
+        // When the hung runs have ended, the other causes may be gone too.
+        Some(first) if first.cause == WaitCause::Hung => first,
+        Some(first) => {
+            with_others(first, causes.chain((!has_room && !task.is_resident()).then_some(of_workers)))
+        }
+        None => of_workers,
+    }
+}
+
+/// The workers that may start a task, or why there are none.
+fn able_workers<'a>(task: &Task, facts: &'a Facts) -> Result<Vec<&'a WorkerFacts>, Box<Why>> {
     let mut able: Vec<_> =
         facts.workers.iter().filter(|worker| !worker.draining && worker.member.serves(task)).collect();
     if able.is_empty() {
-        return no_worker(task, &facts.workers);
+        return Err(no_worker(task, &facts.workers).into());
     }
     let owner = task.head.worker;
     if able.iter().any(|worker| worker.id == owner) {
         able.retain(|worker| worker.id == owner);
-    } else if owner != 0 && facts.workers.iter().all(|worker| worker.id != owner) {
-        return lost(owner);
+    } else if owner != 0 && facts.worker(owner).is_none() {
+        return Err(lost(owner, facts).into());
     }
-    let has_room = able.iter().any(|worker| worker.is_idle);
-    let limits = || facts.limits.iter();
-    limits()
-        .find_map(LimitFacts::if_full)
-        .or_else(|| {
-            limits().filter_map(|limit| limit.if_throttled(facts.now, has_room)).max_by_key(|why| why.until)
-        })
-        .unwrap_or_else(|| busy(task, facts.ahead, &able, has_room))
+    let first = able[0];
+    able.retain(|worker| worker.blocked_since().is_none());
+    if able.is_empty() { Err(stuck(first, facts.now).into()) } else { Ok(able) }
 }
 
 fn no_worker(task: &Task, workers: &[WorkerFacts]) -> Why {
@@ -255,9 +295,8 @@ fn no_worker(task: &Task, workers: &[WorkerFacts]) -> Why {
     )
 }
 
-fn busy(task: &Task, ahead: usize, able: &[&WorkerFacts], has_room: bool) -> Why {
-    let room = able.iter().filter_map(|worker| worker.member.process.as_ref());
-    let room: usize = room.map(|process| process.concurrency as usize).sum();
+fn busy(task: &Task, facts: &Facts, able: &[&WorkerFacts], has_room: bool) -> Why {
+    let room: usize = able.iter().map(|worker| worker.concurrency()).sum();
     let (state, remedy) = match able {
         _ if task.suspicion().share > 0 => (
             "workers died while they ran it, so it needs a worker with few other tasks".to_owned(),
@@ -272,11 +311,29 @@ fn busy(task: &Task, ahead: usize, able: &[&WorkerFacts], has_room: bool) -> Why
         ),
         _ => (format!("its workers are full with {room} at once"), "add workers, or raise their concurrency"),
     };
-    let reason = format!("it is number {} in its queue; {state}", ahead + 1);
-    Why::new(WaitCause::Busy, reason, remedy).counting(Some(ahead), Some(room))
+    let reason = format!("it is number {} in its queue; {state}", facts.ahead + 1);
+    let why = Why::new(WaitCause::Busy, reason, remedy).counting(Some(facts.ahead), Some(room));
+    if has_room || task.is_resident() {
+        return why;
+    }
+    let mut all = Holders::default();
+    able.iter()
+        .filter_map(|worker| facts.load.by_worker.get(&worker.id))
+        .for_each(|holders| all.merge(holders));
+    with_holders(why, &all, room as u64, facts)
 }
 
 impl WorkerFacts {
+    /// Since when its event loop is blocked, if it is.
+    #[must_use]
+    pub fn blocked_since(&self) -> Option<u64> {
+        self.member.activity.as_ref().map(|activity| activity.blocked_since).filter(|since| *since > 0)
+    }
+
+    fn concurrency(&self) -> usize {
+        self.member.process.as_ref().map_or(0, |process| process.concurrency as usize)
+    }
+
     fn name(&self) -> String {
         let process = self.member.process.as_ref();
         let place = process.map(|process| format!(" (host {}, pid {})", quoted(&process.host), process.pid));
@@ -304,13 +361,26 @@ impl LimitFacts {
         Why::new(cause, reason, remedy).about(subject)
     }
 
-    fn if_full(&self) -> Option<Why> {
+    fn if_paused(&self) -> Option<Why> {
+        self.paused.then(|| {
+            let name = self.name();
+            let has_no_rate = self.limit.rate.is_some_and(|rate| rate.count == 0);
+            let cure = if has_no_rate { "raise the rate of 0 of" } else { "resume" };
+            self.why(WaitCause::Paused, format!("{name} is paused"), format!("{cure} {name}"))
+        })
+    }
+
+    fn if_full(&self, facts: &Facts) -> Option<Why> {
         let (name, running) = (self.name(), self.account.running);
         let most = self.limit.running.filter(|most| running >= *most)?;
         let reason = format!("{name} may run {most} at once, and runs {running}");
         let why =
             self.why(WaitCause::RunningLimit, reason, format!("wait, or raise the running limit of {name}"));
-        Some(why.counting(Some(running as usize), Some(most as usize)))
+        let why = why.counting(Some(running as usize), Some(most as usize));
+        Some(match facts.load.by_limit.get(&self.name) {
+            Some(holders) => with_holders(why, holders, most, facts),
+            None => why,
+        })
     }
 
     /// A rate allows a start for a moment, again and again. If workers have room, it is still the cause then.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use ponos_model::map::value::Deadline;
 use tokio::sync::watch;
 
 use crate::model::ring::layout::{Layout, Member};
@@ -28,6 +29,8 @@ pub struct RingEvent {
     /// The partitions whose keys may be lost, because most of their owners were. An event has them before a read can miss such a key, and
     /// `moved` has them when the hand-over has ended. `owners` tells the partition of a key.
     pub lost: Vec<usize>,
+    /// When this peer has seen it, in milliseconds since 1970.
+    pub at: Option<Deadline>,
 }
 
 /// What has happened in a ring.
@@ -88,6 +91,7 @@ impl Events {
             }
             let event = RingEvent {
                 number: 0,
+                at: None,
                 kind: if has_left { RingEventKind::Left } else { RingEventKind::Suspected },
                 address: address_of(member.id),
                 reason: has_left.then(|| why_left(member, peer, view, found).to_owned()),
@@ -107,7 +111,8 @@ impl Events {
     ) {
         let Some(view) = peer.view() else { return };
         let report = |event| self.latest.send_modify(|latest| append(latest, event));
-        let event = |kind, address| RingEvent { number: 0, kind, address, reason: None, lost: Vec::new() };
+        let event =
+            |kind, address| RingEvent { number: 0, at: None, kind, address, reason: None, lost: Vec::new() };
         for (_, known) in self.members.extract_if(.., |id, _| !view.newest().has(*id)) {
             let reason = Some(why_left(&known.member, peer, view, found).to_owned());
             report(RingEvent { reason, ..event(RingEventKind::Left, Some(known.address)) });
@@ -171,5 +176,5 @@ fn append(latest: &mut VecDeque<RingEvent>, event: RingEvent) {
     if latest.len() == KEPT {
         latest.pop_front();
     }
-    latest.push_back(RingEvent { number, ..event });
+    latest.push_back(RingEvent { number, at: Deadline::new(crate::time::wall_ms()), ..event });
 }

@@ -13,8 +13,9 @@ use crate::engine::redis::args::Args;
 use crate::error::Result;
 use crate::model::format;
 use crate::model::stream::crashes::Crashes;
+use crate::model::stream::failures::Failures;
 use crate::model::stream::group::{
-    ConsumerId, Control, ERROR_SLOTS, Edit, Group, Lane, LaneId, Member, Part, Request, Waiting,
+    Activity, ConsumerId, Control, Edit, Group, Lane, LaneId, Member, Part, Request, Waiting,
 };
 use crate::model::stream::ranges::{Held, Ranges};
 
@@ -24,6 +25,10 @@ const CRASHES: u8 = 16;
 const LEASE: u8 = 17;
 /// The tag of a field of one byte that a member has while it is leaving.
 const LEAVING: u8 = 18;
+/// The tag of a member's field with its activity: nine `u64`, its pid as a `u32`, and its host.
+const ACTIVITY: u8 = 19;
+/// The tag of a lane's field with `length u32, text, number u32`, and that many events as `u64`, for each error.
+const FAILURES: u8 = 20;
 
 /// The version of a part; none if it is not there.
 pub(in crate::engine::redis) type Version = Option<[u8; 8]>;
@@ -144,6 +149,7 @@ fn control(fields: &[(Bytes, Bytes)]) -> Control {
             b"o" => control.settings = text(value),
             b"f" => control.former = text(value),
             b"p" => control.is_paused = value == "1",
+            b"h" => control.samples = value.clone(),
             b"e" => control.version = u64_at(value, 0).unwrap_or(0),
             [b'x', ..] => control.errors.extend(u64_at(value, 0).map(|seq| (seq, text(&value[8..])))),
             _ => {}
@@ -164,12 +170,9 @@ pub(in crate::engine::redis) fn push_edit(edit: &Edit, args: &mut Args) {
             push(&["requeue"]);
             places.iter().for_each(|(lane, seq)| push(&[&field(Part::Lane(*lane)), &seq.to_string()]));
         }
-        Edit::Errors(errors) => {
-            args.push("errors");
-            for (seq, error) in errors {
-                args.push(format!("x{}", seq % ERROR_SLOTS));
-                args.push_parts(&[&seq.to_be_bytes(), error.as_bytes()]);
-            }
+        Edit::Samples(samples) => {
+            args.push("samples");
+            args.push(samples);
         }
     }
 }
@@ -190,6 +193,14 @@ fn write_lane(lane: &Lane, out: &mut Vec<u8>) {
         field.put_u8(crashes.rank);
     }
     write_field(CRASHES, &field, out);
+    field.clear();
+    for (text, events) in &lane.failures.0 {
+        field.put_u32(text.len() as u32);
+        field.put_slice(text.as_bytes());
+        field.put_u32(events.len() as u32);
+        events.iter().for_each(|seq| field.put_u64(*seq));
+    }
+    write_field(FAILURES, &field, out);
 }
 
 fn write_field(tag: u8, value: &[u8], out: &mut Vec<u8>) {
@@ -217,6 +228,16 @@ fn write_member(member: &Member, out: &mut Vec<u8>) {
     }
     if let Some(lease) = member.lease {
         write_field(LEASE, &lease.to_be_bytes(), out);
+    }
+    if let Some(activity) = &member.activity {
+        let Activity { host, pid, running, unstarted, oldest, silent_since, longest, pace, .. } = activity;
+        let Activity { blocked_since, dropped, dropped_at, .. } = activity;
+        let numbers =
+            [running, unstarted, oldest, silent_since, longest, pace, blocked_since, dropped, dropped_at];
+        let mut field: Vec<u8> = numbers.into_iter().flat_map(|number| number.to_be_bytes()).collect();
+        field.put_u32(*pid);
+        field.put_slice(host.as_bytes());
+        write_field(ACTIVITY, &field, out);
     }
 }
 
@@ -270,7 +291,37 @@ impl Reader<'_> {
         while !field.0.is_empty() {
             crashes.insert(field.u64()?, Crashes { count: field.u32()?, rank: field.u8()? });
         }
-        Ok(Lane { cursor, owner: Some(owner).filter(|owner| *owner != 0), waiting, crashes })
+        let failures = self.field(FAILURES)?.failures().unwrap_or_default();
+        Ok(Lane { cursor, owner: Some(owner).filter(|owner| *owner != 0), waiting, crashes, failures })
+    }
+
+    fn failures(&mut self) -> Result<Failures> {
+        let mut failures = Failures::default();
+        while !self.0.is_empty() {
+            let length = self.u32()? as usize;
+            let text = self.0.split_off(..length).ok_or_else(malformed)?;
+            let events = (0..self.u32()?).map(|_| self.u64()).collect::<Result<_>>()?;
+            failures.0.insert(String::from_utf8_lossy(text).into_owned(), events);
+        }
+        Ok(failures)
+    }
+
+    fn activity(&mut self) -> Result<Activity> {
+        // Sums of damaged numbers must not overflow.
+        let mut number = || self.u64().map(|number| number.min(1 << 48));
+        Ok(Activity {
+            running: number()?,
+            unstarted: number()?,
+            oldest: number()?,
+            silent_since: number()?,
+            longest: number()?,
+            pace: number()?,
+            blocked_since: number()?,
+            dropped: number()?,
+            dropped_at: number()?,
+            pid: self.u32()?,
+            host: String::from_utf8_lossy(self.0).into_owned(),
+        })
     }
 
     fn member(&mut self) -> Result<Member> {
@@ -291,6 +342,10 @@ impl Reader<'_> {
         }
         member.lease = self.field(LEASE)?.u64().ok().map(|lease| lease.min(u32::MAX.into()));
         member.is_leaving = self.field(LEAVING)?.u8().is_ok();
+        let mut activity = self.field(ACTIVITY)?;
+        if !activity.0.is_empty() {
+            member.activity = activity.activity().ok();
+        }
         Ok(member)
     }
 }
@@ -331,10 +386,16 @@ mod tests {
     #[test]
     fn a_group_is_read_as_it_was_written() {
         let mut group = group();
+        let errors = vec![(8, "refused".to_owned())];
+        let part = Settling { lane: 1, back: vec![(8, 99)], errors, ..Settling::default() };
+        group.apply(1, &Request::Settle { parts: vec![part], whole: false }, 8);
+        let activity =
+            Activity { host: "pod".into(), pid: 1, running: 2, oldest: 3, pace: 4, ..Activity::default() };
+        group.apply(u64::MAX, &Request::Report(activity), 9);
         group.apply(u64::MAX, &Request::Evict(1, 0), 9);
         group.apply(1, &Request::Join { beat: 0 }, 9);
         group.apply(1, &Request::Lease(30_000), 9);
-        assert_eq!(group.lanes()[1].crashes.len(), 4);
+        assert_eq!(group.lanes()[1].crashes.len(), 3);
         let state = VersionedGroup::read(&fields(&group), &[], true).expect("a group");
         assert_eq!(state.group, group);
         assert_eq!(state.version(Part::Lane(1)), Some(*b"version1"));

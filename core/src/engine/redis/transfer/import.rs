@@ -162,5 +162,7 @@ fn lost() -> Error {
 }
 
 fn not_empty() -> Error {
-    Error::conflict("the scope is not empty: destroy its objects, or import into another scope or prefix")
+    Error::conflict(
+        "the scope is not empty: destroy its objects (`ponos destroy`), or import into another scope or prefix",
+    )
 }

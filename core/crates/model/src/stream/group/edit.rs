@@ -6,10 +6,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{ConsumerId, Group, Lane, LaneId, Place, Waiting};
+use bytes::Bytes;
 
-/// How many errors of handlers a group keeps. An event's slot is its number modulo this.
-pub const ERROR_SLOTS: u64 = 32;
+use super::{ConsumerId, Group, Lane, LaneId, Place, Waiting};
 
 /// What a group has beside its lanes and members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,8 +21,10 @@ pub struct Control {
     pub is_paused: bool,
     /// 0 until the first edit.
     pub version: u64,
-    /// The last error of some events, by their numbers.
+    /// The errors that consumers of release 0.2.0 have noted, by the numbers of their events.
     pub errors: BTreeMap<u64, String>,
+    /// Its encoded [`Samples`](crate::samples::Samples).
+    pub samples: Bytes,
 }
 
 /// A change of a group that needs no membership.
@@ -46,8 +47,8 @@ pub enum Edit {
     Skip(u64),
     /// Delivers settled events again, as new ones, unless one has been trimmed.
     Requeue(Vec<Place>),
-    /// Notes why handlers have failed on these events.
-    Errors(Vec<(u64, String)>),
+    /// Replaces the samples.
+    Samples(Bytes),
 }
 
 /// An event that a group has taken and not settled.
@@ -75,6 +76,7 @@ impl Group {
             is_paused: false,
             version: 0,
             errors: BTreeMap::new(),
+            samples: Bytes::new(),
         };
         self.control.as_deref().unwrap_or(&NONE)
     }
@@ -115,6 +117,23 @@ impl Group {
         self.lanes.iter().map(|lane| lane.cursor).min().unwrap_or(0)
     }
 
+    /// How many events of a log from `first` to `last` the lane that is farthest behind has not gone through.
+    #[must_use]
+    pub fn lag(&self, first: u64, last: u64) -> u64 {
+        last.saturating_sub(self.cursor().max(first - 1))
+    }
+
+    /// The last error of a pending event, if its handler has failed; empty if the text is not kept.
+    #[must_use]
+    pub fn error_of(&self, pending: &Pending) -> Option<&str> {
+        // A dead letter that is sent again begins without deliveries.
+        if pending.count <= pending.holder.is_some().into() {
+            return None;
+        }
+        let own = self.lanes.get(usize::from(pending.lane))?.failures.of(pending.seq);
+        own.or_else(|| self.control().errors.get(&pending.seq).map(String::as_str))
+    }
+
     /// Makes an edit, if its condition holds. The log has the events from `first` to `last`.
     pub fn edit(&mut self, edit: &Edit, first: u64, last: u64) -> bool {
         let control = Arc::make_mut(self.control.get_or_insert_default());
@@ -149,11 +168,8 @@ impl Group {
                     }
                 }
             }
-            Edit::Errors(errors) => {
-                for (seq, error) in errors {
-                    control.errors.retain(|other, _| other % ERROR_SLOTS != seq % ERROR_SLOTS);
-                    control.errors.insert(*seq, error.clone());
-                }
+            Edit::Samples(samples) => {
+                control.samples = samples.clone();
                 return true;
             }
         }

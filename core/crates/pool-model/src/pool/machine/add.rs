@@ -7,7 +7,7 @@ use super::super::command::{Add, OnTaken};
 use super::super::keys::{self, Timer};
 use super::super::records::{Head, InBatch, KeyLimit, Routing, Spec, State, Task};
 use super::super::wire::Wire;
-use super::{CONFLICT, DONE, FENCED, FORMAT, Machine, NOT_FOUND, Reply, limits};
+use super::{CONFLICT, DONE, FENCED, FORMAT, Machine, NOT_FOUND, Reply};
 
 impl Machine<'_> {
     pub(super) fn add(&mut self, add: &Add, is_limited: bool) -> Reply {
@@ -107,7 +107,7 @@ impl Machine<'_> {
             self.bounds(name)
                 .is_some_and(|bounds| self.account(name).waiting + add.tasks.len() as u64 > bounds.waiting)
         };
-        limits::names(template)
+        keys::limits_of(template)
             .into_iter()
             .filter(|_| is_limited)
             .find(is_full)

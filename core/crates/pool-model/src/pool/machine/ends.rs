@@ -1,11 +1,12 @@
 //! Completion, cancellation and resumption of tasks.
 
-use super::super::WorkerId;
 use super::super::attempts::{self, Failure};
 use super::super::command::{End, Ending, Resume, Write};
 use super::super::keys::{self, Fields, part};
 use super::super::records::{Cause, Head, Hold, State, Task};
 use super::super::task::{is_shadow, shadow};
+use super::super::wire::Wire;
+use super::super::{WorkerId, log};
 use super::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, Notice, Reply};
 
 /// A resident that has run for this long was healthy: earlier crashes are forgotten.
@@ -55,12 +56,14 @@ impl Machine<'_> {
         self.put_part(task, part::FAILURES, attempts::append(stored, failure));
         if let Some(error) = error {
             self.put_part(task, part::ERROR, error.clone());
+        } else if let Some(place) = self.get(&keys::place(worker)) {
+            self.put_part(task, attempts::place_part(number), [number.encode(), place].concat().into());
         }
         self.tally(task, |tally| if crashed { tally.crashed_total += 1 } else { tally.failed_total += 1 });
     }
 
     /// Adds a copy of a running task that limits and its key count until its handler has returned.
-    fn cast_shadow(&mut self, task: &Task) {
+    pub(super) fn cast_shadow(&mut self, task: &Task) {
         let head = Head { state: State::New, has_parts: false, has_followers: false, ..task.head.clone() };
         let mut copy = Task { id: shadow(head.fence), head, spec: task.spec.clone() };
         self.take_key(&mut copy);
@@ -107,7 +110,11 @@ impl Machine<'_> {
 
     pub(super) fn write(&mut self, write: &Write) -> Reply {
         let Some(mut task) = self.claimed(&write.claim, State::Running) else { return FENCED };
-        self.put_part(&mut task, &write.part, write.value.clone());
+        let value = match write.part == part::LOG {
+            true => log::append(self.get(&keys::parts(&task).then(part::LOG)), &write.value),
+            false => write.value.clone(),
+        };
+        self.put_part(&mut task, &write.part, value);
         self.save(&task);
         if write.part == part::PROGRESS {
             self.notices.push(Notice::Changed(task.id));
@@ -123,11 +130,17 @@ impl Machine<'_> {
             return if exists { DONE } else { NOT_FOUND };
         };
         match task.head.state {
-            State::Running if task.head.cancelled => {}
+            // Only a sync takes the claims of a dead worker back, and the pool may have no other worker.
+            State::Running if self.session(task.head.worker).is_none() => {
+                task.head.cancelled = true;
+                self.crash(task);
+            }
+            State::Running if task.head.cancelled => return Reply::Existing(task.id),
             State::Running => {
                 task.head.cancelled = true;
                 self.save(&task);
                 self.signal(&task);
+                return Reply::Existing(task.id);
             }
             state if state.has_ended() => {}
             _ => self.end(task, State::Cancelled, Cause::Failed),
@@ -155,16 +168,21 @@ impl Machine<'_> {
             State::Parked => {}
             _ if task.is_between_runs() => {}
             State::Waiting if !resume.forget.is_empty() || !resume.body.is_empty() => {}
-            State::Dead if self.name_holder(&task).is_some_and(|holder| holder != task.id) => {
-                return CONFLICT;
+            State::Cancelled if !self.can_begin_anew(&task) => return CONFLICT,
+            State::Dead | State::Cancelled => {
+                let is_taken = self.name_holder(&task).is_some_and(|holder| holder != task.id);
+                if is_taken || self.is_outdated(&task) {
+                    return CONFLICT;
+                }
+                if task.spec.hold != Hold::Time {
+                    self.take_names(&task, 0);
+                }
             }
-            State::Dead if self.is_outdated(&task) => return CONFLICT,
-            State::Dead if task.spec.hold == Hold::Time => {}
-            State::Dead => self.take_names(&task, 0),
             _ => return CONFLICT,
         }
         let reply = self.note(&resume.token, &task);
-        if task.head.state == State::Dead {
+        task.head.cancelled = false;
+        if task.head.state.has_ended() {
             self.rejoin_batch(&mut task);
         }
         resume.forget.iter().for_each(|name| self.forget(&mut task, name.as_bytes()));
@@ -178,6 +196,14 @@ impl Machine<'_> {
         self.watch_deadline(&task);
         self.enter(task);
         reply
+    }
+
+    /// A cancelled task has lost its messages and what its predecessors gave it. Checkpoints that it keeps, or that are still being
+    /// deleted, would be mixed with those of the next run.
+    fn can_begin_anew(&self, task: &Task) -> bool {
+        let is_collected = self.page(&keys::parts(task).then(part::TRANSIENT), 1).is_empty();
+        let has_followed = task.head.pending > 0 || task.head.cause == Cause::Predecessor;
+        is_collected && !has_followed && !task.is_resident()
     }
 }
 

@@ -18,15 +18,6 @@ const RESERVATION: u64 = 25;
 /// How many queues, classes or tasks a limit releases at once.
 const RELEASED: usize = 16;
 
-/// The limits that count a task.
-pub(super) fn names(task: &Task) -> Vec<Key> {
-    let Task { head, spec, .. } = task;
-    let mut names = vec![keys::tenant_limit(&*spec.tenant), keys::kind_limit(&*spec.kind)];
-    names.extend(keys::key_limit_of(task));
-    names.extend(head.counts_for_pool.then(|| keys::POOL.to_vec()));
-    names
-}
-
 impl Machine<'_> {
     /// A damaged limit pauses its tasks until it is set again: to start them without it could do harm.
     pub(super) fn bounds(&self, name: &[u8]) -> Option<Bounds> {
@@ -69,7 +60,7 @@ impl Machine<'_> {
         if waiting == 0 && running == 0 {
             return;
         }
-        for name in names(task) {
+        for name in keys::limits_of(task) {
             let (mut account, bounds) = (self.account(&name), self.bounds(&name));
             if let Some(bounds) = bounds {
                 if running < 0 && account.running >= bounds.running {

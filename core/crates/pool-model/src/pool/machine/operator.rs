@@ -1,10 +1,12 @@
-//! The commands of an operator: pause, run now and delete.
+//! The commands of an operator: pause, run now and delete; and the reports that workers leave for operators.
 
 use bytes::Bytes;
 
+use super::super::command::Report;
 use super::super::keys;
 use super::super::records::{Cause, State};
-use super::{CONFLICT, DONE, Machine, NOT_FOUND, Reply, Table, include};
+use super::super::task::is_shadow;
+use super::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, Reply, Table, include};
 
 impl Machine<'_> {
     pub(super) fn pause(&mut self, name: &[u8], paused: bool) -> Reply {
@@ -25,10 +27,26 @@ impl Machine<'_> {
         DONE
     }
 
+    pub(super) fn report(&mut self, report: &Report) -> Reply {
+        if self.session(report.worker).is_none() {
+            return FENCED;
+        }
+        if !report.member.is_empty() {
+            self.put(&keys::member(report.worker), report.member.clone());
+        }
+        if !report.notes.is_empty() {
+            self.put(keys::NOTES, report.notes.clone());
+        }
+        DONE
+    }
+
     pub(super) fn delete_task(&mut self, id: &str, state: State) -> Reply {
         let Some(task) = self.task(id) else { return NOT_FOUND };
-        if task.head.state != state || state == State::Running {
+        if task.head.state != state || (state == State::Running && !task.head.cancelled) || is_shadow(id) {
             return CONFLICT;
+        }
+        if state == State::Running {
+            self.cast_shadow(&task);
         }
         if !state.has_ended() {
             self.end(task, State::Cancelled, Cause::Failed);

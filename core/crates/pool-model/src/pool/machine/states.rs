@@ -3,19 +3,17 @@
 use bytes::Bytes;
 
 use super::super::keys::{self, Class, Fields, Timer, part};
+use super::super::oldest::rank_offset;
 use super::super::records::{Cause, Line, Queue, Routing, State, Task};
 use super::super::task::is_shadow;
 use super::super::wire::Wire;
 use super::super::{TaskId, WorkerId, routes};
 use super::{Machine, Notice, PAGE, include};
 
-/// How much waiting one level of priority is worth, in microseconds. So a low priority does not starve.
-const AGEING: u64 = 30_000_000;
-
 /// A task's place in a ready queue. Its wait counts from when it was due; the microseconds keep tasks of one moment in order.
 pub(super) fn rank(task: &Task) -> u64 {
     let due = task.head.order.max(task.head.since * 1_000 + task.head.order % 1_000);
-    due + u64::from(u8::MAX - task.spec.priority) * AGEING
+    due + rank_offset(task.spec.priority)
 }
 
 fn has_line(task: &Task) -> bool {
@@ -47,6 +45,9 @@ impl Machine<'_> {
             State::Ready => {
                 task.head.group = self.group_of(&task.spec.tenant);
                 self.grow_queue(&Class::key_of(task), &task.spec.tenant, at, task.id.as_bytes());
+                if task.spec.priority > 0 {
+                    self.store.insert(keys::priority(&task.spec));
+                }
             }
             State::Done | State::Cancelled => self.header.done += 1,
             State::Dead => self.header.dead += 1,

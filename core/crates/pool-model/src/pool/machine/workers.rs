@@ -2,9 +2,10 @@
 
 use bytes::Bytes;
 
-use super::super::command::{Leave, Sync, Synced};
+use super::super::command::{Claim, End, Leave, Sync, Synced};
 use super::super::keys::{self, Class, Fields, RESIDENT, Timer};
 use super::super::records::{Member, Served, Session, State};
+use super::super::task::shadow;
 use super::super::wire::Wire;
 use super::super::{NEVER, WorkerId};
 use super::claim::{CLAIMS, Room};
@@ -20,7 +21,7 @@ impl Machine<'_> {
         }
     }
 
-    fn session(&self, worker: WorkerId) -> Option<Session> {
+    pub(super) fn session(&self, worker: WorkerId) -> Option<Session> {
         self.record(&keys::session(worker))
     }
 
@@ -81,6 +82,9 @@ impl Machine<'_> {
         self.delete_listed(&keys::member(worker));
         self.change_members(worker);
         if leave.crashed {
+            if !leave.place.is_empty() {
+                self.put(&keys::place(worker), leave.place.clone());
+            }
             // A sync does it, because its reply reports the tasks that are given up.
             self.set_timer(self.now, Timer::Worker, Vec::new().number(worker).then([1]));
         } else {
@@ -101,6 +105,16 @@ impl Machine<'_> {
         }
         if claims.len().max(signals.len()) == PAGE {
             self.set_timer(self.now, Timer::Worker, Vec::new().number(worker).then([u8::from(crashed)]));
+        } else if crashed {
+            self.delete(&keys::place(worker));
+        }
+    }
+
+    /// Ends a run, or else the shadow that its task has left when it was deleted.
+    fn end_synced_run(&mut self, end: &End) {
+        if self.end_run(end, State::Running) == FENCED && !end.lingers {
+            let claim = Claim { id: shadow(end.claim.fence), fence: end.claim.fence };
+            self.end_run(&End { claim, ..End::default() }, State::Running);
         }
     }
 
@@ -129,9 +143,7 @@ impl Machine<'_> {
         }
         session.number = sync.number;
         self.set_busy(worker, &mut session);
-        for end in &sync.ends {
-            self.end_run(end, State::Running);
-        }
+        sync.ends.iter().for_each(|end| self.end_synced_run(end));
         if !session.draining {
             if self.header.timekeeper == 0 || self.header.due + LATE <= self.now {
                 self.header.timekeeper = worker;

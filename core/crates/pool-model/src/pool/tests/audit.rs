@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::super::checkpoint::Checkpoint;
-use super::super::keys::{self, Class, Fields, Key, RESIDENT, part};
+use super::super::keys::{self, Class, Fields, Key, RESIDENT, limits_of, part};
 use super::super::records::{Account, Bounds, Header, Line, Queue, Session, State, Task};
 use super::super::store::{Store, Table};
 use super::super::tally::Tally;
@@ -14,13 +14,6 @@ use super::super::wire::Wire;
 pub(super) fn tasks(pool: &Traffic) -> Vec<Task> {
     let heads = pool.store.tables[Table::Records as usize].keys().filter_map(|key| key.strip_prefix(b"j"));
     heads.map(|id| pool.task(keys::text(id)).expect("it is readable")).collect()
-}
-
-pub(super) fn limits_of(task @ Task { head, spec, .. }: &Task) -> Vec<Key> {
-    let mut names = vec![keys::tenant_limit(&*spec.tenant), keys::kind_limit(&*spec.kind)];
-    names.extend(keys::key_limit_of(task));
-    names.extend(head.counts_for_pool.then(|| keys::POOL.to_vec()));
-    names
 }
 
 pub(super) fn limit(pool: &Traffic, name: &[u8]) -> (Option<Bounds>, Account) {
@@ -96,6 +89,7 @@ pub(super) fn check(pool: &Traffic) {
             accounts.entry(keys::suspended(task)).or_default().0 += 1;
         }
         if state == State::Ready {
+            assert!(task.spec.priority == 0 || pool.store.index.contains(&keys::priority(&task.spec)));
             *queues.entry(keys::queue(&Class::key_of(task), &task.spec.tenant)).or_default() += 1;
         }
         if task.head.holds_key {

@@ -86,6 +86,7 @@ fn places_of_flags() -> String {
 
 fn member() -> Member {
     Member {
+        activity: None,
         group: "group".into(),
         weight: 1,
         kinds: vec![Served { kind: "kind".into(), lowest: 2, highest: 3 }],
@@ -253,6 +254,7 @@ fn client_records() -> Vec<(&'static str, Bytes)> {
         next: Some(14),
         shown: 15,
         extras: Default::default(),
+        outcomes: Vec::new(),
     };
     let (cron, every) =
         (schedule.declare(0), Schedule { rule: Rule::Every { period: 16, from: 17 }, ..schedule }.declare(0));

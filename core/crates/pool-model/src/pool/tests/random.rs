@@ -41,7 +41,7 @@ impl Watched {
                 assert!(task.head.fence > std::mem::replace(&mut self.fence, task.head.fence), "fences rise");
                 assert!(commands.len() > 1 || !audit::is_paused(&self.pool, &task), "{task:?} is paused");
                 for name in
-                    audit::limits_of(&task).iter().filter(|name| commands.len() == 1 && *name != keys::POOL)
+                    keys::limits_of(&task).iter().filter(|name| commands.len() == 1 && *name != keys::POOL)
                 {
                     let (bounds, account) = audit::limit(&self.pool, name);
                     assert!(
@@ -78,7 +78,7 @@ impl Watched {
         let Some((task, _)) = audit::unused_room(&self.pool) else { return false };
         let ends_at = |time| {
             let timer = keys::TIMERS.to_vec().number(time).then(b"L");
-            audit::limits_of(&task)
+            keys::limits_of(&task)
                 .iter()
                 .any(|limit| self.pool.store.index.contains(&timer.clone().then(limit)))
         };
@@ -120,7 +120,9 @@ impl Watched {
     fn empty(&mut self) {
         let workers = self.pool.store.heartbeats.keys();
         let mut commands: Vec<_> = workers
-            .map(|worker| Command::Leave(Leave { worker: *worker, beat: NEVER, crashed: true }))
+            .map(|worker| {
+                Command::Leave(Leave { worker: *worker, beat: NEVER, crashed: true, place: "pod".into() })
+            })
             .collect();
         let limits = self.pool.store.tables[Table::Limits as usize].keys();
         commands.extend(limits.map(|name| Traffic::lift(name)));
@@ -187,11 +189,11 @@ fn run(seed: u64) -> BTreeSet<u8> {
     }
     watched.empty();
     audit::check(&watched.pool);
-    // Only the header, the settings, the retention, the assignments, the tallies and the workers are left.
+    // Only the header, the settings, the retention, the assignments, the tallies, the notes, the priorities and the workers are left.
     let records = watched.pool.store.tables[Table::Records as usize]
         .keys()
-        .filter(|key| !b"HXCgFGaKMw".contains(&key[0]));
-    let entries = watched.pool.store.index.iter().filter(|entry| !b"MiTv".contains(&entry[0]));
+        .filter(|key| !b"HXCgFGaKMwY".contains(&key[0]));
+    let entries = watched.pool.store.index.iter().filter(|entry| !b"MiTvP".contains(&entry[0]));
     let accounts = watched.pool.store.tables[Table::Accounts as usize].keys().filter(|key| key[0] != b'T');
     let left: Vec<_> =
         records.chain(entries).chain(accounts).map(|key| key.escape_ascii().to_string()).collect();

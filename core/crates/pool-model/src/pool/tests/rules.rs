@@ -193,7 +193,7 @@ fn only_the_task_that_kills_its_workers_becomes_a_dead_letter() {
         if !is_killed {
             pool.sync(worker, 0, claimed.split_terminator(' ').map(|id| pool.end(id)).collect());
         }
-        pool.apply(Command::Leave(Leave { worker, beat: NEVER, crashed: is_killed }));
+        pool.apply(Command::Leave(Leave { worker, beat: NEVER, crashed: is_killed, ..Leave::default() }));
     }
     assert_eq!(pool.state("poison"), State::Dead);
     assert!(others.iter().all(|id| pool.state(id) == State::Done));

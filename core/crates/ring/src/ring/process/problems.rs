@@ -251,6 +251,9 @@ impl Process {
         }
         let mut listed = self.finder.found().addresses.clone();
         listed.remove(self.wire.address());
+        let is_explained =
+            |address: &String| why.iter().any(|text| text.starts_with(&format!("{address}: ")));
+        listed.retain(|address| !is_explained(address));
         let silent = listed.iter().filter(|address| !matches!(self.wire.contact(address), Contact::Open(..)));
         why.extend(named(silent.cloned()).map(|silent| format!("these do not answer: {silent}")));
         let unheard = named(self.unheard().into_iter().map(|(address, _)| self.name_at(&address)));

@@ -86,12 +86,16 @@ function machine.cancel(id)
     put('b' .. id, false)
     return is_there and OK or NOT_FOUND
   end
-  if task.state == RUNNING then
+  if task.state == RUNNING and not get('w' .. task.worker) then
+    task.cancelled = 1
+    machine.crash(task)
+  elseif task.state == RUNNING then
     if task.cancelled == 0 then
       task.cancelled = 1
       save(task)
       machine.signal(task)
     end
+    return '\1' .. name(id)
   elseif not ENDED[task.state] then
     finish(task, CANCELLED, FAILED)
   end
@@ -106,17 +110,23 @@ commands[6] = function(command)
   local id, fence, part, value = read('<Write>', command, 2)
   local task = claimed(id, fence, RUNNING)
   if not task then return FENCED end
-  put_part(task, part, value)
+  put_part(task, part, part == 'l' and machine.append_log(get(parts_of(task) .. 'l'), value) or value)
   save(task)
   if part == 'g' then report(changes, '\5' .. name(id)) end
   return OK
+end
+
+local function can_begin_anew(task)
+  local has_followed = task.pending > 0 or task.cause == PREDECESSOR
+  return not range(parts_of(task) .. 't', 1)[1] and not has_followed and task.spec.routing ~= RESIDENT
 end
 
 commands[8] = function(command)
   local token, id, body, names, at = read('<Resume>', command, 2)
   local reply, task = repeated(token), task_by(id)
   if reply or not task then return reply or NOT_FOUND end
-  if task.state == DEAD then
+  if task.state == CANCELLED and not can_begin_anew(task) then return CONFLICT end
+  if task.state == DEAD or task.state == CANCELLED then
     local holder = machine.name_holder(task.spec)
     if (holder and holder ~= id) or machine.is_outdated(task) then return CONFLICT end
     if task.spec.hold ~= FOR_TIME then machine.take_names(task, 0) end
@@ -124,7 +134,8 @@ commands[8] = function(command)
     return CONFLICT
   end
   reply = note(token, task)
-  if task.state == DEAD then machine.rejoin_batch(task) end
+  task.cancelled = 0
+  if ENDED[task.state] then machine.rejoin_batch(task) end
   for _ = 1, names do
     local title, behind = read('>I2c0', command, at)
     machine.forget(task, title)

@@ -21,7 +21,16 @@ commands[25] = function(command)
   local id, state = read('>I2c0B', command, 2)
   local task = task_by(id)
   if not task then return NOT_FOUND end
-  if task.state ~= state or state == RUNNING then return CONFLICT end
+  if task.state ~= state or (state == RUNNING and task.cancelled == 0) or is_shadow(task) then return CONFLICT end
+  if state == RUNNING then machine.cast_shadow(task) end
   if not ENDED[state] then finish(task, CANCELLED, FAILED) end
   return machine.remove_task(task) and OK or '\1' .. name(id)
+end
+
+commands[33] = function(command)
+  local worker, member, notes = read('<Report>', command, 2)
+  if not get('w' .. worker) then return FENCED end
+  if member ~= '' then put('M' .. worker, member) end
+  if notes ~= '' then put('Y', notes) end
+  return OK
 end

@@ -51,6 +51,7 @@ local function set_state(task, state, at, worker)
     task.group = group_of(task.spec.tenant)
     ready = queue_of(task)
     grow_queue(ready, at, task.id)
+    if task.spec.priority > 0 then insert(pack('>c1Bc0', 'P', task.spec.priority, task.spec.kind)) end
   elseif state == DEAD then
     header.dead = header.dead + 1
   elseif ENDED[state] then

@@ -84,7 +84,11 @@ function machine.reclaim(worker, crashed)
     local task = listed_task(prefix, entry, sub(entry, #prefix + 9))
     if task and crashed then machine.crash(task) elseif task then machine.requeue(task, 0) end
   end
-  if max(#claims, #signals) == PAGE then set_timer(now, 'W' .. worker .. (crashed and '\1' or '\0')) end
+  if max(#claims, #signals) == PAGE then
+    set_timer(now, 'W' .. worker .. (crashed and '\1' or '\0'))
+  elseif crashed then
+    put('W' .. worker, false)
+  end
 end
 
 commands[12] = function(command)
@@ -110,7 +114,7 @@ commands[13] = function(command)
 end
 
 commands[14] = function(command)
-  local worker, seen, crashed = read('<Leave>', command, 2)
+  local worker, seen, crashed, place = read('<Leave>', command, 2)
   local beat = call('ZSCORE', HEARTBEATS, worker)
   if not beat then return OK end
   if seen ~= NEVER and seen ~= tonumber(beat) then return CONFLICT end
@@ -122,6 +126,7 @@ commands[14] = function(command)
   put('w' .. worker, false)
   delete_listed('M' .. worker)
   change_members(worker)
+  if crashed == 1 and place ~= '' then put('W' .. worker, place) end
   if crashed == 1 then set_timer(now, 'W' .. worker .. '\1') else machine.reclaim(worker, false) end
   return OK
 end
@@ -147,7 +152,12 @@ local function end_runs(command, at, count)
     ends[index], keys[index], at = each, 'j' .. each[1], each[8]
   end
   prefetch(keys)
-  for index = 1, count do machine.end_run(RUNNING, unpack(ends[index])) end
+  for index = 1, count do
+    local fence, lingers = ends[index][2], ends[index][6]
+    if machine.end_run(RUNNING, unpack(ends[index])) == FENCED and lingers == 0 then
+      machine.end_run(RUNNING, string.format('~%.0f', fence), fence)
+    end
+  end
 end
 
 local function recover(worker, seen)

@@ -3,7 +3,8 @@
 --
 -- KEYS: info, the group, its consumers. ARGV: channel, name, the generation that the numbers are of or 0, a version, the kind of
 -- edit, and its arguments. Returns 1; 0 if its condition does not hold; -1 if the group is gone.
--- Fields beside those of join.lua: 'e' (version of the last edit), 'f' (former settings), 'p' (paused), 'x' and a slot (an error).
+-- Fields beside those of join.lua: 'e' (version of the last edit), 'f' (former settings), 'p' (paused), 'h' (samples), and from
+-- release 0.2.0 'x' and a slot (an error).
 
 local info, group, leases, version, kind = KEYS[1], KEYS[2], KEYS[3], ARGV[4], ARGV[5]
 local meta = redis.call('HGET', info, '')
@@ -14,8 +15,8 @@ if refusal then return redis.error_reply(refusal) end
 local generation, last, _, cut, _, _, _, _, life = struct.unpack('>I8I8I8I8I8I8I8I8I8', meta)
 if tonumber(redis.call('HGET', group, 'g') or 0) ~= life then return -1 end
 if ARGV[3] ~= '0' and tonumber(ARGV[3]) ~= generation then return 0 end
-if kind == 'errors' then
-  redis.call('HSET', group, unpack(ARGV, 6))
+if kind == 'samples' then
+  redis.call('HSET', group, 'h', ARGV[6])
   return 1
 end
 

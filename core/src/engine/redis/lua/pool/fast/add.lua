@@ -42,6 +42,7 @@ local function shape_for(spec, queues)
     queues[key] = { class = class, size = size, turn = turn, used = used }
   end
   if not ready[class] then ready[#ready + 1], ready[class] = class, true end
+  if shape.priority > 0 then insert(pack('>c1Bc0', 'P', shape.priority, shape.kind)) end
   shape.key, shape.queue = key, queues[key]
   return shape
 end

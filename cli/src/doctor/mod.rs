@@ -1,0 +1,130 @@
+//! The problems that need attention. `ponos doctor` and the first screen of the dashboard show the same list.
+
+pub(crate) mod group;
+pub(crate) mod pool;
+pub(crate) mod ring;
+
+use std::cmp::Reverse;
+use std::time::Duration;
+
+use ponos::Why;
+use serde_json::{Value, json};
+
+use crate::times::millis;
+use crate::view::merged;
+
+/// How long work may wait for a limit or for busy workers, unless the operator says otherwise.
+pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
+
+/// The worst is first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Severity {
+    /// Work has stopped, and does not go on by itself.
+    Critical,
+    Warning,
+    /// The answer is incomplete. It is no fault of the system.
+    Note,
+}
+
+impl Severity {
+    const fn as_str(self) -> &'static str {
+        match self {
+            Self::Critical => "critical",
+            Self::Warning => "warning",
+            Self::Note => "note",
+        }
+    }
+
+    /// Of work that is only late.
+    fn of_wait(wait: Duration, patience: Duration) -> Option<Self> {
+        match wait {
+            _ if wait >= patience.saturating_mul(5) => Some(Self::Critical),
+            _ if wait >= patience => Some(Self::Warning),
+            _ => None,
+        }
+    }
+}
+
+/// Something that needs attention.
+#[derive(Clone, Debug)]
+pub(crate) struct Problem {
+    pub(crate) severity: Severity,
+    cause: &'static str,
+    reason: String,
+    remedy: String,
+    /// How long it has lasted, if that is known.
+    age: Option<Duration>,
+    /// The names of what it is about: `type`, `scope`, `name`, and some of `kind`, `tenant`, `task`, `state`, `schedule` and `group`.
+    names: Value,
+}
+
+impl Problem {
+    pub(crate) fn new(
+        severity: Severity,
+        cause: &'static str,
+        reason: String,
+        remedy: impl Into<String>,
+    ) -> Self {
+        Self { severity, cause, reason, remedy: remedy.into(), age: None, names: json!({}) }
+    }
+
+    /// `lead` says whose wait the answer explains.
+    fn of_why(severity: Severity, lead: &str, why: &Why) -> Self {
+        Self::new(severity, why.cause.as_str(), format!("{lead}{}", why.reason), &why.remedy)
+    }
+
+    pub(crate) fn about(self, names: Value) -> Self {
+        Self { names: merged(self.names, names), ..self }
+    }
+
+    fn lasting(self, age: Duration) -> Self {
+        Self { age: Some(age), ..self }
+    }
+
+    /// As people name it: "shop/mails send".
+    fn place(&self) -> String {
+        let name = |field: &str| self.names[field].as_str().filter(|name| !name.is_empty());
+        let object = match (name("scope"), name("name")) {
+            (Some(scope), Some(own)) if scope != own => format!("{scope}/{own}"),
+            (_, own) => own.or_else(|| name("type")).unwrap_or_default().to_owned(),
+        };
+        let part = ["schedule", "kind", "group"].into_iter().find_map(name);
+        part.map_or_else(|| object.clone(), |part| format!("{object} {part}"))
+    }
+
+    pub(crate) fn view(&self) -> Value {
+        let own = json!({
+            "severity": self.severity.as_str(), "cause": self.cause, "where": self.place(),
+            "reason": self.reason, "remedy": self.remedy, "age_ms": self.age.map(millis),
+        });
+        merged(self.names.clone(), own)
+    }
+}
+
+/// Puts the worst first. Of equally bad ones, a cause comes before what follows from it.
+pub(crate) fn sort(problems: &mut [Problem]) {
+    const ROOTS: [&str; 7] =
+        ["unreachable", "blocked", "worker_stuck", "hung", "crashes", "schedule_failed", "given_up"];
+    let rank = |cause| ROOTS.iter().position(|root| *root == cause).unwrap_or(ROOTS.len());
+    problems.sort_by_key(|problem| (problem.severity, rank(problem.cause), Reverse(problem.age)));
+}
+
+pub(crate) fn server_down(reason: String) -> Problem {
+    Problem::new(
+        Severity::Critical,
+        "unreachable",
+        reason,
+        "start the server, or check the URL and the network",
+    )
+    .about(json!({ "type": "server" }))
+}
+
+/// The problems of shards that do not answer.
+pub(crate) fn unreachable(shards: &[String]) -> Vec<Problem> {
+    let problem = |shard| {
+        let reason = format!("the shard {shard} does not answer, so its objects are missing");
+        Problem::new(Severity::Critical, "unreachable", reason, "start it, or promote its replica")
+            .about(json!({ "type": "server" }))
+    };
+    shards.iter().map(problem).collect()
+}
