@@ -15,6 +15,23 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "No worker handles {{ $labels.pool }}/{{ $labels.kind }}"
+      - alert: PonosTasksHang
+        expr: last_over_time(ponos_tasks_hung[5m]) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} tasks of {{ $labels.pool }}/{{ $labels.kind }} run far longer than the others, without a sign of life"
+      - alert: PonosTaskRunsLong
+        expr: last_over_time(ponos_task_oldest_running_seconds[5m]) > 3600
+        labels: {severity: ticket}
+        annotations:
+          summary: "A task of {{ $labels.pool }}/{{ $labels.kind }} has run for {{ $value | humanizeDuration }}"
+      - alert: PonosWorkerStuck
+        expr: last_over_time(ponos_workers_stuck[5m]) > 0 or last_over_time(ponos_group_blocked{cause="worker_stuck"}[1m])
+        for: 3m
+        labels: {severity: page}
+        annotations:
+          summary: "A handler blocks the event loop of a process that works for {{ $labels.pool }}{{ $labels.stream }}"
       - alert: PonosDeadTasks
         expr: last_over_time(ponos_tasks{state=~"dead|parked"}[5m]) > 0
         labels: {severity: ticket}
@@ -47,21 +64,34 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The schedule {{ $labels.pool }}/{{ $labels.schedule }} has missed a run"
+      - alert: PonosScheduleFails
+        expr: last_over_time(ponos_schedule_last_failed[5m]) == 1
+        labels: {severity: ticket}
+        annotations:
+          summary: "The last run of the schedule {{ $labels.pool }}/{{ $labels.schedule }} was given up"
       - alert: PonosGroupBehind
         expr: >-
           ponos_group_lag > 10000
-          or ponos_group_oldest_pending_seconds > 300
+          or ponos_group_oldest_wait_seconds > 300
           or (ponos_group_lag + ponos_group_pending > 0 and ponos_group_consumers == 0)
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "The group {{ $labels.stream }}/{{ $labels.group }} is behind, or has no consumer"
+      - alert: PonosEventHangs
+        expr: last_over_time(ponos_group_blocked{cause="hung"}[1m])
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "A handler of the group {{ $labels.stream }}/{{ $labels.group }} runs far longer than the others"
       - alert: PonosEventsFail
-        expr: sum by (scope, stream, group) (increase(ponos_group_redelivered_total[5m])) > 0
+        expr: >-
+          sum by (scope, stream, group) (increase(ponos_group_redelivered_total[5m])) > 0
+          or max by (scope, stream, group) (last_over_time(ponos_group_blocked{cause="backoff"}[1m]))
         for: 15m
         labels: {severity: ticket}
         annotations:
-          summary: "The group {{ $labels.stream }}/{{ $labels.group }} gets events again and again"
+          summary: "The group {{ $labels.stream }}/{{ $labels.group }} has events that fail again and again"
       - alert: PonosDeadEvents
         expr: sum by (scope, stream, group) (increase(ponos_group_dead_total[1h])) > 0
         labels: {severity: ticket}

@@ -3,22 +3,16 @@
 import json
 import re
 import shlex
-import sys
-import time
-import urllib.parse
-import urllib.request
 from contextlib import ExitStack
-from pathlib import Path
 
 import ponos
 import ponos.sync
 import pytest
+from prometheus import ALERTS, PONOS, ROOT, Prometheus, get
 from servers import Server, free_port, run
 
-ROOT = Path(__file__).parents[2]
-ALERTS, GRAFANA = ROOT / "examples/monitoring/alerts.yml", ROOT / "examples/monitoring/grafana.json"
+GRAFANA = ROOT / "examples/monitoring/grafana.json"
 MANUAL = (ROOT / "docs/monitoring.md").read_text()
-PONOS = str(Path(sys.executable).with_name("ponos"))
 ODD_KIND = 'a "kind"} \\ ü'
 
 APP = """
@@ -30,44 +24,6 @@ def send(job):
     if job.payload == "ann" and not os.path.exists("mended"):
         raise TimeoutError("SMTP timeout")
 """
-
-
-def get(url):
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=30) as answer:
-        return answer.read().decode()
-
-
-class Prometheus(Server):
-    def __init__(self, folder, ports):
-        jobs = [
-            {"job_name": job, "static_configs": [{"targets": [f"127.0.0.1:{port}"]}]}
-            for job, port in ports.items()
-        ]
-        intervals = {"scrape_interval": "2s", "evaluation_interval": "500ms"}
-        (folder / "prometheus.yml").write_text(
-            json.dumps({"global": intervals, "rule_files": [str(ALERTS)], "scrape_configs": jobs})
-        )
-        port, self.ports = free_port(), ports
-        options = [
-            "--config.file=prometheus.yml",
-            "--storage.tsdb.path=data",
-            f"--web.listen-address=127.0.0.1:{port}",
-        ]
-        super().__init__(folder, port, ["prometheus", *options])
-
-    def is_ready(self):
-        return get(f"http://127.0.0.1:{self.port}/-/ready")
-
-    def until(self, query):
-        """Waits until the query has a result, and returns its labels."""
-        late, url = (
-            time.monotonic() + 120,
-            f"http://127.0.0.1:{self.port}/api/v1/query?query={urllib.parse.quote(query)}",
-        )
-        while not (found := json.loads(get(url))["data"]["result"]):
-            assert time.monotonic() < late, f"no result for {query}"
-            time.sleep(0.2)
-        return [each["metric"] for each in found]
 
 
 @pytest.fixture
