@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use ponos_benches::measure::{
-    apps, failover, operator, pool, read, redis, remote, ring, sidecar, stream, tenants, topology,
+    apps, failover, operator, overhead, pool, read, redis, remote, ring, sidecar, stream, tenants, topology,
 };
 use ponos_benches::peers;
 use ponos_benches::results::Results;
@@ -22,7 +22,7 @@ use ponos_test_support::RedisServer;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    if std::env::args().nth(1).as_deref() == Some(sidecar::SERVE) {
+    if matches!(std::env::args().nth(1).as_deref(), Some(sidecar::SERVE | operator::DOCTOR)) {
         return ponos_cli::run(std::env::args_os().skip(1), &[]).into();
     }
     in_runtime()
@@ -139,7 +139,13 @@ async fn ours(work: Work, plan: &Plan, results: &mut Results) -> Result<(), Stri
         Work::Queues | Work::Durable | Work::Jvm => return Ok(()),
         Work::Rings => tokio::spawn(async { Ok(vec![("ponos rust", ring::all().await?)]) }),
         Work::Operator => tokio::spawn(async {
-            Ok(vec![("ponos rust", [operator::large_pool().await?, operator::metering().await?].concat())])
+            let latencies = [
+                operator::large_pool().await?,
+                operator::many_pools(1).await?,
+                operator::many_pools(2).await?,
+            ];
+            let costs = [overhead::metering().await?, overhead::history_and_logs().await?];
+            Ok(vec![("ponos rust", [latencies.concat(), costs.concat()].concat())])
         }),
         Work::Apps => tokio::spawn(applications(plan.clone())),
         Work::Calls => tokio::spawn(large()),

@@ -1,4 +1,4 @@
-//! Benchmark goals for the dashboard and for metrics.
+//! Benchmark goals for the dashboard, the doctor, metrics, history and logs.
 
 use super::{Bar, RATE, RUST, at_most, bar};
 
@@ -26,6 +26,16 @@ pub(crate) const BARS: &[Bar] = &[
         5_000.0,
     )
     .shown(),
+    at_most("overview of 200 pools", (RUST, "overview_1", "ms"), 1_000.0).shown(),
+    at_most("`ponos doctor` for 200 pools", (RUST, "doctor_1", "ms"), 1_000.0).shown(),
+    at_most("longest server call of these two, in µs", (RUST, "longest_1", "count"), 5_000.0).shown(),
+    at_most("overview of 200 pools with two priorities", (RUST, "overview_2", "ms"), 1_000.0).shown(),
+    at_most("`ponos doctor` for these", (RUST, "doctor_2", "ms"), 1_000.0).shown(),
+    at_most("longest server call with two priorities, in µs", (RUST, "longest_2", "count"), 5_000.0).shown(),
+    metered("tasks on Redis with history", "returns history=true", "returns history=false"),
+    metered("tasks of 20 to 80 ms on Redis that log a line", "steady log=true", "steady log=false"),
+    metered("the same in short bursts", "bursts log=true", "bursts log=false"),
+    metered("empty tasks on Redis that log a line", "returns log=true", "returns log=false"),
     metered("tasks on Redis with metrics", "redis_task metrics=true", "redis_task metrics=false"),
     metered("sets on Redis with metrics", "redis_set metrics=true", "redis_set metrics=false"),
     metered("tasks in memory with metrics", "memory_task metrics=true", "memory_task metrics=false"),

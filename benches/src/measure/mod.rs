@@ -6,6 +6,7 @@ mod callers;
 mod echo;
 pub mod failover;
 pub mod operator;
+pub mod overhead;
 pub mod pool;
 pub mod read;
 pub mod redis;

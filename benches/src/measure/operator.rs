@@ -1,4 +1,4 @@
-//! Benchmarks of the dashboard's latency on a large pool, and of the overhead of metrics.
+//! Benchmarks of the dashboard's latency on a large pool and on many pools.
 
 use std::time::{Duration, Instant};
 
@@ -6,14 +6,13 @@ use ponos::pool::{BatchOptions, Handlers, Job, Pool, TaskFilter, TaskOptions, Ta
 use ponos::{MetricsOptions, Ponos, Result};
 use ponos_test_support::RedisServer;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::task::JoinSet;
 
 use crate::sample::Sample;
 
 const OF_POOL: &str = "scope=big&name=big";
 
-/// How often metrics are turned off and on. Short turns keep the drift of the machine out of the ratio.
-const TURNS: usize = 100;
+/// The first argument with which this program is the command `ponos doctor`.
+pub const DOCTOR: &str = "doctor";
 
 fn in_ms(bench: &str, time: Duration) -> Sample {
     Sample { ms: Some(time.as_secs_f64() * 1e3), ..Sample::new(bench, &[]) }
@@ -98,62 +97,54 @@ pub async fn large_pool() -> Result<Vec<Sample>> {
     Ok(samples)
 }
 
-/// The median rate of a round of `calls` calls, with metrics and a scrape in each round, and without.
-async fn on_and_off<F: Future<Output = Result<()>> + Send>(
-    client: &Ponos,
-    bench: &str,
-    (callers, calls): (usize, usize),
-    call: impl Fn(usize) -> F + Clone + Send + Sync + 'static,
-) -> Result<[Sample; 2]> {
-    let mut times = [Vec::new(), Vec::new()];
-    for is_on in [true, false, false, true].repeat(TURNS / 2) {
-        ponos::border::set_metering(is_on);
-        let (began, mut running) = (Instant::now(), JoinSet::new());
-        // Before the callers start: a caller that waits behind the scrape moves to another thread, with cold caches.
-        if is_on {
-            client.metrics(MetricsOptions::default()).await?;
-        }
-        for call in vec![call.clone(); callers] {
-            running.spawn(async move {
-                for number in 0..calls / callers {
-                    call(number).await?;
-                }
-                Ok(())
-            });
-        }
-        running.join_all().await.into_iter().collect::<Result<()>>()?;
-        times[usize::from(is_on)].push(began.elapsed());
+/// 5,000 tasks of 5 kinds and 5 tenants. In every tenth pool, those of one kind are dead.
+async fn fill_one_of_many(pool: &Pool, number: usize, priorities: u8) -> Result<()> {
+    for batch in 0..50 {
+        let options = TaskOptions::default().tenant(format!("tenant {}", batch / 10)).retries(0);
+        let options = BatchOptions::default().task(options.priority(batch / 5 % priorities));
+        pool.enqueue_many(&format!("kind{}", batch % 5), vec![vec![b't'; 100]; 100], options).await?;
     }
-    times.iter_mut().for_each(|times| times.sort_unstable());
-    Ok([false, true].map(|is_on| Sample {
-        ops_per_s: Some(calls as f64 / times[usize::from(is_on)][TURNS / 2].as_secs_f64()),
-        ..Sample::new(bench, &[("metrics", is_on.into())])
-    }))
+    if number.is_multiple_of(10) {
+        let worker = pool.work(Handlers::new().on("kind0", async |_: Job| Err::<(), _>("refused"))).await?;
+        while pool.info().await?.kinds[0].dead_total < 1_000 {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+        worker.close().await;
+    }
+    Ok(())
 }
 
-/// Throughput with metrics and without.
+/// How long `ponos doctor` takes, from the start of its process to its end.
+fn doctor(url: &str) -> std::io::Result<Duration> {
+    let began = Instant::now();
+    let output =
+        std::process::Command::new(std::env::current_exe()?).args([DOCTOR, "--url", url]).output()?;
+    let has_examined = output.stdout.starts_with(b"critical  no_worker");
+    if has_examined { Ok(began.elapsed()) } else { Err(std::io::Error::other(format!("{output:?}"))) }
+}
+
+/// The overview and the doctor, with 1,000,000 tasks in 200 pools.
 ///
 /// # Errors
 /// Those of the calls.
-pub async fn metering() -> Result<Vec<Sample>> {
-    let (server, mut samples) = (RedisServer::start(), Vec::new());
-    for (engine, url, load) in
-        [("redis", server.url(), (64, 6_400)), ("memory", "memory://metering".into(), (1, 20_000))]
-    {
-        let client = Ponos::open(&url).await?;
-        let (map, pool) = (client.map("map").await?, client.pool("pool").await?);
-        let set = move |number: usize| {
-            let map = map.clone();
-            async move { map.set(&(number % 1_000).to_string(), &[b'v'; 100][..]).await.map(drop) }
-        };
-        samples.extend(on_and_off(&client, &format!("{engine}_set"), load, set).await?);
-        let _worker = pool.work(Handlers::new().on("work", async |_: Job| Ok::<_, String>(()))).await?;
-        let run = move |_| {
-            let pool = pool.clone();
-            async move { pool.enqueue("work", &[b't'; 100][..]).await?.result().await.map(drop) }
-        };
-        samples.extend(on_and_off(&client, &format!("{engine}_task"), (64, 1_280), run).await?);
-        client.close().await;
+pub async fn many_pools(priorities: u8) -> Result<Vec<Sample>> {
+    let server = RedisServer::start();
+    let client = Ponos::open(&server.url()).await?;
+    for number in 0..200 {
+        fill_one_of_many(&client.pool(&format!("pool{number}")).await?, number, priorities).await?;
     }
-    Ok(samples)
+    client.close().await;
+    server.run("CONFIG SET slowlog-log-slower-than 100 slowlog-max-len 100000");
+    server.run("SLOWLOG RESET");
+    let internal = |error: std::io::Error| ponos::Error::internal(error.to_string());
+    let client = Ponos::open(&server.url()).await?;
+    let dashboard = ponos_cli::dashboard(&client, ponos_cli::DashboardOptions::default().listen("0")).await?;
+    let overview = request(dashboard.url(), "overview").await.map_err(internal)?;
+    client.close().await;
+    let doctor = doctor(&server.url()).map_err(internal)?;
+    Ok(vec![
+        in_ms(&format!("overview_{priorities}"), overview),
+        in_ms(&format!("doctor_{priorities}"), doctor),
+        longest_call(&server, &format!("longest_{priorities}")),
+    ])
 }
