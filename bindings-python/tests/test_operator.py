@@ -21,6 +21,15 @@ with ponos.sync.open(sys.argv[1]).pool("jobs", codec=ponos.json, lease=1).work({
 """
 
 
+@pytest.fixture
+def core_warnings():
+    """Other tests leave the log of the core turned off."""
+    ponos.enable_logging("warn")
+    yield
+    ponos.disable_logging()
+
+
+@pytest.mark.usefixtures("core_warnings")
 def test_a_condition_that_is_none_warns_and_at_most_stops_the_change(url, caplog):
     with ponos.sync.open(url) as client:
         pool = client.pool("mails", codec=ponos.json)

@@ -373,7 +373,7 @@ class GroupDetails(Data):
     """Up to which event it has settled all."""
     causes: list[Why] = field(default_factory=list)
     """Each cause for which its events wait, with their number; the first to remove comes first."""
-    oldest: float = None
+    oldest: float = 0.0
     """How long ago the oldest event that it has not settled was published. In seconds."""
     consumers: list[ConsumerInfo] = field(default_factory=list)
     """Its living consumers."""
@@ -493,7 +493,7 @@ class KindInfo(Data):
     """The id of that task; if none is due, of one that waits for other tasks."""
     waiting: int = 0
     """How many are suspended: they sleep, or wait for a signal or a child task."""
-    oldest_running: float = None
+    oldest_running: float = 0.0
     """How long its oldest running task has run. Residents do not count. In seconds."""
     oldest_running_task: str | None = None
     """The id of that task; if some hang, of the oldest of those."""

@@ -102,6 +102,7 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
             _ if !last && !is_new => "",
             "String" => " = \"\"",
             "bool" => " = False",
+            "Duration" => " = 0.0",
             list if list.starts_with("Vec<") => " = field(default_factory=list)",
             "u8" | "u32" | "u64" | "usize" => " = 0",
             _ => " = None",
