@@ -90,6 +90,7 @@ async def run(url: str, delays: Delays, workers: int, kills: int) -> bool:
         for worker in running:
             if worker.returncode is None:
                 worker.terminate()
+        await asyncio.gather(*(worker.wait() for worker in running))
 
 
 async def count(
@@ -132,8 +133,8 @@ async def count(
                 print(
                     f"  worker {pid} from {since - began:.2f} s to its last message at {until - began:.2f} s"
                 )
+        # It drains the workers that have joined. One that is still starting is terminated by `run`.
         await pool.shutdown()
-    await asyncio.gather(*(worker.wait() for worker in running))
     print(
         f"wrong: {wrong}"
         if wrong
