@@ -83,7 +83,7 @@ soak: ## run the long randomised tests: [ARGS=…]
 mutants: ## try small wrong changes that a test has to notice; leaves the tree as it was: [ARGS=part of a name]
 	@python3 tools/mutants.py $(if $(ARGS),'$(ARGS)')
 
-package: ## build the packages, and install them under target/; or only build them: [TARGET=linux-x64|linux-arm64|macos-arm64]
+package: ## build the packages, and install them under target/; or only build them: [TARGET=linux-x64|linux-arm64|linux-x64-musl|macos-arm64]
 	@tools/setup.sh packaging
 	@tools/package.sh all '$(PLATFORM)'
 	@$(if $(PLATFORM),,tools/install.sh all)

@@ -22,7 +22,7 @@ function run(program, args, stdout = "inherit") {
 }
 
 /** Builds the crate and returns where its library is. */
-function library() {
+function library(isMusl) {
   const profile = ["--profile", values.profile];
   const features =
     values.features === undefined ? [] : ["--no-default-features", "--features", values.features];
@@ -30,7 +30,7 @@ function library() {
   // Debugging information is two thirds of it; the names of functions, which backtraces need, stay.
   const strip = values.profile === "dev" ? [] : ["--", "-C", "strip=debuginfo"];
   // For musl Rust links statically by default, and then makes no shared library.
-  if (run("rustc", ["--print", "host-tuple"], "pipe").includes("musl")) {
+  if (isMusl) {
     process.env.RUSTFLAGS = `${process.env.RUSTFLAGS ?? ""} -C target-feature=-crt-static`;
   }
   const crate = ["-p", "ponos-node", "--lib"];
@@ -56,5 +56,7 @@ rmSync(join(here, "dist"), { recursive: true, force: true });
 run(process.execPath, [compiler]);
 if (!values["no-library"]) {
   mkdirSync(join(here, "native"), { recursive: true });
-  copyFileSync(library(), join(here, "native", `ponos.${process.platform}-${process.arch}.node`));
+  const isMusl = run("rustc", ["--print", "host-tuple"], "pipe").includes("musl");
+  const platform = `${process.platform}-${process.arch}${isMusl ? "-musl" : ""}`;
+  copyFileSync(library(isMusl), join(here, "native", `ponos.${platform}.node`));
 }

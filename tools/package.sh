@@ -46,6 +46,8 @@ libraries() (
         # examples to build: asking for them is what makes cargo count the features of dev-dependencies.
         crates=(--examples)
     fi
+    # For musl Rust links statically by default, and then makes no shared library.
+    if [[ $platform == *-musl ]]; then export RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=-crt-static"; fi
     # A Mac has Apple's linker, which can link for older versions by itself.
     if [ -n "$cross" ] || [ "$platform" != macos-arm64 ]; then
         export RUSTC_WRAPPER=$root/tools/packaging/rustc.sh PONOS_LINKER=$root/tools/packaging/zig.sh PONOS_ZIG_TARGET=$zig_target
@@ -71,6 +73,10 @@ shared_library() {
     if [ "$platform" = macos-arm64 ]; then
         stripped debug "$built/$2.$suffix" "$3" # macho.py reads the table of symbols
         python3 tools/packaging/macho.py "$MACOSX_DEPLOYMENT_TARGET" "$3"
+    elif [[ $platform == *-musl ]]; then
+        stripped "$1" "$built/$2.$suffix" "$3"
+        # Alpine's images for Python have no libgcc_s.
+        diff <(readelf --dynamic "$3" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p') - <<<libc.so
     else
         stripped "$1" "$built/$2.$suffix" "$3"
         python3 tools/packaging/glibc.py "$PONOS_GLIBC" "$3"

@@ -1,10 +1,19 @@
 // The native library, which is in this package or, after an install from a registry, in that of the platform.
 
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type * as library from "./library.js";
 
-const platform = `${process.platform}-${process.arch}`;
+/** Looks at this process, because a machine can have both C libraries. */
+function runsOnMusl(): boolean {
+  try {
+    return /ld-musl-|musl\/libc\.so/.test(readFileSync("/proc/self/maps", "utf8"));
+  } catch {
+    return existsSync("/etc/alpine-release");
+  }
+}
+
+const platform = `${process.platform}-${process.arch}${runsOnMusl() ? "-musl" : ""}`;
 const FROM_SOURCE = "install @ponos/ponos from its git URL, which builds the library with Rust";
 
 function find(): string {
@@ -16,8 +25,8 @@ function find(): string {
   } catch (cause) {
     throw new Error(
       `@ponos/ponos has no native library for ${platform}: the package ${name} is not installed. ` +
-        "On Linux with glibc (x64, arm64) and on macOS (arm64), install again on this machine, without " +
-        `--omit=optional, and keep @ponos/ponos out of bundles. Elsewhere, ${FROM_SOURCE}`,
+        "On Linux with glibc (x64, arm64) or musl (x64) and on macOS (arm64), install again on this machine, " +
+        `without --omit=optional, and keep @ponos/ponos out of bundles. Elsewhere, ${FROM_SOURCE}`,
       { cause },
     );
   }
@@ -28,7 +37,7 @@ function load(): typeof library {
   try {
     return require(path);
   } catch (cause) {
-    const needs = "it needs glibc 2.28 or macOS 11";
+    const needs = "it needs glibc 2.28, musl 1.2 or macOS 11";
     throw new Error(`@ponos/ponos cannot load ${path}: ${needs}. Elsewhere, ${FROM_SOURCE}`, { cause });
   }
 }

@@ -23,13 +23,16 @@ END
 
 # Without dependencies, which are a second gcc.
 rust_from_conda() {
+    local library=rust-std-$triple
+    # conda-forge has no standard library for musl, so cargo compiles it from its source.
+    if [[ $platform == *-musl ]]; then library=rust-src; fi
     micromamba create --yes --quiet --prefix "$1" --channel conda-forge --no-deps \
-        "rust=$cross_rust" "rust-std-x86_64-unknown-linux-gnu=$cross_rust" "rust-std-$triple=$cross_rust"
+        "rust=$cross_rust" "rust-std-x86_64-unknown-linux-gnu=$cross_rust" "$library=$cross_rust"
 }
 
 fetch_rust() {
     local source=conda client=micromamba
-    [ "$platform" = macos-arm64 ] || source=debian client=apt-get
+    if [[ $triple == *-gnu ]]; then source=debian client=apt-get; fi
     if [ "$(uname -sm)" != "Linux x86_64" ] || ! command -v "$client" >/dev/null; then
         echo "package: Rust lacks the target $triple: run \`rustup target add $triple\`, or build on Debian 12 x86-64 with $client" >&2
         exit 1
@@ -45,10 +48,11 @@ cross_toolchain() {
     if [ ! -d "$(rustc --print target-libdir --target "$triple")" ]; then
         [ -e "$rust/complete" ] || fetch_rust "$rust"
         export RUSTC=$rust/bin/rustc
+        if [[ $platform == *-musl ]]; then export RUSTC_BOOTSTRAP=1 CARGO_UNSTABLE_BUILD_STD=std; fi
     fi
     if [ "$platform" = macos-arm64 ]; then
         python3 tools/packaging/frameworks.py target/toolchains/frameworks
-    else
+    elif [[ $triple == *-gnu ]]; then
         [ -d "$unwinder/usr" ] || tools/packaging/debian.sh "$unwinder" "${go_platform#*_}" libgcc-s1
         PONOS_UNWINDER=$(find "$unwinder" -name libgcc_s.so.1)
         export PONOS_UNWINDER

@@ -62,6 +62,19 @@ def stamp(library: Path) -> str:
     )
 
 
+def glibc_check(library: Path) -> str:
+    """Without it, a build on Alpine fails with a list of the symbols that musl lacks."""
+    return (
+        "// Code generated when the module is packaged. DO NOT EDIT.\n\n"
+        f"{package_clause(library.parent)}\n\n"
+        "// #include <limits.h>\n"
+        "// #ifndef __GLIBC__\n"
+        '// #error "ponos: this library needs glibc. On Alpine, build with -tags musl"\n'
+        "// #endif\n"
+        'import "C"\n'
+    )
+
+
 def write_zip(target: Path, root: Path, platform: str, prefix: str, added: list[Path]) -> None:
     with zipfile.ZipFile(target, "w", zipfile.ZIP_DEFLATED) as out:
 
@@ -76,6 +89,8 @@ def write_zip(target: Path, root: Path, platform: str, prefix: str, added: list[
             elif path.parent.name == platform:
                 add(path, path.read_bytes())
                 add(path.parent / "checksum.go", stamp(path).encode())
+                if platform == "linux_amd64":
+                    add(path.parent / "glibc.go", glibc_check(path).encode())
         for path in added:
             add(root / path.name, path.read_bytes())
 

@@ -14,6 +14,7 @@ from typing import Any
 PLATFORMS = {
     "linux-x64": {"os": ["linux"], "cpu": ["x64"], "libc": ["glibc"]},
     "linux-arm64": {"os": ["linux"], "cpu": ["arm64"], "libc": ["glibc"]},
+    "linux-x64-musl": {"os": ["linux"], "cpu": ["x64"], "libc": ["musl"]},
     "darwin-arm64": {"os": ["darwin"], "cpu": ["arm64"]},
 }
 LIBRARY_FILES = ["native", "THIRD-PARTY-NOTICES.txt"]

@@ -19,6 +19,7 @@ platform_name() {
     case $words in
     linux-x64 | x64-linux) echo linux-x64 ;;
     linux-arm64 | arm64-linux) echo linux-arm64 ;;
+    linux-x64-musl | x64-linux-musl | alpine-x64 | musllinux-x64) echo linux-x64-musl ;;
     macos-arm64 | arm64-macos) echo macos-arm64 ;;
     *) echo other ;;
     esac
@@ -37,13 +38,17 @@ platform_of() {
         triple=aarch64-unknown-linux-gnu zig_target=aarch64-linux-gnu.$PONOS_GLIBC suffix=so
         wheel_platform=${manylinux}_aarch64 node_platform=linux-arm64 go_platform=linux_arm64 jna_platform=linux-aarch64
         ;;
+    linux-x64-musl)
+        triple=x86_64-unknown-linux-musl zig_target=x86_64-linux-musl suffix=so
+        wheel_platform=musllinux_1_2_x86_64 node_platform=linux-x64-musl go_platform=linux_amd64_musl jna_platform=linux-x86-64-musl
+        ;;
     macos-arm64)
         triple=aarch64-apple-darwin zig_target=aarch64-macos.$MACOSX_DEPLOYMENT_TARGET-none suffix=dylib
         wheel_platform=macosx_${MACOSX_DEPLOYMENT_TARGET/./_}_arm64 node_platform=darwin-arm64 go_platform=darwin_arm64 jna_platform=darwin-aarch64
         ;;
     other)
         if [ -n "$1" ]; then
-            echo "unknown TARGET '$1': use linux-x64, linux-arm64 or macos-arm64. On another Unix, install from source; see the README" >&2
+            echo "unknown TARGET '$1': use linux-x64, linux-arm64, linux-x64-musl or macos-arm64. On another Unix, install from source; see the README" >&2
             exit 2
         fi
         triple=$host

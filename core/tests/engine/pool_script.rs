@@ -113,20 +113,20 @@ fn the_script_of_pools_replies_and_stores_as_the_machine_does() {
 
 #[test]
 fn the_fast_path_of_the_script_replies_and_stores_as_the_machine_does() {
-    let (adds, syncs) = compare(Traffic::plain_step);
+    let [adds, syncs, lines] = compare(Traffic::plain_step);
     assert!(
-        adds > 100 && syncs > 100,
-        "of 1,000 steps, only {adds} adds and {syncs} syncs took the fast path"
+        adds > 100 && syncs > 100 && lines > 15,
+        "of 1,000 steps, only {adds} adds, {syncs} syncs and {lines} log lines took the fast path"
     );
 }
 
-/// Returns how many adds and syncs of a seed took the fast path, on average.
-fn compare(next_step: fn(&mut Traffic) -> Vec<Command>) -> (u64, u64) {
+/// Returns how many adds, syncs and writes of log lines of a seed took the fast path, on average.
+fn compare(next_step: fn(&mut Traffic) -> Vec<Command>) -> [u64; 3] {
     let server = RedisServer::start();
     let mut script = Script::load(&server);
     // To read the whole store is slow. After a failure, compare it at each step to find the first difference.
     let interval = setting("PONOS_COMPARE_EVERY", 100);
-    let (seeds, mut fast) = (setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 12), (0, 0));
+    let (seeds, mut fast) = (setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 12), [0; 3]);
     for seed in seeds.clone() {
         let _ = server.command(&["FLUSHALL"]);
         let mut traffic = Traffic::new(seed);
@@ -155,9 +155,11 @@ fn compare(next_step: fn(&mut Traffic) -> Vec<Command>) -> (u64, u64) {
                 );
             }
         }
-        let (adds, syncs): (Option<u64>, Option<u64>) =
-            redis::cmd("HMGET").arg("fast").arg(2).arg(3).query(&mut script.connection).unwrap();
-        fast = (fast.0 + adds.unwrap_or(0), fast.1 + syncs.unwrap_or(0));
+        let counts: [Option<u64>; 3] =
+            redis::cmd("HMGET").arg("fast").arg(&[2, 3, 6]).query(&mut script.connection).unwrap();
+        for (sum, count) in fast.iter_mut().zip(counts) {
+            *sum += count.unwrap_or(0);
+        }
     }
-    (fast.0 / (seeds.end - seeds.start), fast.1 / (seeds.end - seeds.start))
+    fast.map(|sum| sum / (seeds.end - seeds.start))
 }

@@ -24,10 +24,12 @@ use crate::model::pool::{BASE_FORMAT, FORMAT};
 pub(super) fn text() -> String {
     let prelude = [include_str!("lua/pool/prelude.lua"), include_str!("lua/pool/history.lua")].concat();
     let fast_path = [
-        "if byte(ARGV[3]) == 2 or byte(ARGV[3]) == 3 then\n",
+        "if byte(ARGV[3]) == 2 or byte(ARGV[3]) == 3 or byte(ARGV[3]) == 6 then\n",
         include_str!("lua/pool/fast/plan.lua"),
         "if kind == 2 then\n",
         include_str!("lua/pool/fast/add.lua"),
+        "elseif kind == 6 then\n",
+        include_str!("lua/pool/fast/log.lua"),
         "else\n",
         include_str!("lua/pool/fast/sync.lua"),
         "end\n",

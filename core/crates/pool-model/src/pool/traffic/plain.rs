@@ -4,9 +4,9 @@ use smol_str::format_smolstr;
 
 use super::Traffic;
 use crate::hash;
-use crate::pool::command::{Add, Claim, Command, Ending, Sync};
-use crate::pool::keys;
-use crate::pool::records::{Extension, Member, OWN_ID, Served, Spec};
+use crate::pool::command::{Add, Claim, Command, Ending, Sync, Write};
+use crate::pool::keys::{self, part};
+use crate::pool::records::{Extension, Member, OWN_ID, Served, Spec, State};
 use crate::pool::store::Table;
 use crate::pool::wire::Wire;
 
@@ -26,7 +26,7 @@ impl Traffic {
         if self.record::<Extension>(keys::EXTENSION).is_some_and(|it| it.epoch > 0) && self.one_in(3) {
             return vec![Command::OldWrite(())];
         }
-        match self.below(40) {
+        match self.below(46) {
             0 | 1 if self.store.heartbeats.len() < 5 => {
                 let kinds =
                     (0..3).map(|kind| Served { kind: format_smolstr!("kind{kind}"), lowest: 0, highest: 2 });
@@ -37,6 +37,7 @@ impl Traffic {
             2 => vec![Command::Cancel(self.id_in(b"r"))],
             3 => vec![Command::Add(self.plain_add()); 2],
             4..16 => (0..self.pick(&[1, 1, 3])).map(|_| Command::Add(self.plain_add())).collect(),
+            16..22 => (0..self.pick(&[1, 1, 2])).map(|_| Command::Write(self.plain_write())).collect(),
             _ => vec![Command::Sync(self.plain_sync())],
         }
     }
@@ -63,6 +64,13 @@ impl Traffic {
             _ => {}
         }
         add
+    }
+
+    fn plain_write(&mut self) -> Write {
+        let part = if self.one_in(8) { self.pick(&[part::PROGRESS, b"tsone"]) } else { part::LOG };
+        let value =
+            if self.one_in(6) { vec![b'v'; 20_000 + self.below(9) as usize].into() } else { self.value() };
+        Write { claim: self.claim(State::Running), part: part.into(), value }
     }
 
     fn plain_sync(&mut self) -> Sync {

@@ -1,4 +1,4 @@
--- The fast path: adds and syncs of plain tasks, in a pool without limits or merged classes. The whole machine takes several times as
+-- The fast path: adds, syncs and log lines of plain tasks, in a pool without limits or merged classes. The whole machine takes several times as
 -- long for them, because each call of a script defines its functions anew, and because it decodes every field.
 --
 -- A plain task has no key, unique name, deadline, predecessor or follower, and has not failed.
@@ -40,6 +40,9 @@ local function load_header(stored, extension, history, own_history)
   local is_open = (format == BASE_FORMAT or format == FORMAT) and migrating == 0
   return is_open and epoch == 0 and history == own_history and call('EXISTS', LIMITS) == 0
 end
+
+-- The second part of a head, with this value of the flag `has_parts`.
+local function with_parts(rest, flag) return sub(rest, 1, 15) .. flag .. sub(rest, 17) end
 
 -- The shape of the tasks whose heads end with these bytes, if they are plain.
 local function new_shape(rest)

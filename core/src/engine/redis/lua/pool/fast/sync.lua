@@ -14,7 +14,13 @@ local function plan_ends(command, at, count, worker)
     local claim, ending, _, failures, _, result = read('>I8BI8I4BI4c0', command, starts[index])
     local state, _, order, since, fence, holder, deadline, size, runs, _, behind = read(HEAD_START, head)
     local rest = sub(head, behind)
-    local shape = shapes[rest] or new_shape(rest)
+    local plain = rest
+    if byte(rest, 16) == 1 then
+      -- A log stays when its task ends. Checkpoints, whose names begin with t, have to be collected.
+      if stored_range(pack('>c1I8I2c0c1', 'q', order, #id, id, 't'), '1')[1] then return end
+      plain = with_parts(rest, '\0')
+    end
+    local shape = shapes[plain] or new_shape(plain)
     if not shape or state ~= RUNNING or fence ~= claim or holder ~= worker or deadline + shape.discards > 0 then return end
     if ending == 3 then rest = sub(rest, 1, 17) .. '\1' .. sub(rest, 19) end
     if ending == 2 and #result > 0 then set('b' .. id, result) else deletes[#deletes + 1] = 'b' .. id end

@@ -1,0 +1,10 @@
+//go:build cgo && musl
+
+package ponos
+
+// Go has no build constraint for the C library, so programs for Alpine are built with -tags musl.
+
+// #cgo LDFLAGS: -L${SRCDIR}/lib/linux_amd64_musl -L${SRCDIR}/lib/absent -lponos -static-libgcc
+import "C"
+
+import _ "github.com/ponos-dev/ponos-go/lib/linux_amd64_musl"
