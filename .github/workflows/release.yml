@@ -59,10 +59,26 @@ jobs:
             !target/packages/ponos-go
           if-no-files-found: error
 
+  # No runner has musl, so these packages are built on one with glibc.
+  package-musl:
+    runs-on: ubuntu-24.04
+    env:
+      PONOS_PROFILE: fat
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/toolchains
+      - run: rustup target add x86_64-unknown-linux-musl
+      - run: make package TARGET=linux-x64-musl
+      - uses: actions/upload-artifact@v5
+        with:
+          name: linux-x64-musl
+          path: target/packages/linux-x64-musl
+          if-no-files-found: error
+
   # One job for each registry, so that a failed upload can be repeated alone.
   publish:
     if: github.event_name == 'push'
-    needs: [test, package]
+    needs: [test, package, package-musl]
     strategy:
       fail-fast: false
       matrix:
@@ -90,7 +106,7 @@ jobs:
       - name: Combine the tested packages
         env:
           PONOS_BUILT: 1
-          PONOS_PLATFORMS: linux-arm64 macos-arm64
+          PONOS_PLATFORMS: linux-arm64 linux-x64-musl macos-arm64
           PONOS_GO_REPOSITORY: ${{ matrix.registry == 'go' && 'target/ponos-go' || '' }}
         run: |
           mv target/packages/linux-x64/* target/packages
@@ -125,3 +141,21 @@ jobs:
         run: |
           gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." \
             target/pypi/* target/packages/{npm/*.tgz,*.jar,ponos-crates-*.tar.gz}
+
+  manual:
+    if: github.event_name == 'push'
+    needs: [publish]
+    runs-on: ubuntu-24.04
+    environment: github-pages
+    permissions:
+      contents: read
+      id-token: write
+      pages: write
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/toolchains
+      - run: make docs
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: target/manual/site
+      - uses: actions/deploy-pages@v4
