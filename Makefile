@@ -1,6 +1,6 @@
 # Thin on purpose: each target is a script of tools/, or one cargo command. `make help` lists them.
 .DEFAULT_GOAL := help
-.PHONY: help setup demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate fix bench soak mutants package record release
+.PHONY: help setup demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate docs fix bench soak mutants package record release
 
 # LANG is also the locale's name in every environment: it means a language only on make's own command line,
 # and then it is kept from the programs, whose locale it is not.
@@ -52,8 +52,12 @@ test-full: ## before a release: test, then optimised packages, installs, other r
 verify: ## check format, lints, docs, types, released APIs, tree rules and licences; changes nothing
 	@$(TIER) verify
 
-generate: ## write anew what follows from bindings-core/src/api
+generate: ## write anew what follows from bindings-core/src/api, docs/programs and benches/results
 	@tools/generate.sh
+
+docs: ## build the manual as a site, with the reference of each language, into target/manual/site
+	@$(if $(BUILT),,PONOS_PROFILE=dev $(MAKE) --no-print-directory package)
+	@tools/manual.sh
 
 fix: ## mend what verify can mend
 	@tools/fix.sh

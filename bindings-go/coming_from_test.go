@@ -84,11 +84,11 @@ func TestTheLinesForUsersOfAsynq(t *testing.T) {
 	must(t, err)
 	err = task.Cancel(ctx)
 	must(t, err)
-	dead, err := jobs.Tasks(ctx, "dead", 100)
-	if must(t, err); len(dead) > 0 {
+	dead, err := jobs.Find(ctx, ponos.FindOptions{State: "dead"})
+	if must(t, err); len(dead.Tasks) > 0 {
 		t.Errorf("given up: %v", dead)
 	}
-	err = jobs.LimitKind(ctx, "send", ponos.Paused())
+	err = jobs.Pause(ctx, ponos.PauseOptions{Kind: "send"})
 	must(t, err, worker.Close())
 }
 

@@ -91,4 +91,5 @@ if [[ $parts == *pools* ]]; then bullmq && python_queues; fi
 if [[ $parts == *durable* ]]; then durable_peers; fi
 if [[ $parts == *calls* ]]; then clients; fi
 if [[ $parts == *jvm* && -d target/installed/kotlin ]]; then tools/kotlin.sh compile bench benches/bindings/kotlin; fi
-exec cargo run --profile "${PONOS_PROFILE:-dist}" -p ponos-benches -- "$@"
+cargo run --profile "${PONOS_PROFILE:-dist}" -p ponos-benches -- "$@"
+python3 -B tools/manual/generate.py

@@ -28,8 +28,9 @@ view() {
     mkdir -p "$view"/benches/results "$view"/docs "$view"/target
     ln -s "$2/benches/bindings" "$view/benches/bindings"
     ln -s "$2/target/installed" "$view/target/installed"
+    # The bench of an earlier commit writes its tables into these pages.
     cp "$2/README.md" "$view"
-    cp docs/benchmarks.md "$view/docs" # where the bench of this tree writes, also what the other one measures
+    cp docs/benchmarks.md "$view/docs"
 }
 
 # measure NAME FOLDER PROGRAM ROUND: Rust's figures come from the bench of that tree, those of a package from ours.

@@ -6,10 +6,11 @@ cd "$(dirname "$0")/.."
 tools/generate.sh
 cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 cargo fmt --all
+rustfmt --edition 2024 docs/programs/*/main.rs
 
 if [ -x .venv/bin/ruff ]; then
     sources=(tools)
-    for folder in bindings-python examples/python tests/parity tests/drivers tests/formats tests/rings tests/sidecar tests/release tests/tiers; do
+    for folder in bindings-python examples/python docs/programs tests/manual tests/parity tests/drivers tests/formats tests/rings tests/sidecar tests/release tests/tiers; do
         if [ -d "$folder" ]; then sources+=("$folder"); fi
     done
     .venv/bin/ruff check --no-cache --fix "${sources[@]}"
@@ -21,7 +22,7 @@ fi
 if [ -d bindings-node/node_modules ]; then
     cd bindings-node
     if compgen -G 'biome.json*' >/dev/null; then
-        npx --no-install biome check --write . ../tests/parity ../tests/drivers ../tests/sidecar ../cli/web ../tests/browser
+        npx --no-install biome check --write . ../tests/parity ../tests/drivers ../tests/sidecar ../cli/web ../tests/browser ../tests/manual ../docs/programs
     elif compgen -G 'eslint.config.*' >/dev/null; then
         npx --no-install eslint --fix .
     fi
@@ -30,8 +31,10 @@ else
     echo "fix: node skipped: there is no bindings-node, or tools/setup.sh did not run since"
 fi
 
-for folder in bindings-go examples/go tests/drivers/go tests/sidecar/go; do
+for folder in bindings-go examples/go docs/programs tests/drivers/go tests/sidecar/go; do
     if [ -d "$folder" ]; then gofmt -w "$folder"; fi
 done
 
 tools/kotlin.sh lint --format
+# The formatters may have changed the examples that the pages copy.
+python3 -B tools/manual/generate.py

@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
-# Generates the code and the docs of each language from bindings-core/src/api. With --check it only compares.
+# Generates the code and the docs of each language from bindings-core/src/api, and the examples and tables in the manual.
+# With --check it only compares.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 cargo run --quiet -p ponos-apigen -- "$@"
+python3 -B tools/manual/generate.py "$@"

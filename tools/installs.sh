@@ -43,7 +43,7 @@ project_python() {
 
 project_node() {
     npm init --yes >/dev/null
-    block docs/languages.md js >main.mjs
+    cp "$root/docs/programs/first/main.ts" main.mjs
     program=(node main.mjs)
 }
 
@@ -51,7 +51,7 @@ project_go() {
     # A cache of its own, or the module of an earlier install would be found there. The README sets git's global options.
     export GOMODCACHE=$PWD.modules GOFLAGS=-modcacherw GIT_CONFIG_GLOBAL=$PWD.gitconfig GIT_ALLOW_PROTOCOL=file
     go mod init user
-    block docs/languages.md go >main.go
+    cp "$root/docs/programs/first/main.go" main.go
     program=(go run .)
 }
 
@@ -60,7 +60,7 @@ project_kotlin() {
     export MAVEN_OPTS=-Dmaven.repo.local=$root/target/maven
     rm -rf "$root/target/maven/io/github/ponos-dev" "$root/target/installed/kotlin/first"
     mkdir src
-    block docs/languages.md kotlin >src/Main.kt
+    cp "$root/docs/programs/first/Main.kt" src/Main.kt
     program=(run_kotlin)
 }
 
@@ -72,7 +72,7 @@ run_kotlin() {
 project_rust() {
     cargo init --quiet --vcs none --name user
     cargo add --quiet tokio --features full
-    block docs/languages.md rust >src/main.rs
+    cp "$root/docs/programs/first/main.rs" src/main.rs
     program=(cargo run --quiet)
 }
 

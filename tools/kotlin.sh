@@ -95,8 +95,13 @@ compile() {
     echo "$sources" >"$output/sources"
 }
 
-# extract_programs FOLDER: writes each Kotlin block of the docs into a package named after its page and line, where `readme` runs it.
+# extract_programs FOLDER: writes each Kotlin program of the docs into a package named after its place, where `readme` runs it.
 extract_programs() {
+    local file name
+    for file in docs/programs/*/Main.kt; do
+        name=${file//[^A-Za-z0-9]/_}
+        printf '@file:JvmName("Main") package %s; ' "$name" | cat - "$file" >"$1/$name.kt"
+    done
     awk -v folder="$1" '
         FILENAME == "docs/frameworks.md" { next }
         /^ *```$/ { file = "" }
@@ -128,7 +133,7 @@ lint() {
     [ -f "$build/ktlint-cli-$ktlint-all.jar" ] || maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
         -Dartifact="com.pinterest.ktlint:ktlint-cli:$ktlint:jar:all" -DoutputDirectory="$build"
     java "${short_lived[@]}" --add-opens java.base/java.lang=ALL-UNNAMED -jar "$build/ktlint-cli-$ktlint-all.jar" --relative "$@" \
-        bindings-kotlin/src/main bindings-kotlin/tests tests/drivers/kotlin tests/handlers/kotlin examples/kotlin benches/bindings/kotlin
+        bindings-kotlin/src/main bindings-kotlin/tests tests/drivers/kotlin tests/handlers/kotlin examples/kotlin docs/programs benches/bindings/kotlin
 }
 
 case ${1:-} in

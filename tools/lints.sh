@@ -6,7 +6,7 @@ export RUFF_NO_CACHE=true
 export MYPY_CACHE_DIR=$PWD/target/mypy
 export PYTHONDONTWRITEBYTECODE=1
 
-python_sources=(tools bindings-python examples/python tests/parity tests/drivers tests/durable tests/formats tests/handlers tests/monitoring tests/rings tests/sidecar tests/release tests/tiers)
+python_sources=(tools bindings-python examples/python docs/programs tests/manual tests/parity tests/drivers tests/durable tests/formats tests/handlers tests/monitoring tests/rings tests/sidecar tests/release tests/tiers)
 # These scripts are older than the check of shell scripts.
 unchecked_scripts='^tools/(bench|compare|demo|fix|generate|install|languages|runtimes|setup|sim|sizes)\.sh$'
 
@@ -14,7 +14,7 @@ node_tool() (cd bindings-node && npx --no-install "$@")
 
 go_format() {
     local bad
-    bad=$(gofmt -l bindings-go tests/drivers/go tests/handlers tests/monitoring tests/sidecar/go examples/go benches/queues tools)
+    bad=$(gofmt -l bindings-go tests/drivers/go tests/handlers tests/monitoring tests/sidecar/go examples/go docs/programs benches/queues tools)
     if [ -n "$bad" ]; then
         printf 'not as gofmt writes it:\n%s\n' "$bad"
         return 1
@@ -30,6 +30,11 @@ go_vet() {
     go vet ./bindings-go/... ./tests/drivers/go/...
     GOWORK=off go -C bindings-go/otelponos vet ./...
     GOWORK=off go -C tools/api/go vet ./...
+}
+
+rust_format() {
+    cargo fmt --all --check
+    rustfmt --edition 2024 --check docs/programs/*/main.rs
 }
 
 shell_scripts() {
@@ -59,7 +64,7 @@ python_lint() {
 
 node_lint() {
     node_tool biome check . ../tests/parity ../tests/drivers ../tests/monitoring ../examples/node ../benches/queues \
-        ../cli/web ../tests/browser ../tests/handlers ../tests/sidecar
+        ../cli/web ../tests/browser ../tests/handlers ../tests/sidecar ../tests/manual ../docs/programs
 }
 
 node_types() {

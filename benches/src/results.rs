@@ -123,8 +123,7 @@ impl Results {
         Ok((Self { work, figures }, kept.rounds))
     }
 
-    /// Writes the files of results, a shorter table into `docs/benchmarks.md`, and a few rows into the README; returns the long
-    /// table.
+    /// Writes the files of results, and returns their table.
     ///
     /// # Errors
     /// If a file cannot be written.
@@ -137,12 +136,6 @@ impl Results {
         };
         write(&folder.join(format!("{}.json", self.work.file())), &(json + "\n"))?;
         write(&folder.join(format!("{}.md", self.work.file())), &table)?;
-        replace(&root.join("docs/benchmarks.md"), self.work.mark(), &self.digest(rounds))?;
-        let all = Work::ALL.into_iter().filter_map(|work| Self::read(root, work).ok());
-        let all: Vec<(Self, usize)> = all.collect();
-        let rows: Vec<Row> = all.iter().flat_map(|(results, _)| results.rows()).collect();
-        let few = rows.iter().filter(|row| README.contains(&(row.bar.what, row.bar.beside)));
-        replace(&root.join("README.md"), "measured", &lines(few))?;
         Ok(table)
     }
 
@@ -183,40 +176,6 @@ impl Results {
         let rows = self.rows();
         format!("{}\n{}\n", lines(rows.iter()), self.how(rounds))
     }
-
-    /// What a reader of two minutes wants to see, and every bar that is missed.
-    fn digest(&self, rounds: usize) -> String {
-        let rows = self.rows();
-        let reached = rows.iter().filter(|row| row.is_reached()).count();
-        let shown = lines(rows.iter().filter(|row| row.bar.shown || !row.is_reached()));
-        let (all, how) = (rows.len(), self.how(rounds));
-        let file = format!("benches/results/{}.md", self.work.file());
-        format!(
-            "{shown}\n{how} {reached} of {all} goals are met. This table has all that are missed; all rows are in [{file}](../{file}).\n"
-        )
-    }
-}
-
-/// The rows that the README shows: what was measured, and the peer beside it.
-const README: &[(&str, &str)] = &[
-    ("set, 64 callers", "pulse"),
-    ("set to event on another node, p50", "pulse"),
-    ("publish in batches of 500, beside async publish", "NATS"),
-    ("read a backlog", "NATS"),
-    ("consume with acks, 1 consumer", "NATS"),
-    ("run tasks, 64 at once", "bullmq"),
-    ("run tasks, 64 at once", "asynq"),
-    ("ring: set, 64 callers, 2 of 3 copies", "olric"),
-    ("ring: get, 64 callers, 2 of 3 copies", "olric"),
-];
-
-/// Puts a text between the marks of this name.
-fn replace(path: &Path, mark: &str, with: &str) -> Result<(), String> {
-    let broken = |error: std::io::Error| format!("{}: {error}", path.display());
-    let text = std::fs::read_to_string(path).map_err(broken)?;
-    let (begin, end) = (format!("<!-- {mark} -->"), format!("<!-- /{mark} -->"));
-    let (Some(from), Some(to)) = (text.find(&begin), text.find(&end)) else { return Ok(()) };
-    std::fs::write(path, format!("{}{begin}\n{with}{}", &text[..from], &text[to..])).map_err(broken)
 }
 
 fn lines<'a>(rows: impl Iterator<Item = &'a Row>) -> String {

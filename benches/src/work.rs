@@ -78,24 +78,6 @@ impl Work {
             Self::Operator => "operator",
         }
     }
-
-    /// What the marks around its table in `docs/benchmarks.md` say.
-    #[must_use]
-    pub fn mark(self) -> &'static str {
-        match self {
-            Self::Maps => "bench",
-            Self::Streams => "bench streams",
-            Self::Pools => "bench pools",
-            Self::Queues => "bench queues",
-            Self::Durable => "bench durable",
-            Self::Rings => "bench rings",
-            Self::Apps => "bench apps",
-            Self::Calls => "bench calls",
-            Self::Jvm => "bench jvm",
-            Self::Servers => "bench servers",
-            Self::Operator => "bench operator",
-        }
-    }
 }
 
 /// What a run does.

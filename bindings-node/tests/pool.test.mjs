@@ -86,27 +86,6 @@ test("a backfill takes dates", LIMIT, async (context) => {
   assert.equal(tasks.length, 3);
 });
 
-test("SIGTERM drains as the guide shows", () => {
-  const guide = readFileSync(join(process.env.PONOS_ROOT, "docs/pool.md"), "utf8");
-  const program = `
-    import { json, open } from "${import.meta.resolve("@ponos/ponos")}";
-    const client = await open("memory://");
-    const pool = await client.pool("p", { codec: json(), slots: 1 });
-    const task = await pool.enqueue("slow", 0);
-    const handlers = {
-      async slow() {
-        process.kill(process.pid, "SIGTERM");
-        while (!(await pool.workers())[0].leaving) await new Promise((resume) => setTimeout(resume, 10));
-      },
-    };
-    ${/```js\n(.*?)```/s.exec(guide)[1]}
-    await workUntilSigterm(pool, handlers);
-    console.log((await task.info()).state);
-    await client.close();`;
-  const printed = execFileSync(process.execPath, ["--input-type=module", "--eval", program], LIMIT);
-  assert.equal(String(printed), "done\n");
-});
-
 test("a resident loops over its messages until it is stopped", LIMIT, async (context) => {
   const pool = await opened(context, "memory://messages");
   const loop = new EventEmitter();

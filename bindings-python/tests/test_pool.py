@@ -4,20 +4,15 @@ import asyncio
 import ctypes
 import logging
 import os
-import re
 import signal
 import subprocess
 import sys
 import threading
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 
 import ponos
 import ponos.sync
 import pytest
-
-GUIDE = Path(os.environ["PONOS_ROOT"], "docs/pool.md").read_text()
-PROGRAMS = re.findall(r"```python\n(.*?)```", GUIDE, re.DOTALL)
 
 
 def test_def_handlers_run_in_threads_and_know_their_task(run):
@@ -187,34 +182,6 @@ def test_a_handler_that_blocks_the_loop_and_the_gil_keeps_its_lease_and_is_repor
             asyncio.run(asyncio.wait_for(story(), 120))
     finally:
         ponos.disable_logging()
-
-
-#: A handler that returns only when its worker is closing.
-DRAINED = """
-async def main():
-    async with ponos.open("memory://") as client:
-        pool = await client.pool("p", slots=1, codec=ponos.json)
-        async def slow(_):
-            print("begun", flush=True)
-            while not (await pool.workers())[0].leaving:
-                await asyncio.sleep(0.01)
-        task = await pool.enqueue("slow", 0)
-        await work_until_sigterm(pool, {"slow": slow})
-        print((await task.info()).state)
-asyncio.run(main())
-"""
-
-
-def test_sigterm_drains_as_the_guide_shows():
-    (program,) = [each for each in PROGRAMS if "SIGTERM" in each]
-    command = [sys.executable, "-c", program + DRAINED]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
-        try:
-            assert process.stdout.readline() == "begun\n"
-            process.send_signal(signal.SIGTERM)
-            assert (process.communicate(timeout=60)[0], process.returncode) == ("done\n", 0)
-        finally:
-            process.kill()
 
 
 #: A handler that stops its own process, and says what it knows when that continues.

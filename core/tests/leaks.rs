@@ -174,7 +174,7 @@ async fn attempts_to_connect_that_are_given_up_leave_nothing() -> Result<()> {
     Ok(())
 }
 
-/// The upper figures of docs/maps.md, at the size where a map takes the most for each entry.
+/// The upper figures of docs/benchmarks.md, at the size where a map takes the most for each entry.
 #[tokio::test]
 async fn an_entry_takes_no_more_memory_than_documented() -> Result<()> {
     const KEYS: usize = 50_000;

@@ -19,11 +19,10 @@ const browser = await chromium.launch({ executablePath: process.env.PONOS_CHROMI
 after(() => browser.close());
 
 /**
- * Opens the dashboard of a client or a ring. The test fails if a page throws, breaks its content policy, or asks another server.
- * @type {(test: TestContext, owner: any, options?: object, device?: object) => Promise<Page>}
+ * An empty page. The test fails if it throws, breaks its content policy, or asks for anything outside of `url`.
+ * @type {(test: TestContext, url: string, device?: object) => Promise<Page>}
  */
-export async function visit(test, owner, options = {}, device = {}) {
-  const url = await owner.dashboard({ listen: "127.0.0.1:0", ...options });
+export async function openPage(test, url, device = {}) {
   const context = await browser.newContext(device);
   context.setDefaultTimeout(PATIENCE_MS);
   const [page, faults] = [await context.newPage(), []];
@@ -34,6 +33,16 @@ export async function visit(test, owner, options = {}, device = {}) {
     await context.close();
     assert.deepEqual(faults, []);
   });
+  return page;
+}
+
+/**
+ * Opens the dashboard of a client or a ring.
+ * @type {(test: TestContext, owner: any, options?: object, device?: object) => Promise<Page>}
+ */
+export async function visit(test, owner, options = {}, device = {}) {
+  const url = await owner.dashboard({ listen: "127.0.0.1:0", ...options });
+  const page = await openPage(test, url, device);
   await page.goto(url);
   return page;
 }

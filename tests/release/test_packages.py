@@ -15,7 +15,7 @@ MB = 1_000_000
 
 
 def named_in_docs(pattern: str) -> set[str]:
-    pages = [ROOT / "README.md", *ROOT.glob("docs/*.md"), *ROOT.glob("bindings-*/README.md")]
+    pages = [ROOT / "README.md", *ROOT.glob("docs/**/*.md"), *ROOT.glob("bindings-*/README.md")]
     names = {name for page in pages for name in re.findall(pattern, page.read_text())}
     assert len(names) > 1
     return names
@@ -41,7 +41,7 @@ def test_node_has_each_entry_point() -> None:
 def test_python_has_each_module() -> None:
     names = named_in_docs(r"(?m)^(?:from|import) (ponos(?:\.\w+)*)")
     names |= {
-        f"ponos.{extra}" for extra in re.findall(r"ponos\[(\w+)\]", (ROOT / "docs/monitoring.md").read_text())
+        f"ponos.{extra}" for extra in re.findall(r"ponos\[(\w+)\]", (ROOT / "docs/tracing.md").read_text())
     }
     assert [name for name in names if not importlib.util.find_spec(name)] == []
 

@@ -7,20 +7,20 @@ const COUNTED: &str = "incr pipeline=1000";
 const HOT: &str = "hot_key callers=64";
 
 const fn beside(what: &'static str, label: &'static str, peer: &'static str, wanted: f64) -> Bar {
-    bar(what, (RUST, label, RATE), (peer, label, RATE), wanted, true).shown()
+    bar(what, (RUST, label, RATE), (peer, label, RATE), wanted, true)
 }
 
 const fn python(what: &'static str, label: &'static str, peer: &'static str) -> Bar {
-    bar(what, ("ponos python", label, RATE), (peer, label, RATE), 1.0, true).shown()
+    bar(what, ("ponos python", label, RATE), (peer, label, RATE), 1.0, true)
 }
 
 const fn lone(peer: &'static str, wanted: f64) -> Bar {
     let what = "pub/sub: a lone message and its answer, p50";
-    bar(what, (RUST, "round_trip", "p50_us"), (peer, "round_trip", "p50_us"), wanted, false).shown()
+    bar(what, (RUST, "round_trip", "p50_us"), (peer, "round_trip", "p50_us"), wanted, false)
 }
 
 const fn served(what: &'static str, program: &'static str, label: &'static str) -> Bar {
-    bar(what, (program, label, RATE), ("redis-server", label, RATE), 0.7, true).shown()
+    bar(what, (program, label, RATE), ("redis-server", label, RATE), 0.7, true)
 }
 
 /// The rows of the table.
@@ -34,12 +34,11 @@ pub(crate) const BARS: &[Bar] = &[
         1.0,
         true,
     )
-    .called("gubernator, any check")
-    .shown(),
+    .called("gubernator, any check"),
     beside("limiter: one key", HOT, "gubernator", 1.0),
-    rate("limiter: one key", RUST, HOT, 100_000.0).shown(),
-    rate("limiter: one key, exact", RUST, "hot_key_exact callers=64", 20_000.0).shown(),
-    within("limiter: one key, leased, 1 caller", RUST, "hot_key_leased", 200.0).shown(),
+    rate("limiter: one key", RUST, HOT, 100_000.0),
+    rate("limiter: one key, exact", RUST, "hot_key_exact callers=64", 20_000.0),
+    within("limiter: one key, leased, 1 caller", RUST, "hot_key_leased", 200.0),
     beside("pub/sub: deliveries", "deliveries", "core NATS", 1.0),
     beside("pub/sub: deliveries", "deliveries", "Redis", 2.0),
     rate("pub/sub: deliveries", RUST, "deliveries", 1_000_000.0),
@@ -50,8 +49,7 @@ pub(crate) const BARS: &[Bar] = &[
         0.9,
         true,
     )
-    .called("without it")
-    .shown(),
+    .called("without it"),
     lone("core NATS", 1.0),
     lone("Redis", 0.7),
     python("limiter in Python: 10,000 keys", MANY, "gubernator"),
@@ -66,8 +64,7 @@ pub(crate) const BARS: &[Bar] = &[
         ("redis-server", COUNTED, RATE),
         0.3,
         true,
-    )
-    .shown(),
+    ),
     served("a lone sidecar: GET", "one sidecar", "get pipeline=1"),
     served("a lone sidecar: SET", "one sidecar", "set pipeline=1"),
 ];

@@ -30,15 +30,15 @@ const fn large(what: &'static str, ours: &'static str, theirs: Figure) -> Bar {
 
 /// The rows of the table.
 pub(crate) const BARS: &[Bar] = &[
-    alone("Python: set, 1 caller, p50", PYTHON, SET, ("redis-py, HSET", HSET)).shown(),
-    alone("Python: publish, 1 caller, p50", PYTHON, PUBLISH, ("redis-py, XADD", XADD)).shown(),
-    alone("Node: set, 1 caller, p50", NODE, SET, ("ioredis, HSET", HSET)).shown(),
-    alone("Node: publish, 1 caller, p50", NODE, PUBLISH, ("ioredis, XADD", XADD)).shown(),
-    alone("Go: set, 1 caller, p50", GO, SET, ("go-redis, HSET", HSET)).shown(),
-    alone("Go: publish, 1 caller, p50", GO, PUBLISH, ("go-redis, XADD", XADD)).shown(),
-    rate("Python: events given to a handler, memory", PYTHON, "handled", 150_000.0).shown(),
-    rate("Node: events given to a handler, memory", NODE, "handled", 150_000.0).shown(),
-    rate("Go: events given to a handler, memory", GO, "handled", 400_000.0).shown(),
+    alone("Python: set, 1 caller, p50", PYTHON, SET, ("redis-py, HSET", HSET)),
+    alone("Python: publish, 1 caller, p50", PYTHON, PUBLISH, ("redis-py, XADD", XADD)),
+    alone("Node: set, 1 caller, p50", NODE, SET, ("ioredis, HSET", HSET)),
+    alone("Node: publish, 1 caller, p50", NODE, PUBLISH, ("ioredis, XADD", XADD)),
+    alone("Go: set, 1 caller, p50", GO, SET, ("go-redis, HSET", HSET)),
+    alone("Go: publish, 1 caller, p50", GO, PUBLISH, ("go-redis, XADD", XADD)),
+    rate("Python: events given to a handler, memory", PYTHON, "handled", 150_000.0),
+    rate("Node: events given to a handler, memory", NODE, "handled", 150_000.0),
+    rate("Go: events given to a handler, memory", GO, "handled", 400_000.0),
     bar(
         "publish of 10 KB, 64 callers, beside XADD of 10 KB",
         (RUST, "publish callers=64", RATE),
@@ -46,19 +46,16 @@ pub(crate) const BARS: &[Bar] = &[
         0.8,
         true,
     )
-    .called("redis-benchmark")
-    .shown(),
+    .called("redis-benchmark"),
     large(
         "Go: set of 10 KB, 64 callers",
         "set callers=64",
         (PULSE, "set callers=64 keys=1000 pool=20", RATE),
-    )
-    .shown(),
+    ),
     large(
         "Go: publish of 10 KB, 64 callers",
         "publish callers=64",
         (PULSE, "publish callers=64 pool=20", RATE),
-    )
-    .shown(),
-    large("Go: consume 10 KB with acks", "consume", (PULSE, "consume acking=16 consumers=1", RATE)).shown(),
+    ),
+    large("Go: consume 10 KB with acks", "consume", (PULSE, "consume acking=16 consumers=1", RATE)),
 ];

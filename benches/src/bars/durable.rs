@@ -10,7 +10,7 @@ const ALONE: &str = "functions at_once=1";
 
 /// Five times as many functions a second as a peer.
 const fn fivefold(what: &'static str, ours: &'static str, peer: &'static str, label: &'static str) -> Bar {
-    bar(what, (ours, label, RATE), (peer, label, RATE), 5.0, true).shown()
+    bar(what, (ours, label, RATE), (peer, label, RATE), 5.0, true)
 }
 
 /// The rows of the table.
@@ -20,6 +20,6 @@ pub(crate) const BARS: &[Bar] = &[
     fivefold("The same, each write flushed", FLUSHED, "dbos", MANY),
     fivefold("Functions of ten steps, one alone", PYTHON, "temporal", ALONE),
     fivefold("Functions of ten steps, one alone", PYTHON, "dbos", ALONE),
-    at_most("Signal to a lingering handler, p50", (PYTHON, "signal_lingering", "p50_us"), 5_000.0).shown(),
-    at_most("Signal to a suspended task, p50", (PYTHON, "signal_suspended", "p50_us"), 5_000.0).shown(),
+    at_most("Signal to a lingering handler, p50", (PYTHON, "signal_lingering", "p50_us"), 5_000.0),
+    at_most("Signal to a suspended task, p50", (PYTHON, "signal_suspended", "p50_us"), 5_000.0),
 ];

@@ -21,8 +21,8 @@ const fn together(theirs: &'static str) -> Bar {
 
 /// The rows of the table.
 pub(crate) const BARS: &[Bar] = &[
-    alone("lettuce callers=1").called("Lettuce, HSET").shown(),
-    alone("jedis callers=1").called("Jedis, HSET").shown(),
-    together("lettuce callers=64").called("Lettuce, HSET").shown(),
-    together("jedis callers=64").called("Jedis, HSET").shown(),
+    alone("lettuce callers=1").called("Lettuce, HSET"),
+    alone("jedis callers=1").called("Jedis, HSET"),
+    together("lettuce callers=64").called("Lettuce, HSET"),
+    together("jedis callers=64").called("Jedis, HSET"),
 ];

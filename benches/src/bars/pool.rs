@@ -26,7 +26,6 @@ const fn pick_up(program: &'static str, figure: &'static str) -> Figure {
 const fn flat(what: &'static str, label: &'static str) -> Bar {
     bar(what, (RUST, label, GET), (RUST, "application kinds=1 parts=1", GET), 3.0, false)
         .called("one kind and tenant")
-        .shown()
 }
 
 const fn python_function(peer: &'static str, wanted: f64) -> Bar {
@@ -37,7 +36,6 @@ const fn python_function(peer: &'static str, wanted: f64) -> Bar {
         wanted,
         true,
     )
-    .shown()
 }
 
 /// The rows of the table.
@@ -54,28 +52,26 @@ pub(crate) const BARS: &[Bar] = &[
     ),
     python_function("dramatiq", 1.5),
     python_function("celery", 4.0),
-    rate("run tasks on memory://", RUST, "process_embedded", 100_000.0).shown(),
-    thrice("enqueue, 64 callers", ENQUEUE, ASYNQ).shown(),
-    thrice("enqueue, 64 callers", ENQUEUE, BULLMQ).shown(),
+    rate("run tasks on memory://", RUST, "process_embedded", 100_000.0),
+    thrice("enqueue, 64 callers", ENQUEUE, ASYNQ),
+    thrice("enqueue, 64 callers", ENQUEUE, BULLMQ),
     thrice("enqueue, 64 callers", ENQUEUE, "arq"),
-    thrice("run tasks, 64 at once", PROCESS, ASYNQ).shown(),
-    thrice("run tasks, 64 at once", PROCESS, BULLMQ).shown(),
+    thrice("run tasks, 64 at once", PROCESS, ASYNQ),
+    thrice("run tasks, 64 at once", PROCESS, BULLMQ),
     bar(
         "dispatch of residents, 16 callers",
         (RUST, "dispatch callers=16", RATE),
         ("pulse", "dispatch callers=16", RATE),
         10.0,
         true,
-    )
-    .shown(),
+    ),
     bar(
         "enqueue to handler, idle worker, p50",
         pick_up(RUST, "p50_us"),
         pick_up(BULLMQ, "p50_us"),
         0.5,
         false,
-    )
-    .shown(),
+    ),
     bar(
         "enqueue to handler, idle worker, p99",
         pick_up(RUST, "p99_us"),
@@ -90,20 +86,19 @@ pub(crate) const BARS: &[Bar] = &[
         0.5,
         false,
     ),
-    cheaper("server's processor time for a task", "server_cpu", GET, ASYNQ).shown(),
-    cheaper("server's processor time for a task", "server_cpu", GET, BULLMQ).shown(),
+    cheaper("server's processor time for a task", "server_cpu", GET, ASYNQ),
+    cheaper("server's processor time for a task", "server_cpu", GET, BULLMQ),
     within("server's processor time for a task", RUST, "server_cpu", 25_000.0),
-    cheaper(FAILOVER, "failover", "ms", ASYNQ).shown(),
-    cheaper(FAILOVER, "failover", "ms", BULLMQ).shown(),
-    cheaper(FAILOVER, "failover", "ms", "pulse").shown(),
+    cheaper(FAILOVER, "failover", "ms", ASYNQ),
+    cheaper(FAILOVER, "failover", "ms", BULLMQ),
+    cheaper(FAILOVER, "failover", "ms", "pulse"),
     bar(
         "run tasks in Python, 64 at once",
         ("ponos python", PROCESS, RATE),
         ("arq", PROCESS, RATE),
         3.0,
         true,
-    )
-    .shown(),
+    ),
     cheaper("server's processor time for a task", "server_cpu", GET, "arq"),
     cheaper("commands for a task", "commands", "count", "arq"),
     cheaper("bytes of a waiting task of 100", "bytes_waiting", "count", "arq"),

@@ -12,12 +12,12 @@ const BACKLOG: &str = "backlog durations=\"heavy\" workers=4";
 
 /// A goal with an upper bound on the ratio to the peer's figure.
 const fn near(what: &'static str, pair: Pair, label: &'static str, figure: &'static str, wanted: f64) -> Bar {
-    bar(what, (pair.0, label, figure), (pair.1, label, figure), wanted, false).shown()
+    bar(what, (pair.0, label, figure), (pair.1, label, figure), wanted, false)
 }
 
 /// Three times as many empty tasks a second as BullMQ.
 const fn thrice(what: &'static str, label: &'static str) -> Bar {
-    bar(what, (NODE.0, label, RATE), (NODE.1, label, RATE), 3.0, true).shown()
+    bar(what, (NODE.0, label, RATE), (NODE.1, label, RATE), 3.0, true)
 }
 
 /// Three rows for each language at each load, then the other rows.
@@ -52,7 +52,7 @@ pub(crate) const BARS: &[Bar] = rows![
     thrice("Node: enqueue empty tasks of 1 KB", "enqueue bytes=1000"),
     thrice("Node: run empty tasks of 100 B", "process bytes=100"),
     thrice("Node: run empty tasks of 1 KB", "process bytes=1000"),
-    bar("Node: run tasks with a limit, ids and priorities", (NODE.0, OPTIONS, RATE), (NODE.1, OPTIONS, RATE), 2.0, true).shown(),
+    bar("Node: run tasks with a limit, ids and priorities", (NODE.0, OPTIONS, RATE), (NODE.1, OPTIONS, RATE), 2.0, true),
     near("Node: server's time for a lone task", NODE, "lone_task", GET, 1.0),
     near("Node: enqueue to result, p50", NODE, "result", "p50_us", 0.4),
 ];

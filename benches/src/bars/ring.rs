@@ -7,11 +7,11 @@ const REDIS: &str = "raw redis";
 
 /// Beside what redis-benchmark reaches with as many clients.
 const fn redis(what: &'static str, label: &'static str, command: &'static str, wanted: f64) -> Bar {
-    bar(what, (RUST, label, RATE), (REDIS, command, RATE), wanted, true).called("redis-benchmark").shown()
+    bar(what, (RUST, label, RATE), (REDIS, command, RATE), wanted, true).called("redis-benchmark")
 }
 
 const fn faster(what: &'static str, label: &'static str) -> Bar {
-    beside_olric(what, label).shown()
+    beside_olric(what, label)
 }
 
 const fn beside_olric(what: &'static str, label: &'static str) -> Bar {
@@ -29,7 +29,7 @@ const fn tail(what: &'static str, label: &'static str) -> Bar {
 }
 
 const fn one_down(what: &'static str, label: &'static str, healthy: &'static str) -> Bar {
-    bar(what, (RUST, label, RATE), (RUST, healthy, RATE), 0.8, true).called("all up").shown()
+    bar(what, (RUST, label, RATE), (RUST, healthy, RATE), 0.8, true).called("all up")
 }
 
 const SET: &str = "set callers=64 copies=1 processes=1";
@@ -41,7 +41,7 @@ const RAW_GET: &str = "raw_get clients=64 pipeline=1";
 
 /// The rows of the table.
 pub(crate) const BARS: &[Bar] = &[
-    within("get of a key that this peer has alone", RUST, "get_alone", 2_000.0).shown(),
+    within("get of a key that this peer has alone", RUST, "get_alone", 2_000.0),
     redis("ring: set, 64 callers, 1 copy", SET, RAW_SET, 1.0),
     redis("ring: get, 64 callers, 1 copy", READ, RAW_GET, 1.0),
     redis("ring: set, 64 callers, 2 of 3 copies", SET_3, RAW_SET, 0.5),
@@ -63,11 +63,10 @@ pub(crate) const BARS: &[Bar] = &[
         "incr_one_down callers=16",
         "incr_healthy callers=16",
     ),
-    at_most("a fourth peer joins, 1,000,000 keys", (RUST, "join keys=1000000", "ms"), 20_000.0).shown(),
-    rate("records that this peer gets", RUST, "handed_over", 250_000.0).shown(),
+    at_most("a fourth peer joins, 1,000,000 keys", (RUST, "join keys=1000000", "ms"), 20_000.0),
+    rate("records that this peer gets", RUST, "handed_over", 250_000.0),
     // A tenth of the keys of the join, in a fifth of its time: this also has the vote on the next view.
-    at_most("new copies after a peer is lost, 100,000 keys", (RUST, "replicate keys=100000", "ms"), 4_000.0)
-        .shown(),
+    at_most("new copies after a peer is lost, 100,000 keys", (RUST, "replicate keys=100000", "ms"), 4_000.0),
     bar(
         "get while that peer joins",
         (RUST, "served joining=true", RATE),
@@ -75,9 +74,8 @@ pub(crate) const BARS: &[Bar] = &[
         0.7,
         true,
     )
-    .called("before")
-    .shown(),
-    at_most("bytes for each key and copy, without key and value", (RUST, "overhead", "count"), 150.0).shown(),
+    .called("before"),
+    at_most("bytes for each key and copy, without key and value", (RUST, "overhead", "count"), 150.0),
     tail("p99 of a set, 1 copy", SET),
     tail("p99 of a get, 1 copy", READ),
     tail("p99 of a set, 3 copies", SET_3),

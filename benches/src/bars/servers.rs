@@ -5,15 +5,15 @@ use super::{Bar, RATE, RUST, at_most, bar};
 const P50: &str = "p50_us";
 
 const fn beside_rate(what: &'static str, ours: &'static str, theirs: &'static str, wanted: f64) -> Bar {
-    bar(what, (RUST, ours, RATE), (RUST, theirs, RATE), wanted, true).shown()
+    bar(what, (RUST, ours, RATE), (RUST, theirs, RATE), wanted, true)
 }
 
 const fn rate_in_go(what: &'static str, ours: &'static str, pulse: &'static str) -> Bar {
-    bar(what, ("ponos go", ours, RATE), ("pulse", pulse, RATE), 1.0, true).shown()
+    bar(what, ("ponos go", ours, RATE), ("pulse", pulse, RATE), 1.0, true)
 }
 
 const fn copies(what: &'static str, label: &'static str) -> Bar {
-    bar(what, ("ponos go", label, P50), ("pulse", label, P50), 1.0, false).shown()
+    bar(what, ("ponos go", label, P50), ("pulse", label, P50), 1.0, false)
 }
 
 /// The rows of the table.
@@ -31,10 +31,9 @@ pub(crate) const BARS: &[Bar] = &[
         2.5,
         false,
     )
-    .called("without")
-    .shown(),
-    at_most("first write after a switch of Sentinel", (RUST, "sentinel_switch", "ms"), 500.0).shown(),
-    at_most("first write after a promotion in a Cluster", (RUST, "cluster_switch", "ms"), 500.0).shown(),
+    .called("without"),
+    at_most("first write after a switch of Sentinel", (RUST, "sentinel_switch", "ms"), 500.0),
+    at_most("first write after a promotion in a Cluster", (RUST, "cluster_switch", "ms"), 500.0),
     rate_in_go("Go: set, 1 caller", "set callers=1", "set callers=1 keys=1000 pool=20"),
     copies("Go: set until 8 copies show it, p50", "copies copies=8"),
     copies("Go: set until 32 copies show it, p50", "copies copies=32"),

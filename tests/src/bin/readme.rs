@@ -1,24 +1,36 @@
-//! Runs the programs of the READMEs and guides as they stand there, on the installed packages: `readme [PAGE…]`.
+//! Runs the programs of the docs on the installed packages: `readme [PAGE|docs/programs/NAME…]`.
 //!
-//! A block of `text` after a program is what it has to print. Python and TypeScript are also type-checked, and links are followed.
+//! A block of `text` after a program, or `printed.txt` beside it, is what it has to print. Python and TypeScript are also type-checked, and links are followed.
 #![allow(clippy::print_stdout, reason = "a program prints")]
 
 use std::fs;
+use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode};
+use std::process::{Command, ExitCode, Stdio};
 
 use ponos_tests::driver::compile_kotlin;
 use ponos_tests::report::Report;
 
-/// Their blocks are files for frameworks, which `tools/runtimes.sh` and `tests/rings` run.
-const FRAMEWORKS: [&str; 2] = ["docs/frameworks.md", "docs/limiter-recipes.md"];
-/// Its programs are the README's in the other languages, and print the same.
-const LANGUAGES: &str = "docs/languages.md";
+/// Their blocks are files of larger projects, which tests of their own run.
+const PROJECTS: [&str; 5] = [
+    "docs/django.md",
+    "docs/frameworks.md",
+    "docs/kubernetes-workers.md",
+    "docs/limiter-recipes.md",
+    "docs/tutorial.md",
+];
+/// It has a folder for each example that stands in all languages.
+const EXAMPLES: &str = "docs/programs";
+/// The files of such an example, by language.
+const EXAMPLE_FILES: [(&str, &str); 5] =
+    [("python", "main.py"), ("ts", "main.ts"), ("go", "main.go"), ("kotlin", "Main.kt"), ("rust", "main.rs")];
+/// This example gets SIGTERM after its first line.
+const DRAINS: &str = "docs/programs/drain";
 /// The kinds of blocks that are no programs. Any other kind is run, so a misspelt one fails.
 const NOT_PROGRAMS: [&str; 9] = ["", "xml", "text", "sh", "toml", "yaml", "json", "diff", "lua"];
 
 struct Block {
-    /// `page:line`.
+    /// `page:line`, or a file.
     place: String,
     language: String,
     text: String,
@@ -37,9 +49,13 @@ fn main() -> ExitCode {
     let named: Vec<String> = std::env::args().skip(1).collect();
     let mut report = Report::default();
     let mut all = Vec::new();
-    for page in if named.is_empty() { pages() } else { named } {
+    for page in if named.is_empty() { [pages(), entries(EXAMPLES)].concat() } else { named } {
+        if page.starts_with(EXAMPLES) {
+            all.extend(example(&page));
+            continue;
+        }
         report.add(&format!("links of {page}"), links(&page));
-        if !FRAMEWORKS.contains(&page.as_str()) && !page.starts_with("docs/internals/") {
+        if !PROJECTS.contains(&page.as_str()) && !page.starts_with("docs/internals/") {
             all.extend(programs(&page));
         }
     }
@@ -62,16 +78,20 @@ fn main() -> ExitCode {
     report.end()
 }
 
-/// The pages at the root, in its folders and in `docs/internals`.
+/// The paths of what a folder has, in order.
+fn entries(folder: &str) -> Vec<String> {
+    let paths = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    let mut paths: Vec<String> =
+        paths.map(|path| path.to_string_lossy().trim_start_matches("./").to_owned()).collect();
+    paths.sort();
+    paths
+}
+
+/// The pages at the root, in its folders and in the folders of `docs`.
 fn pages() -> Vec<String> {
-    let within =
-        |folder: &Path| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
-    let folders = within(Path::new(".")).chain([".", "./docs/internals"].map(PathBuf::from));
-    let files = folders.flat_map(|folder| within(&folder).collect::<Vec<_>>());
-    let pages = files.filter(|file| file.extension().is_some_and(|extension| extension == "md"));
-    let mut pages: Vec<String> = pages.map(|page| page.to_string_lossy()[2..].to_owned()).collect();
-    pages.retain(|page| !page.starts_with('.'));
-    pages.sort();
+    let folders = [vec![".".to_owned()], entries("."), entries("docs")].concat();
+    let mut pages: Vec<String> = folders.iter().flat_map(|folder| entries(folder)).collect();
+    pages.retain(|page| !page.starts_with('.') && Path::new(page).extension().is_some_and(|end| end == "md"));
     pages
 }
 
@@ -79,11 +99,24 @@ fn read(page: impl AsRef<Path>) -> String {
     fs::read_to_string(&page).unwrap_or_else(|error| panic!("{}: {error}", page.as_ref().display()))
 }
 
+/// An example in each language. All print the same.
+fn example(folder: &str) -> [Block; 5] {
+    EXAMPLE_FILES.map(|(language, file)| {
+        let place = format!("{folder}/{file}");
+        let prints = Some(read(format!("{folder}/printed.txt")));
+        Block { text: read(&place), place, language: language.to_owned(), prints }
+    })
+}
+
+/// The programs of a page, without its copies of examples.
 fn programs(page: &str) -> Vec<Block> {
     let source = read(page);
     let mut lines = source.lines().zip(1..);
     let mut blocks: Vec<Block> = Vec::new();
     while let Some((line, number)) = lines.next() {
+        if line.starts_with("<!-- example ") {
+            lines.find(|(line, _)| *line == "<!-- /example -->");
+        }
         let Some(language) = line.trim_start().strip_prefix("```") else { continue };
         let indent = line.len() - line.trim_start().len();
         let inside = lines.by_ref().take_while(|(line, _)| line.trim() != "```");
@@ -91,8 +124,12 @@ fn programs(page: &str) -> Vec<Block> {
         if let Some(before) = blocks.last_mut().filter(|_| language == "text") {
             before.prints = Some(text.clone());
         }
-        let prints = (page == LANGUAGES).then(|| programs("README.md").remove(0).prints).flatten();
-        blocks.push(Block { place: format!("{page}:{number}"), language: language.to_owned(), text, prints });
+        blocks.push(Block {
+            place: format!("{page}:{number}"),
+            language: language.to_owned(),
+            text,
+            prints: None,
+        });
     }
     blocks.retain(|block| !NOT_PROGRAMS.contains(&block.language.as_str()));
     blocks
@@ -103,8 +140,8 @@ fn save(installed: &Path, block: &Block) -> PathBuf {
     let name = block.place.replace(|letter: char| !letter.is_ascii_alphanumeric(), "_");
     let file = installed.join(match block.language.as_str() {
         "python" => format!("python/snippets/{name}.py"),
-        "js" if !block.place.starts_with(LANGUAGES) => format!("node/snippets/{name}.mjs"),
-        "js" | "ts" => format!("node/snippets/{name}.mts"),
+        "js" => format!("node/snippets/{name}.mjs"),
+        "ts" => format!("node/snippets/{name}.mts"),
         "go" => format!("go/snippets/{name}.go"),
         // tools/kotlin.sh extracts these, each into a package of this name.
         "kotlin" => return format!("{name}.kt").into(),
@@ -116,13 +153,17 @@ fn save(installed: &Path, block: &Block) -> PathBuf {
 
 fn run(installed: &Path, block: &Block, file: &Path) -> Result<(), String> {
     let mut command = Command::new("timeout");
-    command.arg("300");
+    // Without --foreground, it would pass a signal on twice.
+    command.args(["--foreground", "300"]);
     match block.language.as_str() {
         "python" => command.arg(installed.join("python/bin/python")).arg(file),
         "js" | "ts" => command.arg("node").arg(file.with_extension("mjs")),
         "go" => {
-            command.env("GOENV", installed.join("go/goenv")).current_dir(installed.join("go"));
-            command.args(["go", "run"]).arg(file)
+            let program = installed.join("go/snippets/program");
+            let mut go = Command::new("go");
+            go.env("GOENV", installed.join("go/goenv")).current_dir(installed.join("go"));
+            output(go.args(["build", "-ldflags=-s -w", "-o"]).arg(&program).arg(file))?;
+            command.arg(program)
         }
         "kotlin" => {
             let options = format!("@{}", installed.join("kotlin/tests/options").display());
@@ -134,7 +175,11 @@ fn run(installed: &Path, block: &Block, file: &Path) -> Result<(), String> {
         }
         other => return Err(format!("blocks of {other:?} cannot be run")),
     };
-    let printed = output(&mut command)?;
+    let printed = if block.place.starts_with(DRAINS) {
+        output_with_sigterm(&mut command)?
+    } else {
+        output(&mut command)?
+    };
     match &block.prints {
         Some(wanted) if *wanted != printed => Err(format!("it printed {printed:?}, not {wanted:?}")),
         _ => Ok(()),
@@ -168,6 +213,19 @@ fn output(command: &mut Command) -> Result<String, String> {
         return Ok(printed);
     }
     Err(format!("{}\n{printed}{}", output.status, String::from_utf8_lossy(&output.stderr)))
+}
+
+/// Sends SIGTERM after the first line.
+fn output_with_sigterm(command: &mut Command) -> Result<String, String> {
+    let mut child =
+        command.stdout(Stdio::piped()).spawn().map_err(|error| format!("{command:?}: {error}"))?;
+    let mut lines = BufReader::new(child.stdout.take().expect("it is piped"));
+    let mut printed = String::new();
+    lines.read_line(&mut printed).map_err(|error| error.to_string())?;
+    output(Command::new("sh").args(["-c", &format!("kill -TERM {}", child.id())]))?;
+    lines.read_to_string(&mut printed).map_err(|error| error.to_string())?;
+    let status = child.wait().map_err(|error| error.to_string())?;
+    if status.success() { Ok(printed) } else { Err(format!("{status}\n{printed}")) }
 }
 
 /// Every link within the tree leads to a file, and to a heading if it names one.

@@ -16,6 +16,7 @@ mod layout;
 mod marks;
 mod names;
 mod node;
+mod option_tables;
 mod python;
 mod read;
 mod records;
@@ -133,6 +134,7 @@ fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
         ("bindings-go/records_gen.go", go::records(surface)?),
         ("tests/drivers/go/options.go", go::driver(surface)?),
         ("docs/api.md", names.page()),
+        ("docs/reference/options.md", option_tables::page(surface)),
         ("tests/operations.json", drivers::table(surface, &names)),
     ];
     Ok(packages.chain(others.map(|(path, text)| (path.to_owned(), text))).collect())

@@ -135,7 +135,7 @@ fn comment(words: &Node, indentation: &str, text: &str, example: Option<&str>) -
 }
 
 /// A name with its unit.
-fn named(name: &str, kind: &Type) -> String {
+pub(crate) fn named(name: &str, kind: &Type) -> String {
     format!("{}{}", camel(name), if kind.is_time() { "Ms" } else { "" })
 }
 

@@ -141,6 +141,20 @@ fn own_name(surface: &Surface, field: &Field) -> String {
     own.map_or_else(|| function_name(surface, &field.name), str::to_owned)
 }
 
+/// The function or the field of a struct that gives an option. A set that is written by hand has neither.
+pub(crate) fn option_name(surface: &Surface, set: &str, field: &Field) -> Option<String> {
+    if is_struct(surface, set) {
+        return Some(format!("{set}.{}", pascal(&field.name)));
+    }
+    let name = match (field.kind.name(), taken_by(surface, set)?.as_str()) {
+        ("Start", _) => "From…".to_owned(),
+        ("Headers", "PublishOption") => "Header".to_owned(),
+        ("Headers", _) => "TaskHeader".to_owned(),
+        _ => own_name(surface, field),
+    };
+    Some(name)
+}
+
 /// Whether the function of an option is generic over the type of a sum.
 pub(super) fn is_bound(surface: &Surface, option: &str) -> bool {
     mark(surface, option, "bound").is_some()

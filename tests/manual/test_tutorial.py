@@ -1,0 +1,129 @@
+"""The tutorial, step by step as its page has it, in an empty folder."""
+
+import os
+import re
+import signal
+import socket
+import subprocess
+import sys
+import time
+import urllib.request
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[2]
+PORTS = ["6379", "8000", "7667"]
+PATIENCE = 70
+
+
+@pytest.fixture
+def ports():
+    """While a socket is bound, the system gives its port to no other process. A server can still listen there."""
+    with ExitStack() as stack:
+        reservations = {port: stack.enter_context(socket.socket()) for port in PORTS}
+        for reservation in reservations.values():
+            reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            reservation.bind(("127.0.0.1", 0))
+        yield {port: str(reservation.getsockname()[1]) for port, reservation in reservations.items()}
+
+
+def page_in(language, ports):
+    """The page with only the tabs of this language."""
+
+    def own_tab(region):
+        parts = re.split(r"(?m)^\*\*(\w+)\*\*$", region[1])
+        return parts[parts.index(language) + 1]
+
+    page = (ROOT / "docs/tutorial.md").read_text()
+    page = re.sub(r"(?s)<!-- tabs -->(.*?)<!-- /tabs -->", own_tab, page)
+    return re.sub("|".join(PORTS), lambda port: ports[port[0]], page)
+
+
+def until(attempt):
+    """Repeats it until no assertion fails and no connection is refused."""
+    deadline = time.monotonic() + PATIENCE
+    while True:
+        try:
+            return attempt()
+        except (AssertionError, OSError):
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.3)
+
+
+class Reader:
+    """Does what the blocks of the page say."""
+
+    def __init__(self, folder):
+        self.folder = folder
+        self.preparation = ""
+        self.terminals = {}
+        constraints = str(ROOT / "tools/requirements.txt")
+        self.environment = os.environ | {"PONOS": str(ROOT), "PIP_CONSTRAINT": constraints}
+
+    def run(self, command, wanted=""):
+        """In the wanted output, an ellipsis stands for any text, and the width of a space does not count."""
+        script = ["bash", "-ec", self.preparation + command]
+        done = subprocess.run(
+            script, cwd=self.folder, env=self.environment, capture_output=True, text=True, timeout=PATIENCE
+        )
+        assert done.returncode == 0, f"{command}{done.stdout}{done.stderr}"
+        pieces = [re.escape(piece.strip()) for piece in " ".join(wanted.split()).split("…")]
+        assert not wanted or re.fullmatch(".*".join(pieces), " ".join(done.stdout.split())), done.stdout
+
+    def start(self, terminal, command):
+        if terminal in self.terminals:
+            self.terminals[terminal].send_signal(signal.SIGINT)
+            self.terminals[terminal].wait(PATIENCE)
+        script = ["bash", "-ec", f"{self.preparation}exec {command}"]
+        self.terminals[terminal] = subprocess.Popen(script, cwd=self.folder, env=self.environment)
+        if port := re.search(r"--port (\d+)", command):
+            until(lambda: socket.create_connection(("127.0.0.1", int(port[1]))).close())
+
+    def save(self, text):
+        adds, name = re.match(r"(?:#|//) (Add to )?(\S+)\n", text).groups()
+        with (self.folder / name).open("a" if adds else "x") as file:
+            file.write(text)
+
+    def follow(self, fence, text, wanted):
+        if fence != "sh":
+            self.save(text)
+        elif terminal := re.fullmatch(r"# Terminal (\d)\n(.*\n)", text):
+            self.start(*terminal.groups())
+        elif "export PONOS_URL" in text:
+            self.preparation = text
+        elif text.startswith(("curl", "ponos")):
+            until(lambda: self.run(text, wanted))
+        else:
+            self.run(text, wanted)
+
+    def close(self):
+        for process in self.terminals.values():
+            process.kill()
+            process.wait()
+
+
+def type_check(language, folder):
+    if language == "Python":
+        return [sys.executable, "-m", "mypy", "--strict", *folder.glob("*.py")]
+    compiler = ROOT / "bindings-node/node_modules/typescript/bin/tsc"
+    flags = ["--strict", "--noEmit", "--module", "nodenext", "--lib", "esnext", "--types", "node"]
+    return ["node", compiler, *flags, *folder.glob("*.ts")]
+
+
+@pytest.mark.parametrize("language", ["Python", "TypeScript"])
+def test_each_step_does_what_the_page_says(language, ports, tmp_path, request):
+    page = page_in(language, ports)
+    reader = Reader(tmp_path)
+    request.addfinalizer(reader.close)
+    steps = re.findall(r"(?s)```(\w+)\n(.*?)```\n(?:\n```text\n(.*?)```)?", page)
+    for step in steps:
+        reader.follow(*step)
+
+    assert sorted(reader.terminals) == ["2", "3", "4", "5"]
+    assert [process.poll() for process in reader.terminals.values()] == [None] * 4
+    dashboard = re.search(r"Open <(.*?)>", page)[1]
+    assert b"Ponos" in until(lambda: urllib.request.urlopen(dashboard, timeout=PATIENCE).read())
+    subprocess.run(type_check(language, tmp_path), cwd=tmp_path, check=True)

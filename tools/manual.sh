@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Builds the site of the manual into target/manual/site, with the reference of each language. A warning or a dead link fails it.
+# The references are made of the installed packages: `make docs` makes those first.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+folder=$PWD/target/manual
+
+if ! cmp --silent tools/manual/requirements.txt "$folder/tools/requirements.txt"; then
+    echo "manual: installing tools/manual/requirements.txt into target/manual/tools"
+    python3 -m venv --clear "$folder/tools"
+    "$folder/tools/bin/pip" install --quiet --requirement tools/manual/requirements.txt
+    cp tools/manual/requirements.txt "$folder/tools"
+fi
+
+rm -rf "$folder/source"
+python3 -B tools/manual/sources.py "$folder/source"
+tools/reference.sh "$folder/source/reference"
+"$folder/tools/bin/mkdocs" build --strict --config-file tools/manual/mkdocs.yml
+echo "manual: open $folder/site/index.html"

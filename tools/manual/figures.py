@@ -1,0 +1,67 @@
+"""The tables of figures in the docs: figures.toml chooses their rows from benches/results."""
+
+import json
+import tomllib
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from pages import ROOT
+
+TABLES: dict[str, list[dict[str, Any]]] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text())
+RATE = "ops_per_s"
+NANOSECONDS = {"ns_per_op": 1, "mean_us": 1e3, "p50_us": 1e3, "p99_us": 1e3, "ms": 1e6}
+
+
+@cache
+def medians(part: str) -> dict[tuple[str, str, str], float]:
+    figures = json.loads((ROOT / f"benches/results/{part}.json").read_text())["figures"]
+    return {(each["program"], each["bench"], each["figure"]): each["median"] for each in figures}
+
+
+def rounded(number: float) -> str:
+    """Three digits: the noise of the machine is in the others."""
+    return f"{float(f'{number:.3g}'):,.10g}"
+
+
+def with_unit(number: float, figure: str, unit: str) -> str:
+    if figure == RATE:
+        return f"{rounded(number)}/s"
+    if figure not in NANOSECONDS:
+        return f"{rounded(number)} {unit}".strip()
+    nanoseconds = number * NANOSECONDS[figure]
+    for size, name in [(1e9, "s"), (1e6, "ms"), (1e3, "µs")]:
+        if nanoseconds >= size:
+            return f"{rounded(nanoseconds / size)} {name}"
+    return f"{rounded(nanoseconds)} ns"
+
+
+def verdict(ours: float, theirs: float, figure: str) -> str:
+    advantage = ours / theirs if figure == RATE else theirs / ours
+    factor = rounded(max(advantage, 1 / advantage))
+    if factor == "1":
+        return "level"
+    return f"{factor} times {'better' if advantage > 1 else 'worse'}"
+
+
+def line(row: dict[str, Any]) -> str:
+    part, program, bench, figure = row["of"]
+    unit = row.get("unit", "")
+    ours = medians(part)[program, bench, figure]
+    cells = [row["what"], with_unit(ours, figure, unit)]
+    if "peer" in row:
+        peer = row["peer"]
+        theirs = medians(part)[peer.get("program", program), peer.get("bench", bench), figure]
+        cells += [f"{with_unit(theirs, figure, unit)} ({peer['name']})", verdict(ours, theirs, figure)]
+    return f"| {' | '.join(cells)} |\n"
+
+
+def table(name: str) -> str:
+    """The table `headlines` has the rows that are marked as such."""
+    if name == "headlines":
+        rows = [row for rows in TABLES.values() for row in rows if row.get("headline")]
+    else:
+        rows = TABLES[name]
+    columns = ["What", "Ponos", "Compared with", "Ponos is"] if "peer" in rows[0] else ["What", "Ponos"]
+    head = f"| {' | '.join(columns)} |\n{'|---' * len(columns)}|\n"
+    return head + "".join(map(line, rows))

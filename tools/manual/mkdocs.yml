@@ -1,0 +1,139 @@
+site_name: Ponos
+site_description: Task queues, durable functions, streams and replicated maps for Rust, Python, Node, Go and Kotlin
+docs_dir: ../../target/manual/source
+site_dir: ../../target/manual/site
+extra_css: [site.css]
+# With an index of plain files, the site also works from a folder.
+use_directory_urls: false
+
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+
+theme:
+  name: material
+  font: false # the pages load nothing from other servers
+  icon:
+    logo: material/hexagon-multiple
+  features:
+    - content.code.copy
+    - content.tabs.link
+    - navigation.footer
+    - navigation.sections
+    - navigation.tabs
+    - search.highlight
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      primary: indigo
+      toggle: { icon: material/weather-night, name: Switch to dark mode }
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      primary: indigo
+      toggle: { icon: material/weather-sunny, name: Switch to light mode }
+
+plugins:
+  - search:
+      # Also at dots and underscores, so that `retry_after` finds `retry_after=1.0` and `enqueue` finds `pool.enqueue`.
+      separator: '[\s\-,:!=\[\]()"`/._]+|&[lg]t;|(?!\b)(?=[A-Z][a-z])'
+
+markdown_extensions:
+  - tables
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - pymdownx.tasklist: { custom_checkbox: true }
+  - pymdownx.tabbed: { alternate_style: true }
+  - toc:
+      permalink: true
+      # The anchors are those of GitHub, so one link works in both places.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } }
+
+nav:
+  - Home: index.md
+  - Tutorial: tutorial.md
+  - Guides:
+      - Tasks:
+          - pool.md
+          - schedules.md
+          - tenants.md
+          - durable.md
+          - residents.md
+          - python-workers.md
+      - Data:
+          - maps.md
+          - streams.md
+          - values.md
+          - steps.md
+      - Production:
+          - testing.md
+          - deploys.md
+          - production.md
+          - connecting.md
+          - redis.md
+          - operating.md
+          - monitoring.md
+          - tracing.md
+          - troubleshooting.md
+          - upgrading.md
+      - Frameworks:
+          - frameworks.md
+          - django.md
+          - kubernetes-workers.md
+      - Rings:
+          - ring.md
+          - ring-operations.md
+          - kubernetes.md
+          - limiter.md
+          - limiter-recipes.md
+          - pubsub.md
+          - sidecar.md
+          - ring-applications.md
+  - Reference:
+      - reference/index.md
+      - Tables:
+          - reference/options.md
+          - reference/urls.md
+          - reference/command.md
+          - reference/errors.md
+          - reference/limits.md
+          - reference/metrics.md
+          - api.md
+      - Exact rules:
+          - guarantees.md
+          - reference/pool.md
+          - reference/streams.md
+          - reference/values.md
+          - reference/redis.md
+          - reference/lost-keys.md
+          - reference/ring.md
+          - reference/sidecar.md
+      - Languages:
+          - languages.md
+          - languages/python.md
+          - languages/node.md
+          - languages/go.md
+          - languages/kotlin.md
+          - languages/rust.md
+  - Choosing:
+      - comparison.md
+      - benchmarks.md
+      - coming-from.md
+      - changelog.md
+      - security.md
+  - Internals:
+      - internals/architecture.md
+      - internals/contributing.md
+      - internals/maps.md
+      - internals/streams.md
+      - internals/pool.md
+      - internals/handlers.md
+      - internals/ring.md
+      - internals/redis.md
+      - internals/time.md
+      - internals/formats.md
+      - internals/invariants.md
+      - internals/bindings.md
+      - internals/kotlin.md
+      - internals/packaging.md
