@@ -8,6 +8,9 @@ use crate::tree;
 /// binding and no part of it: `bindings-python/tests/test_app.py` checks that it uses only what every program can use.
 const PYTHON_APP: (&str, usize) = ("bindings-python/python/ponos/app/", 1_850);
 
+/// The backend for Django's tasks, and its most lines of code. It is optional, and runs on `ponos.App`: it has no worker of its own.
+const DJANGO: (&str, usize) = ("bindings-python/python/ponos/django/", 520);
+
 /// The adapters to OpenTelemetry, and the most lines of code of each. They are optional applications of a binding, which never loads them.
 /// Each has the rules for links and errors itself, because it works on the types of its language's OpenTelemetry.
 const TRACING: ([&str; 3], usize) =
@@ -44,7 +47,7 @@ fn no_application_of_a_binding_has_too_many_lines_of_code() {
 }
 
 fn applications() -> impl Iterator<Item = (&'static str, usize)> {
-    TRACING.0.into_iter().map(|path| (path, TRACING.1)).chain([PYTHON_APP])
+    TRACING.0.into_iter().map(|path| (path, TRACING.1)).chain([PYTHON_APP, DJANGO])
 }
 
 fn lines_within(folder: &str) -> usize {

@@ -1,0 +1,147 @@
+"""The backend: it adds Django's tasks to a pool, and reads their results."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+from typing import Any, ParamSpec, TypeVar
+from uuid import uuid4
+
+import msgspec
+from django.apps import apps
+from django.core import checks
+from django.db import connections
+from django.utils import timezone
+
+from .. import App, InvalidError, NotFoundError, json
+from .framework import BaseTaskBackend, Task, TaskResult, TaskResultDoesNotExist, TaskResultStatus, signals
+from .options import BackendOptions, read_options
+from .results import read_result, update
+from .stored import PRIORITY_OFFSET, Call, as_json, kind_of
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+#: Django makes a backend for each thread. Those with the same alias and options share an app, and so one client.
+_apps: dict[tuple[str, bytes], App[Any]] = {}
+
+
+class PonosBackend(BaseTaskBackend):
+    """Stores Django's tasks in a pool. `python manage.py ponos_worker` runs them. `BackendOptions` lists its `OPTIONS`.
+
+    It connects at its first use in each process, so a server may fork at any time.
+
+    Errors: `ImproperlyConfigured` for wrong `OPTIONS` or `QUEUES`.
+    """
+
+    supports_async_task = True
+    """A task may be an `async def` function."""
+    supports_defer = True
+    """A task may have a `run_after`."""
+    supports_get_result = True
+    """Any process can read a result."""
+    supports_priority = True
+    """Higher priorities start first. Half a minute of waiting is worth one level."""
+
+    settings: BackendOptions
+    """Its `OPTIONS`, with their defaults."""
+    app: App[Any]
+    """The `ponos.App` that adds and runs its tasks. Use it for schedules, hooks and middleware."""
+
+    def __init__(self, alias: str, params: dict[str, Any]) -> None:
+        self.settings = read_options(alias, params)
+        super().__init__(alias, params)
+        key = (alias, msgspec.json.encode(self.settings))
+        self.app = _apps.get(key) or _apps.setdefault(key, self._new_app())
+
+    def _new_app(self) -> App[Any]:
+        return App(
+            self.settings.url,
+            self.settings.pool,
+            codec=json,
+            name=f"django:{self.alias}",
+            keep_done_for=self.settings.keep_done_for,
+            keep_dead_for=self.settings.keep_dead_for,
+        )
+
+    def enqueue(self, task: Task[P, R], args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskResult[P, R]:
+        """Adds a task. Within `atomic()` it is added at the commit, unless `enqueue_on_commit` is off.
+
+        Errors: `TypeError` or `ValueError` if an argument is not JSON. The errors of `Pool.enqueue`, such as
+        `UnavailableError`; within `atomic()` they are raised at the end of the block, after the commit.
+        Cost: one round trip.
+        """
+        self.validate_task(task)
+        run_after = None if task.run_after is None else task.run_after.timestamp()
+        call = Call(as_json(args), as_json(kwargs), run_after)
+        name = uuid4().hex
+        result = TaskResult(
+            task=task,
+            id=f"t.{name}",  # the id that a pool gives to this `task_id`; the caller needs it before the commit
+            status=TaskResultStatus.READY,
+            enqueued_at=None,
+            started_at=None,
+            last_attempted_at=None,
+            finished_at=None,
+            args=call.args,
+            kwargs=call.kwargs,
+            backend=self.alias,
+            errors=[],
+            worker_ids=[],
+        )
+        store = partial(self._store, result, name, call)
+        if self.settings.enqueue_on_commit:
+            _after_commits(store)
+        else:
+            store()
+        return result
+
+    def _store(self, result: TaskResult[..., Any], name: str, call: Call) -> None:
+        task = result.task
+        stored = self.app.open_sync().pool.enqueue(
+            kind_of(task.queue_name, task.module_path),
+            call.to_json(),
+            task_id=name,
+            priority=int(task.priority) + PRIORITY_OFFSET,
+            not_before=call.run_after,
+        )
+        # The id differs if middleware has set a tenant.
+        update(result, id=stored.id, enqueued_at=timezone.now())
+        signals.task_enqueued.send(type(self), task_result=result)
+
+    def get_result(self, result_id: str) -> TaskResult[..., Any]:
+        """Reads the status, the errors and the return value of a task. It does not wait for the task.
+
+        Errors: `TaskResultDoesNotExist` if the task is not committed yet, is not kept any more, or is no task of this
+        project; `TimeoutError` and `UnavailableError` of Ponos.
+        Cost: a few round trips.
+        """
+        pool = self.app.open_sync().pool
+        try:
+            return read_result(self.alias, pool.task(str(result_id)))
+        except (InvalidError, NotFoundError, msgspec.ValidationError) as error:
+            raise TaskResultDoesNotExist(result_id) from error
+
+    def check(self, **kwargs: Any) -> list[checks.CheckMessage]:
+        """Warns if `manage.py` lacks the worker's command. Django's system checks call this."""
+        if apps.is_installed("ponos.django"):
+            return []
+        hint = "Add 'ponos.django' to INSTALLED_APPS."
+        return [checks.Warning("The command ponos_worker is not installed.", hint=hint, id="ponos.W001")]
+
+
+def _after_commits(action: Callable[[], None]) -> None:
+    """Calls it when all open transactions of this thread have committed: the task may need the rows of any database."""
+    waiting = [each for each in connections.all(initialized_only=True) if each.in_atomic_block]
+    aliases = {each.alias for each in waiting}
+
+    def committed(alias: str) -> None:
+        aliases.discard(alias)
+        if not aliases:
+            action()
+
+    # Without a transaction, `on_commit` would connect to the database for nothing.
+    if not waiting:
+        action()
+    for connection in waiting:
+        connection.on_commit(partial(committed, connection.alias))

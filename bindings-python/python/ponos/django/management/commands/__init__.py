@@ -1,0 +1,1 @@
+"""The commands that Ponos adds to `manage.py`."""

@@ -1,0 +1,104 @@
+"""The app that `ponos worker` runs for a Django project. Its child processes import this module to make the same app."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from dataclasses import dataclass
+from importlib import import_module
+from typing import Any
+
+import django
+import msgspec
+from django.core.exceptions import ImproperlyConfigured
+
+from .. import App, Enqueue, sync
+from .backend import PonosBackend
+from .declared import discover_tasks, find_task
+from .framework import task_backends
+from .options import options_of_task
+from .running import run_task
+from .stored import PRIORITY_OFFSET, kind_of, split_kind
+
+#: The environment variable that takes the `Plan` to child processes.
+PLAN = "PONOS_DJANGO_WORKER"
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The alias of the backend, the queues to run, and the modules that have tasks."""
+
+    backend: str
+    queues: list[str]
+    modules: list[str]
+
+
+def prepare(alias: str, queues: list[str]) -> str:
+    """Gives the backend's app its handlers for these queues, or for all. Returns the app's name for `ponos worker`."""
+    backend = _backend(alias)
+    queues = sorted(set(queues or backend.queues))
+    if not queues:
+        raise ImproperlyConfigured(f"TASKS[{alias!r}]['QUEUES'] allows any queue: name some with --queue")
+    if backend.queues and (unknown := set(queues) - backend.queues):
+        raise ImproperlyConfigured(f"TASKS[{alias!r}]['QUEUES'] does not have {', '.join(sorted(unknown))}")
+    tasks = discover_tasks()
+    if not tasks:
+        raise ImproperlyConfigured(
+            "there are no tasks: declare them with @task in the module tasks of an app"
+        )
+    if unknown := backend.settings.tasks.keys() - tasks.keys():
+        names = ", ".join(sorted(unknown))
+        raise ImproperlyConfigured(f"TASKS[{alias!r}]['OPTIONS']['tasks'] names what is no task: {names}")
+    plan = Plan(alias, queues, sorted({task.func.__module__ for task in tasks.values()}))
+    os.environ[PLAN] = msgspec.json.encode(plan).decode()
+    _load(plan)
+    return f"{__name__}:app"
+
+
+def _backend(alias: str) -> PonosBackend:
+    backend = task_backends[alias]
+    if not isinstance(backend, PonosBackend):
+        raise ImproperlyConfigured(f"TASKS[{alias!r}]['BACKEND'] is not 'ponos.django.PonosBackend'")
+    if backend.settings.url.startswith("memory:"):
+        raise ImproperlyConfigured(
+            "a worker cannot reach the memory:// of another process: use a redis:// url"
+        )
+    return backend
+
+
+def _load(plan: Plan) -> App[Any]:
+    backend = _backend(plan.backend)
+    for module in plan.modules:
+        import_module(module)
+    defaults: dict[str, Any] = {}
+    for path in discover_tasks():
+        options = options_of_task(backend.settings, path)
+        for queue in plan.queues:
+            kind = kind_of(queue, path)
+            backend.app.handlers[kind] = _handler(backend, options["retries"])
+            defaults[kind] = options
+    backend.app.options["defaults"] = defaults
+    backend.app.middleware.around_enqueue(_add_priority)
+    globals()["app"] = backend.app
+    return backend.app
+
+
+def _add_priority(call: Enqueue) -> None:
+    """Gives a schedule the priority of its task. The default of a pool would be Django's lowest."""
+    if call.method == "schedule" and (task := find_task(split_kind(call.kind)[1])):
+        call.options.setdefault("priority", int(task.priority) + PRIORITY_OFFSET)
+
+
+def _handler(backend: PonosBackend, retries: int) -> Callable[[sync.Job[Any]], Any]:
+    def handle(job: sync.Job[Any]) -> Any:
+        return run_task(backend, retries, job)
+
+    return handle
+
+
+def __getattr__(name: str) -> App[Any]:
+    """Sets Django up in a child process, when that asks for `app`."""
+    if name != "app" or PLAN not in os.environ:
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    django.setup()
+    return _load(msgspec.json.decode(os.environ[PLAN], type=Plan))
