@@ -111,6 +111,7 @@ def test_a_failure_is_final_by_default_and_has_its_exception(project, tasks):
     [error] = result.errors
     assert (error.exception_class, result.attempts) == (tasks.OutOfStock, 1)
     assert all(part in error.traceback for part in ("no tea", "in out_of_stock", "KeyError"))
+    assert "ponos/django" not in error.traceback
     assert result.finished_at is not None
     assert signals_of(project, result) == ["started RUNNING", "finished FAILED"]
 

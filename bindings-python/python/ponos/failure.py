@@ -13,7 +13,7 @@ from ._generated.errors import FencedError, InvalidError
 from .error import PonosError
 
 #: How many characters of a message are kept, how many of the innermost frames, and the packages whose frames are not.
-MESSAGE, FRAMES, OURS = 2_000, 8, ("ponos", "ponos.app", "asyncio")
+MESSAGE, FRAMES, OURS = 2_000, 8, ("ponos", "ponos.app", "ponos.django", "asyncio")
 
 
 def described(error: BaseException) -> str:
