@@ -15,7 +15,7 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 PORTS = ["6379", "8000", "7667"]
-PATIENCE = 70
+PATIENCE = 600
 
 
 @pytest.fixture

@@ -5,7 +5,7 @@ set -euo pipefail
 
 musl=$1 folder=$2
 loader=$musl/lib/ld-musl-x86_64.so.1
-# The link in the package is absolute.
+# The packages expect /lib and /usr/lib to be one folder.
 ln -sf "$loader" "$musl/usr/lib/x86_64-linux-musl/libc.so"
 rm -rf "$folder"
 mkdir -p "$folder/apt/lists/partial" "$folder/apt/sources"

@@ -17,7 +17,7 @@ from scheduler import Outcome
 
 ROOT = Path(__file__).resolve().parents[2]
 LOGS = Path("target/stages")
-FUNCTIONS = ["lints.sh", "suites.sh", "rust-suites.sh", "full-suites.sh"]
+FUNCTIONS = ["lints.sh", "suites.sh", "rust-suites.sh", "full-suites.sh", "framework-suites.sh"]
 PRELUDE = "; ".join(f"source tools/{name}" for name in FUNCTIONS)
 #: How nextest, pytest, Go, Node and JUnit name a test that has failed, and the place and text of a panic.
 FAILURE = re.compile(
