@@ -197,7 +197,7 @@ def test_errors_speak_python(run, url):
 
 def test_a_package_with_another_library_says_so_when_it_is_imported(tmp_path, python):
     shutil.copytree(Path(ponos.__file__).parent, tmp_path / "ponos")
-    records = tmp_path / "ponos/_generated/records.py"
+    records = tmp_path / "ponos/records.py"
     records.write_text(re.sub('SCHEMA = ".*"', 'SCHEMA = "another"', records.read_text()))
     said = python(f"import sys; sys.path.insert(0, {str(tmp_path)!r}); import ponos").stderr
     assert re.search(

@@ -159,10 +159,8 @@ def test_types_are_precise(tmp_path, version):
     command = [sys.executable, "-m", "mypy", *options, str(program)]
     said = subprocess.run(command, capture_output=True, text=True, check=False, cwd=tmp_path).stdout
     notes = [line.split('"')[1] for line in said.splitlines() if "Revealed type is" in line]
-    short = [
-        note.replace("builtins.", "").replace("ponos._ponos.", "").replace("ponos.", "") for note in notes
-    ]
-    for module in ("_generated.", "objects.", "snapshot.", "records."):
+    short = notes
+    for module in ("builtins.", "ponos.calls.", "ponos.events.", "ponos.snapshot.", "ponos.records."):
         short = [note.replace(module, "") for note in short]
     assert short == WANTED, said
     wrong = [number for number, line in enumerate(PROGRAM.splitlines(), 1) if line.endswith("# wrong")]

@@ -25,12 +25,9 @@ A stream is an ordered log of events: readers each see all of it, the sinks of a
 import typing as _typing
 
 from . import paths as _paths
-from ._generated.errors import *
-from ._generated.errors import TimeoutError as TimeoutError
-from ._generated.functions import connect_ring, join_ring, merge
-from ._generated.functions import open as open
-from ._generated.local import Command
-from ._generated.objects import (
+from ._ponos import Handle as _Handle
+from .app import App, Connection, Enqueue, Enqueued, Middleware, TaskFunction, TypedTask
+from .calls import (
     Channel,
     Client,
     Job,
@@ -54,30 +51,31 @@ from ._generated.objects import (
     Watcher,
     Worker,
 )
-from ._generated.options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
-from ._generated.records import *
-from ._ponos import Delivery, Event, Merged, StreamEvent
-from ._ponos import Handle as _Handle
-from .app import App, Connection, Enqueue, Enqueued, Middleware, TaskFunction, TypedTask
 from .codec import Codec, raw, text
 
 # These have names of builtins or of the standard library: `from ponos import *` leaves them out.
 from .codec import json as json
 from .error import PonosError
+from .errors import *
+from .errors import TimeoutError as TimeoutError
+from .events import Delivery, Event, Merged, StreamEvent
+from .functions import connect_ring, join_ring, merge
+from .functions import open as open
 from .handling import cancellation
 from .invocation import Invocation
+from .local import Command
 from .log import disable_logging, enable_logging
+from .options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
+from .records import *
 from .runtime import Opening
 from .snapshot import Snapshot
 
 if _typing.TYPE_CHECKING:
-    from ._ponos import _MapEvent as MapEvent
+    from .events import _MapEvent as MapEvent
 else:
     MapEvent = Event  # type checkers tell its kinds apart
 
-_paths.publish(
-    __name__, f"{__name__}._generated", "errors", "feed", "functions", "options", "records", "starts"
-)
+_paths.publish(__name__)
 Command.__module__, Snapshot.__module__ = Job.__module__, Map.__module__
 
 bytes = raw

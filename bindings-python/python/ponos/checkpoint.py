@@ -8,8 +8,8 @@ from __future__ import annotations
 from types import NoneType
 from typing import Any, get_args
 
-from ._generated.errors import InvalidError
 from .codec import Checked, json, raw, text
+from .errors import InvalidError
 from .failure import described
 from .values.declared import Declared, warn_once
 from .values.hints import SCALARS, UNIONS, class_of, unwrapped

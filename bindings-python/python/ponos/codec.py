@@ -11,9 +11,9 @@ from typing import Any, Generic, NoReturn, Protocol, TypeVar, get_origin
 
 import msgspec
 
-from ._generated.errors import InvalidError
 from ._ponos import Handle
 from .error import PonosError
+from .errors import InvalidError
 from .values import models
 from .values.declared import Declared, Stored, warn_once
 

@@ -9,8 +9,8 @@ from threading import current_thread, main_thread
 from traceback import StackSummary, walk_tb
 from typing import Any
 
-from ._generated.errors import FencedError, InvalidError
 from .error import PonosError
+from .errors import FencedError, InvalidError
 
 #: How many characters of a message are kept, how many of the innermost frames, and the packages whose frames are not.
 MESSAGE, FRAMES, OURS = 2_000, 8, ("ponos", "ponos.app", "ponos.django", "asyncio")

@@ -1,3 +1,3 @@
 # For type checkers: `paths.py` makes this module at run time.
 from . import MapEvent as MapEvent
-from ._generated.objects import *
+from .calls import *

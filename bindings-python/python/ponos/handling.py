@@ -14,8 +14,8 @@ from functools import partial
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from . import log_text
-from ._generated.errors import ClosedError
 from ._ponos import Handle, Pending
+from .errors import ClosedError
 from .failure import decline_if_unreadable, described, is_from_signal
 
 V = TypeVar("V")

@@ -10,11 +10,11 @@ import time
 from collections.abc import Awaitable
 from typing import Any
 
-from ._generated.errors import SuspendedError
-from ._generated.objects import Job
 from .adding import AddingTask, finish_enqueues, wait_for_enqueues
+from .calls import Job
 from .codec import Codec, known
 from .error import PonosError
+from .errors import SuspendedError
 from .failure import decline_if_unreadable
 from .handling import _Call, _current, unwind
 from .lending import adopt, lender

@@ -15,9 +15,9 @@ from opentelemetry.context import Context
 from opentelemetry.trace import Link, Span, SpanKind, StatusCode
 
 from . import App, Enqueue, Job, Message, Middleware, StreamEvent, __version__, cancellation
-from ._generated.errors import SuspendedError
 from .encode import Headers
 from .error import PonosError
+from .errors import SuspendedError
 from .hosting import is_suspended
 
 __all__ = ["instrument", "process", "send", "send_batch"]

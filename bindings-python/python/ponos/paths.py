@@ -1,6 +1,7 @@
-"""The module paths under which programs know generated code: imports, tracebacks and pickles have them.
+"""The public names of generated classes: imports, error messages and pickles have them.
 
-Each path is a second name of the module itself, so `inspect` and `typing.get_type_hints` find what its classes refer to.
+The classes are one module, `calls`, because their types refer to each other. Each other path is a second name of that module, so
+`inspect` and `typing.get_type_hints` find what its classes refer to.
 """
 
 from __future__ import annotations
@@ -9,12 +10,15 @@ import sys
 from types import FunctionType, ModuleType
 from typing import Any
 
-#: The paths of `objects` besides `calls`, each with its classes.
+#: The other paths of `calls`, each with its classes.
 CLASSES = {
     "client": ("Client", "Scope", "Step"),
     "feeds": ("MergedReader", "Reader", "Sink", "Subscription", "Watcher"),
     "map": ("Map",),
 }
+
+#: The classes that inherit methods from an internal class with the suffix `Calls`.
+EXTENDED = ("Client", "Delivery", "Map", "Scope")
 
 
 def alias(path: str, module: ModuleType) -> None:
@@ -24,19 +28,17 @@ def alias(path: str, module: ModuleType) -> None:
     setattr(sys.modules[package], name, module)
 
 
-def publish(package: str, generated: str, *names: str) -> None:
-    """Makes `objects` and these other modules of a generated package appear in a public one, with what they define."""
-    objects = sys.modules[f"{generated}.objects"]
-    modules = {name: sys.modules[f"{generated}.{name}"] for name in names}
-    for name, module in (modules | {"calls": objects}).items():
-        alias(f"{package}.{name}", module)
-        for member in vars(module).values():
-            if isinstance(member, (type, FunctionType)) and member.__module__ == module.__name__:
-                _move(member, f"{package}.{name}")
+def publish(package: str) -> None:
+    """Gives the classes of a package's module `calls`, and their methods, their public names."""
+    calls = sys.modules[f"{package}.calls"]
     for name, classes in CLASSES.items():
-        alias(f"{package}.{name}", objects)
+        alias(f"{package}.{name}", calls)
         for each in classes:
-            _move(getattr(objects, each), f"{package}.{name}")
+            _move(getattr(calls, each), f"{package}.{name}")
+    for name in EXTENDED:
+        for method in vars(getattr(calls, f"{name}Calls")).values():
+            if isinstance(method, FunctionType):
+                method.__qualname__ = f"{name}.{method.__name__}"  # a `TypeError` shows it
 
 
 def _move(member: Any, path: str) -> None:

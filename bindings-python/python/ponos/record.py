@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ._generated.errors import InvalidError
 from ._ponos import Event, Merged, StreamEvent
+from .errors import InvalidError
 
 
 class Data:

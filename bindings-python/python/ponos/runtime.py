@@ -10,12 +10,12 @@ from collections.abc import AsyncIterable, AsyncIterator, Callable, Coroutine, G
 from typing import Any, TypeVar
 from weakref import WeakKeyDictionary
 
-from ._generated.errors import ClosedError, InvalidError, SuspendedError
-from ._generated.records import SCHEMA
 from ._ponos import Handle, Pending, Queue, is_due, shutdown
 from .adding import watch_exit
 from .deprecated import awaitable
+from .errors import ClosedError, InvalidError, SuspendedError
 from .handling import Handlers, cannot_await, unwind
+from .records import SCHEMA
 
 __all__ = ["Handled", "Opening", "answer", "do", "is_due", "queue_of"]
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TypeVar
 
-from ._generated.local import ReadsCalls
 from ._ponos import Handle
+from .local import ReadsCalls
 
 V = TypeVar("V")
 

@@ -85,17 +85,12 @@ fn run(root: &Path, check: bool) -> Result<String, Vec<String>> {
     }
 }
 
-/// The sources in the folders of generated code that are not generated, or not any more.
+/// The sources in Node's folder of generated code that are not generated, or not any more.
 fn leftovers(root: &Path, files: &[Written]) -> Vec<String> {
     let paths: BTreeSet<_> = files.iter().map(|(path, _)| root.join(path)).collect();
-    let own = [python::FOLDER, node::FOLDER].map(|folder| root.join(folder));
-    let folders: BTreeSet<_> = paths
-        .iter()
-        .filter(|path| own.iter().any(|it| path.starts_with(it)))
-        .filter_map(|path| path.parent())
-        .collect();
-    let found = folders.into_iter().flat_map(std::fs::read_dir).flatten().flatten().map(|entry| entry.path());
-    let sources = found.filter(|path| path.extension().is_some_and(|it| it == "py" || it == "ts"));
+    let found =
+        std::fs::read_dir(root.join(node::FOLDER)).into_iter().flatten().flatten().map(|entry| entry.path());
+    let sources = found.filter(|path| path.extension().is_some_and(|it| it == "ts"));
     sources
         .filter(|path| !paths.contains(path))
         .map(|path| format!("{} is not generated: delete or move it", path.display()))
@@ -126,7 +121,6 @@ fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
         ("bindings-core/src/generated.rs", rust::surface(surface, root)?),
         ("bindings-core/src/names.rs", rust::names(surface, root)?),
         ("bindings-python/src/data.rs", python::native(surface, root)?),
-        ("bindings-python/python/ponos/_ponos.pyi", python::stubs(surface, root)?),
         ("bindings-node/ts/library.ts", node::library(root)?),
         ("bindings-go/calls_gen.go", go::calls(surface)?),
         ("bindings-go/format_gen.go", go::format(surface)?),

@@ -25,7 +25,6 @@ use crate::template::render;
 use crate::types::{Type, inside};
 
 pub(crate) use native::native;
-pub(crate) use stubs::stubs;
 
 /// The longest line of a docstring: what the formatter allows, without the indentation.
 const WIDTH: usize = 112;
@@ -34,8 +33,8 @@ const WIDTH: usize = 112;
 const PLACES: &str = " `\"first\"`, `\"end\"`, a `datetime` with a time zone, `{\"behind\": id}`, `{\"time\": seconds since 1970}` or \
      `{\"last\": number}`.";
 
-/// The folder of the generated modules.
-pub(crate) const FOLDER: &str = "bindings-python/python/ponos/_generated";
+/// The package. Generated modules lie among its others, because type checkers and tracebacks show the path of a definition.
+const FOLDER: &str = "bindings-python/python/ponos";
 
 /// All modules: those that both forms share, and those of each.
 pub(crate) fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
@@ -53,13 +52,16 @@ pub(crate) fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, Stri
     ];
     for (folder, io) in [("", asyncio), ("sync/", sync)] {
         for (name, text) in [
-            ("__init__", render!("python/package.py", io)),
             ("feed", render!("python/feed.py", io)),
             ("functions", functions::functions(io)),
-            ("objects", classes::objects(io)?),
+            ("calls", classes::objects(io)?),
         ] {
             files.push(file(&format!("{folder}{name}"), text)?);
         }
+    }
+    for (name, text) in stubs::stubs(surface, root)? {
+        let path = format!("{FOLDER}/{name}.pyi");
+        files.push((path.clone(), formatted(&text, &path, root)?));
     }
     Ok(files)
 }

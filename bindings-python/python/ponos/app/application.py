@@ -11,12 +11,12 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, ParamSpec, Protocol, TypeVar, overload
 
 from .. import hosting, log_text
-from .._generated.errors import ConflictError, InvalidError
-from .._generated.functions import open as open_client
-from .._generated.objects import Client, Job, Pool, Worker
-from .._generated.options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
+from ..calls import Client, Job, Pool, Worker
 from ..codec import Codec, json
 from ..error import PonosError
+from ..errors import ConflictError, InvalidError
+from ..functions import open as open_client
+from ..options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
 from .arguments import Arguments
 from .awaiting import is_async
 from .connection import Connection, Shared

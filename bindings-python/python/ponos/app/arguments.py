@@ -10,7 +10,7 @@ from types import GenericAlias, SimpleNamespace, UnionType
 from typing import Any, TypeVar, Union, get_args, get_origin, get_type_hints
 
 from .. import hosting
-from .._generated.objects import Job
+from ..calls import Job
 
 STARRED = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 

@@ -27,7 +27,7 @@ from threading import Lock, Thread
 from typing import TYPE_CHECKING, Any
 
 from .. import hosting, log_text
-from .._generated.errors import InvalidError
+from ..errors import InvalidError
 from . import log_lines, reaper
 from .awaiting import is_async
 from .messages import framed, read

@@ -14,10 +14,10 @@ from contextlib import suppress
 from datetime import timedelta
 from typing import Any, NoReturn, cast
 
-from .._generated.objects import Worker
-from .._generated.options import WorkOptions
+from ..calls import Worker
 from ..error import PonosError
 from ..log import disable_logging
+from ..options import WorkOptions
 from . import log_lines
 from .application import App
 

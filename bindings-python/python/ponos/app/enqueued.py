@@ -8,9 +8,9 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from .. import hosting
-from .._generated.errors import InvalidError
-from .._generated.objects import Task
-from .._generated.records import TaskInfo
+from ..calls import Task
+from ..errors import InvalidError
+from ..records import TaskInfo
 
 if TYPE_CHECKING:
     from .. import sync

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import Any, Protocol
 
 from .. import sync
-from .._generated.objects import Client, Pool
+from ..calls import Client, Pool
 from ..codec import Codec
 from .connection import Connection
 from .middleware import Middleware

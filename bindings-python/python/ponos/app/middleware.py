@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast
 
-from .._generated.objects import Job, Pool
-from .._generated.options import TaskOptions
+from ..calls import Job, Pool
+from ..options import TaskOptions
 from .awaiting import is_async, on_event_loop, then
 
 if TYPE_CHECKING:

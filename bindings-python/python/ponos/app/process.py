@@ -16,8 +16,8 @@ from threading import Lock
 from typing import Any
 
 from .. import hosting, sync
-from .._generated.errors import ClosedError, SuspendedError
-from .._generated.objects import Client, Job, Step
+from ..calls import Client, Job, Step
+from ..errors import ClosedError, SuspendedError
 from . import child
 from .messages import framed, receive
 from .reaper import Reaper

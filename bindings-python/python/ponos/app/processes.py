@@ -13,8 +13,8 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from .. import hosting, log_text
-from .._generated.errors import InvalidError
-from .._generated.objects import Client, Job
+from ..calls import Client, Job
+from ..errors import InvalidError
 from . import log_lines
 from .child import Setup
 from .process import Process

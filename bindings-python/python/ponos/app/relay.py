@@ -9,7 +9,7 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from typing import Any
 
 from .. import hosting
-from .._generated.objects import Client, Job, Pool, Step, Task
+from ..calls import Client, Job, Pool, Step, Task
 from ..error import PonosError
 
 

@@ -11,9 +11,9 @@ from functools import partial, wraps
 from typing import Any
 
 from .. import hosting, sync
-from .._generated.errors import SuspendedError
-from .._generated.objects import Job
+from ..calls import Job
 from ..codec import Codec
+from ..errors import SuspendedError
 from .awaiting import on_event_loop
 from .relay import during
 from .stop_notice import Reason

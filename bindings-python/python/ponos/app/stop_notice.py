@@ -10,7 +10,7 @@ import time
 from typing import Any, ClassVar, Literal
 
 from .. import hosting
-from .._generated.objects import Job
+from ..calls import Job
 
 Reason = Literal["draining", "cancelled", "deadline", "fenced", "closed"] | None
 REASONS: tuple[Reason, ...] = (None, "draining", "cancelled", "deadline", "fenced", "closed")

@@ -9,9 +9,9 @@ from functools import partial, update_wrapper
 from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
 from .. import hosting
-from .._generated.errors import InvalidError
-from .._generated.objects import Job
-from .._generated.options import TaskOptions
+from ..calls import Job
+from ..errors import InvalidError
+from ..options import TaskOptions
 from .arguments import Arguments
 from .awaiting import is_async, on_event_loop, then
 from .enqueued import Enqueued

@@ -22,11 +22,10 @@ What both have in common, such as codecs, errors and `ponos.Message`, is in `pon
 
 from .. import blocking as _blocking
 from .. import paths as _paths
-from .._generated.local import Command
-from .._generated.sync import objects as _objects
-from .._generated.sync.functions import connect_ring, join_ring, merge
-from .._generated.sync.functions import open as open
-from .._generated.sync.objects import (
+from ..local import Command
+from ..snapshot import Snapshot
+from . import calls as _calls
+from .calls import (
     Channel,
     Client,
     Delivery,
@@ -51,10 +50,11 @@ from .._generated.sync.objects import (
     Watcher,
     Worker,
 )
-from ..snapshot import Snapshot
+from .functions import connect_ring, join_ring, merge
+from .functions import open as open
 
-_paths.publish(__name__, "ponos._generated.sync", "feed", "functions")
-_paths.alias("ponos.sync.delivery", _objects)
+_paths.publish(__name__)
+_paths.alias("ponos.sync.delivery", _calls)
 _paths.alias("ponos.sync.runtime", _blocking)
 
 __all__ = [

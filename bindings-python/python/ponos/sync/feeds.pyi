@@ -1,2 +1,2 @@
 # For type checkers: `paths.py` makes this module at run time.
-from .._generated.sync.objects import *
+from .calls import *

@@ -9,7 +9,7 @@ from types import UnionType
 from typing import Any
 
 from .. import log_text
-from .._generated.errors import InvalidError
+from ..errors import InvalidError
 from .changes import Change, changes
 from .hints import SCALARS, cached, class_of, classes_within, is_typed_dict
 from .plain import plain

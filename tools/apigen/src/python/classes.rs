@@ -98,7 +98,7 @@ fn class(io: Form<'_>, class: &Class<'_>) -> Result<String, String> {
         shown.insert(0, "name");
     }
     if !is_extended(class) && !shown.is_empty() {
-        out += &render!("python/classes.py#repr", name, shown = Value::from_iter(shown));
+        out += &render!("python/classes.py#repr", io, name, shown = Value::from_iter(shown));
     }
     if class.closes() {
         out += &render!("python/classes.py#block", io, ending = object.ending());

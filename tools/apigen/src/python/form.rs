@@ -25,9 +25,9 @@ impl From<Form<'_>> for Value {
             a => form.pick("a", ""),
             Async => form.pick("Async", ""),
             package => form.pick("ponos", "ponos.sync"),
-            // The import path of `_generated`, and that of the module that waits for answers.
+            // The import path of the package `ponos`, and that of the module that waits for answers.
             up => form.pick(".", ".."),
-            runtime => form.pick("..runtime", "...blocking"),
+            runtime => form.pick(".runtime", "..blocking"),
             // The handle for operations without an object.
             root => form.pick("Handle()", "Handle(waits=True)"),
             sharers => form.pick("tasks, threads and event loops", "threads"),

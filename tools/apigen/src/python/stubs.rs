@@ -9,7 +9,7 @@ use syn::parse::{Parse, ParseStream};
 use syn::{FnArg, Ident, ImplItem, Item, LitStr, Token};
 
 use super::native::{events, native};
-use super::{docstring, field_of, formatted, inside};
+use super::{docstring, field_of, inside};
 use crate::read::docs;
 use crate::surface::{Member, Object, Surface, Union};
 use crate::template::render;
@@ -23,28 +23,37 @@ const ALSO: &[(&str, &str)] =
 /// Methods that only the interpreter calls, or every class has.
 const UNSEEN: &[&str] = &["__getnewargs__", "__reduce__", "__traverse__"];
 
-/// The whole file.
-pub(crate) fn stubs(surface: &Surface, root: &Path) -> Result<String, String> {
-    let (mut out, mut names) = (render!("python/stubs.pyi#head"), Vec::new());
+/// The classes that programs use. Their stub is a public module, because type checkers show the path of a definition.
+const PUBLIC: [&str; 4] = ["Delivery", "Event", "Merged", "StreamEvent"];
+
+/// The stubs by the names of their modules.
+pub(super) fn stubs(surface: &Surface, root: &Path) -> Result<[(&'static str, String); 2], String> {
+    let (mut public, mut internal) =
+        (render!("python/stubs.pyi#public"), render!("python/stubs.pyi#internal"));
+    let mut names = Vec::new();
     for object in events(surface) {
-        described(&mut out, surface, object)?;
+        described(&mut public, surface, object)?;
         names.push(object.name.clone());
     }
     let items = source(surface, root)?;
     for item in &items {
         names.extend(match item {
             Item::Struct(item) if events(surface).any(|event| item.ident == event.name) => None,
-            Item::Struct(item) => class(&mut out, item, &items),
+            Item::Struct(item) if PUBLIC.iter().any(|name| item.ident == name) => {
+                class(&mut public, item, &items)
+            }
+            Item::Struct(item) => class(&mut internal, item, &items),
             Item::Fn(item) if has(&item.attrs, "pyfunction") => {
-                function(&mut out, &item.attrs, &item.sig, "");
+                function(&mut internal, &item.attrs, &item.sig, "");
                 Some(item.sig.ident.to_string())
             }
             _ => None,
         });
     }
     names.sort();
-    let _ = writeln!(out, "\n__all__ = {names:?}");
-    formatted(&out, "bindings-python/python/ponos/_ponos.pyi", root)
+    let _ = writeln!(public, "\n__all__ = {PUBLIC:?}");
+    let _ = writeln!(internal, "\n__all__ = {names:?}");
+    Ok([("events", public), ("_ponos", internal)])
 }
 
 /// The stub of one class, for a module in which its base is generic already.

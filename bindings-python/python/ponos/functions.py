@@ -8,31 +8,31 @@ from os import PathLike, fspath
 from typing import Any, TypeVar, overload
 from zlib import crc32
 
-from ..._ponos import Handle
-from ...blocking import do
-from ...encode import Topics
-from ..starts import Start
-from .objects import Client, MergedReader, Ring, Stream
+from ._ponos import Handle
+from .calls import Client, MergedReader, Ring, Stream
+from .encode import Topics
+from .runtime import Opening, do
+from .starts import Start
 
 V = TypeVar("V")
 
 
-def opened(url: str, options: list[object]) -> Client:
-    """What `ponos.sync.open` gives."""
+async def opened(url: str, options: list[object]) -> Client:
+    """What `ponos.open` gives."""
     engine = crc32(ascii((url, options)).encode())  # tells engines apart, without their passwords
-    return Client(do(Handle(waits=True)._ask, "open", url, options), None, url.split(":", 1)[0], engine)
+    return Client(await do(Handle()._ask, "open", url, options), None, url.split(":", 1)[0], engine)
 
 
-def joined(operation: str, url: str, options: list[object]) -> Ring:
-    """What `ponos.sync.join_ring` and `ponos.sync.connect_ring` give."""
-    return Ring(do(Handle(waits=True)._ask, operation, url, options))
+async def joined(operation: str, url: str, options: list[object]) -> Ring:
+    """What `ponos.join_ring` and `ponos.connect_ring` give."""
+    return Ring(await do(Handle()._ask, operation, url, options))
 
 
-def merged(streams: Iterable[Stream[Any]], options: list[object]) -> MergedReader[Any]:
-    """What `ponos.sync.merge` gives."""
+async def merged(streams: Iterable[Stream[Any]], options: list[object]) -> MergedReader[Any]:
+    """What `ponos.merge` gives."""
     # What is no stream is for the core to refuse.
     handles: list[Any] = [getattr(stream, "_handle", stream) for stream in streams]
-    return MergedReader(Handle(do(Handle(waits=True)._ask, "stream.merge", handles, options), codec=handles))
+    return MergedReader(Handle(await do(Handle()._ask, "stream.merge", handles, options), codec=handles))
 
 
 def open(
@@ -50,12 +50,13 @@ def open(
     cert: str | PathLike[str] | None = None,
     key: str | PathLike[str] | None = None,
     sentinel_password: str | None = None,
-) -> Client:
+) -> Opening[Client]:
     """Opens a client of the engine that the URL names. "memory://name" keeps the data in this process; it lasts
     until the last client of that name is closed, or dropped with all its maps and streams.
     "redis://user:password@host:6379/0" is a Redis server; use "rediss://" for TLS, and
     "unix:///run/redis.sock?db=0" for a socket. The address of any node of a Redis Cluster opens the cluster;
-    "redis+sentinel://host1,host2/name" follows the primary that sentinels name. Use it with `with`, or by itself.
+    "redis+sentinel://host1,host2/name" follows the primary that sentinels name. Use it with `async with`, or
+    `await` it.
 
     The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in bytes) and
     "log_len"; for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory
@@ -82,26 +83,28 @@ def open(
     `TimeoutError` if the engine does not answer in time.
     Cost: two connections to a primary, however many maps and streams are opened.
 
-        with ponos.sync.open("memory://") as client:
-            greetings = client.map("greetings", codec=ponos.text)
-            greetings.set("en", "hello")
+        async with ponos.open("memory://") as client:
+            greetings = await client.map("greetings", codec=ponos.text)
+            await greetings.set("en", "hello")
     """
-    return opened(
-        url,
-        [
-            user,
-            password,
-            timeout,
-            connect_timeout,
-            max_value,
-            log_len,
-            prefix,
-            tls,
-            ca and fspath(ca),
-            cert and fspath(cert),
-            key and fspath(key),
-            sentinel_password,
-        ],
+    return Opening(
+        opened(
+            url,
+            [
+                user,
+                password,
+                timeout,
+                connect_timeout,
+                max_value,
+                log_len,
+                prefix,
+                tls,
+                ca and fspath(ca),
+                cert and fspath(cert),
+                key and fspath(key),
+                sentinel_password,
+            ],
+        )
     )
 
 
@@ -114,10 +117,10 @@ def join_ring(
     old_secret: str | None = None,
     registry_password: str | None = None,
     start_when_down: bool = False,
-) -> Ring:
+) -> Opening[Ring]:
     """Makes this process a peer of a ring. "ring://127.0.0.1:7400/name" says where the peer listens, and the name of
     the ring. Give all peers the same list of `peers`: the ring begins when more than half of them are there. Use
-    it with `with`, or by itself.
+    it with `async with`, or `await` it.
 
     A peer without a list begins a ring alone, unless others contact it within two seconds that know its ring: so
     the first peer can be restarted as it was started. At port 0 it does not wait. If two rings of one name meet,
@@ -156,14 +159,14 @@ def join_ring(
     later: see `ready` of its status.
     Cost: a connection to and from each peer.
 
-        ring = ponos.sync.join_ring("ring://127.0.0.1:0")  # a ring of one peer
-        users = ring.store("users", codec=ponos.text)
-        users.set("ann", "admin")
-        assert users.get("ann") == "admin"
-        ring.leave()
+        ring = await ponos.join_ring("ring://127.0.0.1:0")  # a ring of one peer
+        users = await ring.store("users", codec=ponos.text)
+        await users.set("ann", "admin")
+        assert await users.get("ann") == "admin"
+        await ring.leave()
     """
-    return joined(
-        "join_ring", url, [peers, secret, advertise, old_secret, registry_password, start_when_down]
+    return Opening(
+        joined("join_ring", url, [peers, secret, advertise, old_secret, registry_password, start_when_down])
     )
 
 
@@ -176,11 +179,11 @@ def connect_ring(
     old_secret: str | None = None,
     registry_password: str | None = None,
     start_when_down: bool = False,
-) -> Ring:
+) -> Opening[Ring]:
     """Connects to a ring as a client, which holds no data and does not listen. It is no member: nothing moves when
     it comes or goes. "ring://10.0.0.5:7400/name" names any member and the ring; `peers` may name more, or take
     its place: "ring:///name?peers=k8s:app=shop". It needs the secret or the certificates of the ring. Use it with
-    `with`, or by itself.
+    `async with`, or `await` it.
 
     - `peers`: Where the other peers are: addresses such as "10.0.0.5:7400".
     - `secret`: A secret that all peers of the ring have. It is needed if other machines can reach this peer.
@@ -195,8 +198,10 @@ def connect_ring(
     Consistency: its calls are as those of a peer.
     Cost: a connection to each member.
     """
-    return joined(
-        "connect_ring", url, [peers, secret, advertise, old_secret, registry_password, start_when_down]
+    return Opening(
+        joined(
+            "connect_ring", url, [peers, secret, advertise, old_secret, registry_password, start_when_down]
+        )
     )
 
 
@@ -208,7 +213,7 @@ def merge(
     topics: Topics = ...,
     replay: float | None = ...,
     max_wait: float | timedelta | None = ...,
-) -> MergedReader[V]: ...
+) -> Opening[MergedReader[V]]: ...
 
 
 @overload
@@ -219,7 +224,7 @@ def merge(
     topics: Topics = ...,
     replay: float | None = ...,
     max_wait: float | timedelta | None = ...,
-) -> MergedReader[Any]: ...
+) -> Opening[MergedReader[Any]]: ...
 
 
 def merge(
@@ -229,9 +234,9 @@ def merge(
     topics: Topics = (),
     replay: float | None = None,
     max_wait: float | timedelta | None = None,
-) -> MergedReader[Any]:
+) -> Opening[MergedReader[Any]]:
     """Reads several streams as one, ordered by time. The streams may belong to several clients, and each has its own
-    codec. Use it with `with`, or by itself.
+    codec. Use it with `async with`, or `await` it.
 
     An event waits until all other streams have shown a later one, but at most `max_wait`. An event that comes too
     late for its place is delivered at once, and marked as `late`.
@@ -249,14 +254,14 @@ def merge(
     Cost: a round trip for each stream to open, then that of a reader for each; up to 10,000 events wait in
     memory.
 
-        client = ponos.sync.open("memory://")
-        buys, sells = client.stream("buys", codec=ponos.text), client.stream("sells", codec=ponos.json)
-        with ponos.sync.merge([buys, sells]) as both:
-            sells.publish("eu", {"price": 7})
-            for merged in both:
+        client = await ponos.open("memory://")
+        buys, sells = await client.stream("buys", codec=ponos.text), await client.stream("sells", codec=ponos.json)
+        async with ponos.merge([buys, sells]) as both:
+            await sells.publish("eu", {"price": 7})
+            async for merged in both:
                 match merged:
                     case ponos.Merged(stream, ponos.StreamEvent(topic, value)):
                         assert (stream, topic, value) == (1, "eu", {"price": 7})
                         break
     """
-    return merged(streams, [from_, topics, replay, max_wait])
+    return Opening(merged(streams, [from_, topics, replay, max_wait]))

@@ -7,12 +7,12 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeAlias, TypeVar
 
-from ..deprecated import Unpackable
-from ..encode import Headers
-from ..record import Data
+from .deprecated import Unpackable
+from .encode import Headers
+from .record import Data
 
 if TYPE_CHECKING:
-    from .._ponos import Value
+    from ._ponos import Value
 
 V = TypeVar("V")
 N = TypeVar("N", int, float)

@@ -1,4 +1,4 @@
-"""@generated from bindings-core/src/api by `make generate`: the classes of `ponos`.
+"""@generated from bindings-core/src/api by `make generate`: the classes of `ponos.sync`.
 
 They are one module because their types refer to each other.
 """
@@ -9,40 +9,33 @@ They are one module because their types refer to each other.
 from __future__ import annotations
 
 from collections.abc import (
-    AsyncIterator,
-    Awaitable,
     Callable,
-    Coroutine,
     ItemsView,
     Iterable,
+    Iterator,
     KeysView,
     Mapping,
     ValuesView,
 )
 from datetime import datetime, timedelta
-from inspect import isawaitable
 from os import PathLike, fspath
 from types import EllipsisType as NotGiven
 from types import UnionType
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar, final, overload
 
-from .._ponos import Delivery, Event, Handle, Merged, StreamEvent
+from .._ponos import Event, Handle, Merged, StreamEvent
+from ..blocking import Handled, answer, do
 from ..checkpoint import encode_any, form_of
 from ..codec import Codec, Held, known, raw
 from ..deprecated import deprecated, renamed
 from ..encode import LEFT_OUT, Headers, Topics, by_name, encode_all, given, packed, with_handles
+from ..errors import ClosedError, InvalidError
 from ..failure import described, is_failure
 from ..handling import taking
 from ..lending import lending
-from ..record import adopt
-from ..runtime import Handled, Opening, answer, do
-from ..snapshot import Reads, Snapshot
-from ..thread_job import thread_job
-from .errors import ClosedError, InvalidError
-from .feed import Feed
-from .local import Command
-from .options import KindOptions
-from .records import (
+from ..local import Command
+from ..options import KindOptions
+from ..records import (
     NEWS,
     Announcement,
     Attempt,
@@ -101,13 +94,14 @@ from .records import (
     channel_event,
     topic_event,
 )
-from .starts import Start
+from ..snapshot import Reads, Snapshot
+from ..starts import Start
+from .feed import Feed
 
 if TYPE_CHECKING:
     from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
 
-    from .._ponos import _MapEvent as MapEvent
-    from .sync.objects import Job as SyncJob
+    from ..events import _MapEvent as MapEvent
 else:
     MapEvent = Event  # type checkers tell its kinds apart
 
@@ -127,12 +121,12 @@ class ScopeCalls(Held[Any]):
     @overload
     def map(
         self, name: str, *, codec: None = ..., ordered: bool = ..., watch_queue: int | None = ...
-    ) -> Opening[Map[bytes]]: ...
+    ) -> Map[bytes]: ...
 
     @overload
     def map(
         self, name: str, *, codec: Codec[V], ordered: bool = ..., watch_queue: int | None = ...
-    ) -> Opening[Map[V]]: ...
+    ) -> Map[V]: ...
 
     def map(
         self,
@@ -141,10 +135,10 @@ class ScopeCalls(Held[Any]):
         codec: Codec[Any] | None = None,
         ordered: bool = False,
         watch_queue: int | None = None,
-    ) -> Opening[Map[Any]]:
+    ) -> Map[Any]:
         """Opens a map: subscribes to its changes and loads its entries. A map that does not exist is empty; the first
-        write creates it. If this client opens the same name again, it gets the same local copy. Use it with `async
-        with`, or `await` it.
+        write creates it. If this client opens the same name again, it gets the same local copy. Use it with `with`,
+        or by itself.
 
         `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
 
@@ -160,13 +154,13 @@ class ScopeCalls(Held[Any]):
         Cost: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500 to 1,000
         if the engine is embedded), plus its key and value.
 
-            client = await ponos.open("memory://")
-            raw = await client.map("raw")
-            users = await client.map("users", codec=ponos.json, ordered=True)
-            await users.set("ann", {"age": 31})
+            client = ponos.sync.open("memory://")
+            raw = client.map("raw")
+            users = client.map("users", codec=ponos.json, ordered=True)
+            users.set("ann", {"age": 31})
             assert users["ann"]["age"] == 31
         """
-        return Opening(self._opened("client.map", name, codec, [ordered, watch_queue, self._scope]))
+        return self._opened("client.map", name, codec, [ordered, watch_queue, self._scope])
 
     @overload
     def stream(
@@ -179,7 +173,7 @@ class ScopeCalls(Held[Any]):
         max_age: float | timedelta | None = ...,
         when_behind: Literal["keep", "skip", "reject"] | None = ...,
         inspect: bool = ...,
-    ) -> Opening[Stream[bytes]]: ...
+    ) -> Stream[bytes]: ...
 
     @overload
     def stream(
@@ -192,7 +186,7 @@ class ScopeCalls(Held[Any]):
         max_age: float | timedelta | None = ...,
         when_behind: Literal["keep", "skip", "reject"] | None = ...,
         inspect: bool = ...,
-    ) -> Opening[Stream[V]]: ...
+    ) -> Stream[V]: ...
 
     def stream(
         self,
@@ -204,9 +198,9 @@ class ScopeCalls(Held[Any]):
         max_age: float | timedelta | None = None,
         when_behind: Literal["keep", "skip", "reject"] | None = None,
         inspect: bool = False,
-    ) -> Opening[Stream[Any]]:
+    ) -> Stream[Any]:
         """Opens a stream. The first publish or the first sink creates it. If this client opens the same name again, it
-        gets the same stream. Use it with `async with`, or `await` it.
+        gets the same stream. Use it with `with`, or by itself.
 
         `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
 
@@ -226,16 +220,14 @@ class ScopeCalls(Held[Any]):
         `UnavailableError`.
         Cost: two round trips; up to 1 MiB of memory for the latest events.
 
-            client = await ponos.open("memory://")
-            visits = await client.stream("visits", max_len=10_000, codec=ponos.json)
-            await visits.publish("home", {"by": "ann"})
-            async with visits.reader(from_="first") as reader:
-                assert (await anext(reader)).value == {"by": "ann"}
+            client = ponos.sync.open("memory://")
+            visits = client.stream("visits", max_len=10_000, codec=ponos.json)
+            visits.publish("home", {"by": "ann"})
+            with visits.reader(from_="first") as reader:
+                assert (next(reader)).value == {"by": "ann"}
         """
-        return Opening(
-            self._opened(
-                "client.stream", name, codec, [max_len, max_bytes, max_age, when_behind, inspect, self._scope]
-            )
+        return self._opened(
+            "client.stream", name, codec, [max_len, max_bytes, max_age, when_behind, inspect, self._scope]
         )
 
     @overload
@@ -247,7 +239,7 @@ class ScopeCalls(Held[Any]):
         slots: int | None = ...,
         lease: float | timedelta | None = ...,
         inspect: bool = ...,
-    ) -> Opening[Pool[bytes]]: ...
+    ) -> Pool[bytes]: ...
 
     @overload
     def pool(
@@ -258,7 +250,7 @@ class ScopeCalls(Held[Any]):
         slots: int | None = ...,
         lease: float | timedelta | None = ...,
         inspect: bool = ...,
-    ) -> Opening[Pool[V]]: ...
+    ) -> Pool[V]: ...
 
     def pool(
         self,
@@ -268,9 +260,9 @@ class ScopeCalls(Held[Any]):
         slots: int | None = None,
         lease: float | timedelta | None = None,
         inspect: bool = False,
-    ) -> Opening[Pool[Any]]:
+    ) -> Pool[Any]:
         """Opens a worker pool, and creates it if it does not exist. If one client opens a name twice, it gets the same
-        pool. Use it with `async with`, or `await` it.
+        pool. Use it with `with`, or by itself.
 
         `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
 
@@ -284,12 +276,12 @@ class ScopeCalls(Held[Any]):
         it was created with; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: two round trips.
 
-            client = await ponos.open("memory://")
-            mails = await client.pool("mails", codec=ponos.json)
-            task = await mails.enqueue("send", {"to": "ann"}, key="ann")
-            assert (await task.info()).state == "queued"
+            client = ponos.sync.open("memory://")
+            mails = client.pool("mails", codec=ponos.json)
+            task = mails.enqueue("send", {"to": "ann"}, key="ann")
+            assert (task.info()).state == "queued"
         """
-        return Opening(self._opened("client.pool", name, codec, [slots, lease, inspect, self._scope]))
+        return self._opened("client.pool", name, codec, [slots, lease, inspect, self._scope])
 
 
 class ClientCalls:
@@ -300,23 +292,23 @@ class ClientCalls:
     if TYPE_CHECKING:
         _ask: Callable[..., Any]
 
-    async def ping(self) -> float:
+    def ping(self) -> float:
         """Sends a request to the engine, and returns how long the answer took. In seconds.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
         """
-        return await do(self._ask, "client.ping") / 1e6
+        return do(self._ask, "client.ping") / 1e6
 
-    async def durability(self) -> Durability:
+    def durability(self) -> Durability:
         """Asks the server what it promises about stored data: persistence, replicas and eviction.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip to each primary.
         """
-        return Durability(*await do(self._ask, "client.durability"))
+        return Durability(*do(self._ask, "client.durability"))
 
-    async def authenticate(self, user: str, password: str) -> None:
+    def authenticate(self, user: str, password: str) -> None:
         """Logs in again, with a new password or as another user, while maps and streams stay open. It holds for all
         connections, also later ones. A user without a name is "default".
 
@@ -327,21 +319,21 @@ class ClientCalls:
         back.
         Cost: a round trip for each of the two connections.
 
-            async def next_token() -> str:
+            def next_token() -> str:
                 return "a token of your cloud"
 
-            async def log_in_again(client: ponos.Client) -> None:
-                async for status in client.statuses():
+            def log_in_again(client: ponos.sync.Client) -> None:
+                for status in client.statuses():
                     if status == "refused":  # the token has expired
-                        await client.authenticate("app", await next_token())
+                        client.authenticate("app", next_token())
 
-            client = await ponos.open("memory://")
-            await client.close()
-            await log_in_again(client)  # a program runs it beside its work, until the client is closed
+            client = ponos.sync.open("memory://")
+            client.close()
+            log_in_again(client)  # a program runs it beside its work, until the client is closed
         """
-        await do(self._ask, "client.authenticate", user, password)
+        do(self._ask, "client.authenticate", user, password)
 
-    async def dashboard(
+    def dashboard(
         self,
         *,
         listen: str | None = None,
@@ -370,7 +362,7 @@ class ClientCalls:
         bad option; `ClosedError`.
         Cost: none while no page is open.
         """
-        return await do(
+        return do(
             self._ask,
             "client.dashboard",
             [listen, user, password, read_only, hide_payloads, path_prefix, proxy_host],
@@ -384,7 +376,7 @@ class ClientCalls:
         except ClosedError:  # in a forked child
             return "closed"
 
-    async def advance(self, by: float | timedelta) -> None:
+    def advance(self, by: float | timedelta) -> None:
         """Moves the clock of this process forward, so that a test does not have to wait. Before this returns, everything
         that is due by then has happened, in order: keys expire, delays, backoff, timeouts and `ack_wait` end. Time
         also passes by itself.
@@ -396,15 +388,15 @@ class ClientCalls:
         Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each task
         that starts.
 
-            client = await ponos.open("memory://?clock=test")
-            sessions = await client.map("sessions", codec=ponos.text)
-            await sessions.set("ann", "...", ttl=60)
-            await client.advance(60)
+            client = ponos.sync.open("memory://?clock=test")
+            sessions = client.map("sessions", codec=ponos.text)
+            sessions.set("ann", "...", ttl=60)
+            client.advance(60)
             assert "ann" not in sessions
         """
-        await do(self._ask, "client.advance", by)
+        do(self._ask, "client.advance", by)
 
-    async def destroy_map(self, name: str, *, in_scope: str | None = None) -> bool:
+    def destroy_map(self, name: str, *, in_scope: str | None = None) -> bool:
         """Deletes a map without opening it, whatever its codec or format; returns whether it existed.
 
         - `in_scope`: The scope that it was opened in. Default: it was opened by the client itself.
@@ -412,9 +404,9 @@ class ClientCalls:
         Errors: `InvalidError` for a bad name; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: three round trips.
         """
-        return await do(self._ask, "client.destroy_map", name, [in_scope])
+        return do(self._ask, "client.destroy_map", name, [in_scope])
 
-    async def destroy_stream(self, name: str, *, in_scope: str | None = None) -> bool:
+    def destroy_stream(self, name: str, *, in_scope: str | None = None) -> bool:
         """Deletes a stream with its groups without opening it, whatever its codec or format; returns whether it existed.
 
         - `in_scope`: The scope that it was opened in. Default: it was opened by the client itself.
@@ -422,9 +414,9 @@ class ClientCalls:
         Errors: `InvalidError` for a bad name; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: three round trips.
         """
-        return await do(self._ask, "client.destroy_stream", name, [in_scope])
+        return do(self._ask, "client.destroy_stream", name, [in_scope])
 
-    async def destroy_pool(self, name: str, *, in_scope: str | None = None) -> bool:
+    def destroy_pool(self, name: str, *, in_scope: str | None = None) -> bool:
         """Deletes a pool with its tasks, schedules and limits without opening it, whatever its options or format;
         returns whether it existed. It closes the pool in this client. Stop its other workers first: a worker creates
         the pool again.
@@ -434,41 +426,41 @@ class ClientCalls:
         Errors: `InvalidError` for a bad name; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: two round trips.
         """
-        return await do(self._ask, "client.destroy_pool", name, [in_scope])
+        return do(self._ask, "client.destroy_pool", name, [in_scope])
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Closes the connections, and all maps and streams of this client; waits for calls that are under way. A second
         call does nothing.
         """
-        await do(self._ask, "client.close")
+        do(self._ask, "client.close")
 
-    async def objects(self) -> Listing:
+    def objects(self) -> Listing:
         """Lists the maps, streams and pools of all scopes, sorted by scope and name.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: a round trip for each 1,000 keys of each primary, also those of other programs.
         """
-        return Listing._of(await do(self._ask, "client.objects"))
+        return Listing._of(do(self._ask, "client.objects"))
 
-    async def check(self) -> list[Finding]:
+    def check(self) -> list[Finding]:
         """Checks the version, eviction, memory, persistence and replicas of each primary. The embedded engine has no
         findings.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip to each primary.
         """
-        return [Finding(*each) for each in await do(self._ask, "client.check")]
+        return [Finding(*each) for each in do(self._ask, "client.check")]
 
-    async def map_info(self, scope: str, name: str) -> MapInfo:
+    def map_info(self, scope: str, name: str) -> MapInfo:
         """Returns the codec of a map and how many keys it has, without opening it. A map without a scope is in that of
         its own name.
 
         Errors: `NotFoundError` if there is no such map; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: two round trips.
         """
-        return MapInfo(*await do(self._ask, "client.map_info", scope, name))
+        return MapInfo(*do(self._ask, "client.map_info", scope, name))
 
-    async def map_entries(
+    def map_entries(
         self,
         scope: str,
         name: str,
@@ -488,9 +480,9 @@ class ClientCalls:
         Consistency: a key that exists from the first page to the last is on at least one.
         Cost: a few round trips; a page looks at up to about 10,000 entries.
         """
-        return MapPage._of(await do(self._ask, "client.map_entries", scope, name, [pattern, cursor, max]))
+        return MapPage._of(do(self._ask, "client.map_entries", scope, name, [pattern, cursor, max]))
 
-    async def export_scope(self, scope: str, path: str | PathLike[str]) -> Transfer:
+    def export_scope(self, scope: str, path: str | PathLike[str]) -> Transfer:
         """Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
 
         Errors: `NotFoundError` for an empty scope; `InvalidError` if the file exists or cannot be written, or the
@@ -498,9 +490,9 @@ class ClientCalls:
         Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed meanwhile.
         Cost: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
         """
-        return Transfer._of(await do(self._ask, "client.export_scope", scope, path and fspath(path)))
+        return Transfer._of(do(self._ask, "client.export_scope", scope, path and fspath(path)))
 
-    async def map_set(
+    def map_set(
         self, scope: str, name: str, key: str, value: bytes, *, ttl: float | timedelta | None = None
     ) -> None:
         """Sets a key of a map without opening it. The codec of the map has to be able to read the bytes.
@@ -510,17 +502,17 @@ class ClientCalls:
         Errors: as `map_info`; `InvalidError` for a bad key or size.
         Cost: three round trips.
         """
-        await do(self._ask, "client.map_set", scope, name, key, value, [ttl])
+        do(self._ask, "client.map_set", scope, name, key, value, [ttl])
 
-    async def map_delete(self, scope: str, name: str, key: str) -> bool:
+    def map_delete(self, scope: str, name: str, key: str) -> bool:
         """Deletes a key of a map without opening it; returns whether it was there.
 
         Errors: as `map_set`.
         Cost: three round trips.
         """
-        return await do(self._ask, "client.map_delete", scope, name, key)
+        return do(self._ask, "client.map_delete", scope, name, key)
 
-    async def import_scope(self, scope: str, path: str | PathLike[str], *, force: bool = False) -> Transfer:
+    def import_scope(self, scope: str, path: str | PathLike[str], *, force: bool = False) -> Transfer:
         """Fills an empty scope from an export, which may be of another scope or prefix.
 
         - `force`: Imports also if objects changed during the export. Default: such an export is refused.
@@ -531,9 +523,9 @@ class ClientCalls:
         Consistency: all objects appear at once, or none.
         Cost: as `export_scope`.
         """
-        return Transfer._of(await do(self._ask, "client.import_scope", scope, path and fspath(path), [force]))
+        return Transfer._of(do(self._ask, "client.import_scope", scope, path and fspath(path), [force]))
 
-    async def metrics(self, *, server: bool = False, tenants: bool = False) -> str:
+    def metrics(self, *, server: bool = False, tenants: bool = False) -> str:
         """Returns the counters and histograms of this client as text for Prometheus.
 
         - `server`: Those of all pools, streams and maps of the server. They are the same in every process, so let
@@ -543,9 +535,9 @@ class ClientCalls:
         Errors: only with those of the server: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: none; with those of the server a scan of its keys, and some round trips for each object.
         """
-        return await do(self._ask, "client.metrics", [server, tenants])
+        return do(self._ask, "client.metrics", [server, tenants])
 
-    async def serve_metrics(self, listen: str, *, server: bool = False, tenants: bool = False) -> str:
+    def serve_metrics(self, listen: str, *, server: bool = False, tenants: bool = False) -> str:
         """Serves the metrics at "host:port", without a login, and returns their URL. This runs in the background until
         the client is closed, also while handlers keep the program busy.
 
@@ -555,13 +547,13 @@ class ClientCalls:
 
         Errors: `InvalidError` if the address is wrong or in use; `ClosedError`.
         """
-        return await do(self._ask, "client.serve_metrics", listen, [server, tenants])
+        return do(self._ask, "client.serve_metrics", listen, [server, tenants])
 
-    async def __aenter__(self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
 
 class MapCalls(Generic[V]):
@@ -584,7 +576,7 @@ class MapCalls(Generic[V]):
         _codec: Codec[V]
         _origin: tuple[Any, ...]
 
-    async def set(
+    def set(
         self,
         key: str,
         value: V,
@@ -606,17 +598,17 @@ class MapCalls(Generic[V]):
 
         Errors: `ConflictError` if the condition does not hold; then nothing has changed.
 
-            client = await ponos.open("memory://")
-            leaders = await client.map("leaders", codec=ponos.text)
-            await leaders.set("shard-1", "me", if_absent=True, ttl=10.0)
+            client = ponos.sync.open("memory://")
+            leaders = client.map("leaders", codec=ponos.text)
+            leaders.set("shard-1", "me", if_absent=True, ttl=10.0)
             try:
-                await leaders.set("shard-1", "you", if_absent=True)
+                leaders.set("shard-1", "you", if_absent=True)
             except ponos.ConflictError:
-                written = await leaders.set("shard-1", "you")
+                written = leaders.set("shard-1", "you")
             assert written.previous == "me"
         """
         return Written(
-            *await do(
+            *do(
                 self._ask,
                 "map.set",
                 key,
@@ -625,7 +617,7 @@ class MapCalls(Generic[V]):
             )
         )
 
-    async def delete(
+    def delete(
         self,
         key: str,
         *,
@@ -642,12 +634,10 @@ class MapCalls(Generic[V]):
         Errors: `ConflictError` if the condition does not hold; then nothing has changed.
         """
         return Written(
-            *await do(self._ask, "map.delete", key, [if_present, if_revision, given(if_value, self._encode)])
+            *do(self._ask, "map.delete", key, [if_present, if_revision, given(if_value, self._encode)])
         )
 
-    async def incr(
-        self, key: str, by: int = 1, *, min: int | None = None, max: int | None = None
-    ) -> Counted[int]:
+    def incr(self, key: str, by: int = 1, *, min: int | None = None, max: int | None = None) -> Counted[int]:
         """Adds to an integer counter, which is stored as decimal text. An absent key counts as 0. The time to live stays
         as it is.
 
@@ -657,14 +647,14 @@ class MapCalls(Generic[V]):
         Errors: `ConflictError` if the result would exceed a limit or 64 bits; then nothing has changed;
         `InvalidError` if the value is not an integer.
 
-            client = await ponos.open("memory://")
-            hits = await client.map("hits", codec=ponos.json)
-            await hits.incr("home", 2)
-            assert (await hits.incr("home", max=10)).value == hits["home"] == 3
+            client = ponos.sync.open("memory://")
+            hits = client.map("hits", codec=ponos.json)
+            hits.incr("home", 2)
+            assert (hits.incr("home", max=10)).value == hits["home"] == 3
         """
-        return Counted(*await do(self._ask, "map.incr", key, by, [min, max]))
+        return Counted(*do(self._ask, "map.incr", key, by, [min, max]))
 
-    async def incr_float(
+    def incr_float(
         self, key: str, by: float, *, min: float | None = None, max: float | None = None
     ) -> Counted[float]:
         """Adds to a floating-point counter, which is stored as decimal text. An absent key counts as 0. The time to live
@@ -676,80 +666,80 @@ class MapCalls(Generic[V]):
         Errors: `ConflictError` if the result would exceed a limit or not be finite; `InvalidError` if the given
         number is not finite or the value is not a number.
         """
-        return Counted(*await do(self._ask, "map.incr_float", key, by, [min, max]))
+        return Counted(*do(self._ask, "map.incr_float", key, by, [min, max]))
 
-    async def list_append(self, key: str, items: Iterable[V]) -> Edited:
+    def list_append(self, key: str, items: Iterable[V]) -> Edited:
         """Appends items to a list. An absent key counts as an empty list. Only the new items are sent.
 
         Errors: `InvalidError` if there are no items, if the value is not a list, or if it would become larger than
         `max_value`.
 
-            client = await ponos.open("memory://")
-            logs = await client.map("logs", codec=ponos.text)
-            await logs.list_append("today", ["begun"])
-            assert (await logs.list_append("today", ["done"])).len == 2
+            client = ponos.sync.open("memory://")
+            logs = client.map("logs", codec=ponos.text)
+            logs.list_append("today", ["begun"])
+            assert (logs.list_append("today", ["done"])).len == 2
             assert logs.items_of("today") == ["begun", "done"]
         """
-        return Edited(*await do(self._ask, "map.list_append", key, encode_all(self._encode, items)))
+        return Edited(*do(self._ask, "map.list_append", key, encode_all(self._encode, items)))
 
-    async def list_append_unique(self, key: str, items: Iterable[V]) -> Edited:
+    def list_append_unique(self, key: str, items: Iterable[V]) -> Edited:
         """Appends only those items that the list does not contain yet.
 
         Errors: as `list_append`.
         """
-        return Edited(*await do(self._ask, "map.list_append_unique", key, encode_all(self._encode, items)))
+        return Edited(*do(self._ask, "map.list_append_unique", key, encode_all(self._encode, items)))
 
-    async def list_remove(self, key: str, items: Iterable[V]) -> Edited:
+    def list_remove(self, key: str, items: Iterable[V]) -> Edited:
         """Removes every occurrence of the items from a list. If the list is empty then, the key is deleted.
 
         Errors: `InvalidError` if there are no items, or if the value is not a list.
         Cost: the engine searches the whole list.
         """
-        return Edited(*await do(self._ask, "map.list_remove", key, encode_all(self._encode, items)))
+        return Edited(*do(self._ask, "map.list_remove", key, encode_all(self._encode, items)))
 
-    async def set_add(self, key: str, items: Iterable[V]) -> Edited:
+    def set_add(self, key: str, items: Iterable[V]) -> Edited:
         """Adds members to a set. An absent key counts as an empty set.
 
         Errors: `InvalidError` if there are no members, if the value is not a set, or if it would become larger than
         `max_value`.
         """
-        return Edited(*await do(self._ask, "map.set_add", key, encode_all(self._encode, items)))
+        return Edited(*do(self._ask, "map.set_add", key, encode_all(self._encode, items)))
 
-    async def set_remove(self, key: str, items: Iterable[V]) -> Edited:
+    def set_remove(self, key: str, items: Iterable[V]) -> Edited:
         """Removes members from a set. If the set is empty then, the key is deleted.
 
         Errors: `InvalidError` if there are no members, or if the value is not a set.
         Cost: the engine searches the whole set.
         """
-        return Edited(*await do(self._ask, "map.set_remove", key, encode_all(self._encode, items)))
+        return Edited(*do(self._ask, "map.set_remove", key, encode_all(self._encode, items)))
 
-    async def touch(self, key: str, ttl: float | timedelta | None) -> Written[V]:
+    def touch(self, key: str, ttl: float | timedelta | None) -> Written[V]:
         """Gives an entry a new time to live, counted from now, or none. If the key is absent, nothing changes. Watchers
         get no event, because the value stays the same.
         """
-        return Written(*await do(self._ask, "map.touch", key, ttl))
+        return Written(*do(self._ask, "map.touch", key, ttl))
 
-    async def clear(self) -> Written[V]:
+    def clear(self) -> Written[V]:
         """Removes all keys in one atomic step."""
-        return Written(*await do(self._ask, "map.clear"))
+        return Written(*do(self._ask, "map.clear"))
 
-    async def destroy(self) -> Written[V]:
+    def destroy(self) -> Written[V]:
         """Deletes the map at the engine, with its entries, its log and its codec. The next write creates it again, with
         a new generation. Maps that are open stay usable.
         """
-        return Written(*await do(self._ask, "map.destroy"))
+        return Written(*do(self._ask, "map.destroy"))
 
-    async def get_latest(self, key: str) -> Entry[V] | None:
+    def get_latest(self, key: str) -> Entry[V] | None:
         """Reads the entry of a key from the engine instead of the local copy.
 
         Errors: `InvalidError` for a bad key, `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: linearizable with all writes.
         Cost: one round trip.
         """
-        found = await do(self._ask, "map.get_latest", key)
+        found = do(self._ask, "map.get_latest", key)
         return None if found is None else Entry(*found)
 
-    async def sync(self) -> int:
+    def sync(self) -> int:
         """Waits until the local copy has every write that the engine had accepted before this call; returns the revision
         of the copy.
 
@@ -757,22 +747,22 @@ class MapCalls(Generic[V]):
         Consistency: later reads show every write that had returned in any process before the call.
         Cost: one round trip, more if changes were missed.
         """
-        return await do(self._ask, "map.sync")
+        return do(self._ask, "map.sync")
 
-    async def wait_for(self, revision: int) -> int:
+    def wait_for(self, revision: int) -> int:
         """Waits until the local copy has reached this revision, or a later generation of the map; returns the revision
         of the copy. Use it when another process has told you the revision of its write.
 
         Errors: `ClosedError`, `TimeoutError`.
         Cost: none if the copy is there already.
         """
-        return await do(self._ask, "map.wait_for", revision)
+        return do(self._ask, "map.wait_for", revision)
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Waits for writes that are under way, ends the watchers and stops updates. Reads still work and show the last
         state. This closes the map everywhere in this client. A second call does nothing.
         """
-        await do(self._ask, "map.close")
+        do(self._ask, "map.close")
 
     @property
     def status(self) -> Status:
@@ -796,11 +786,11 @@ class MapCalls(Generic[V]):
         """The name of the map's codec."""
         return self._codec.name
 
-    async def __aenter__(self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
 
 class Multistore(Held[V]):
@@ -812,7 +802,7 @@ class Multistore(Held[V]):
 
     __slots__ = ()
 
-    async def get(
+    def get(
         self,
         key: str,
         *,
@@ -832,11 +822,9 @@ class Multistore(Held[V]):
         Consistency: shows every write that had returned.
         Cost: one round trip to the peers that keep the key.
         """
-        return [
-            each.decoded() for each in await do(self._ask, "multistore.get", key, [answers, level, timeout])
-        ]
+        return [each.decoded() for each in do(self._ask, "multistore.get", key, [answers, level, timeout])]
 
-    async def entries(
+    def entries(
         self,
         key: str,
         *,
@@ -857,11 +845,10 @@ class Multistore(Held[V]):
         Cost: as `get`.
         """
         return [
-            StoreEntry(*each)
-            for each in await do(self._ask, "multistore.entries", key, [answers, level, timeout])
+            StoreEntry(*each) for each in do(self._ask, "multistore.entries", key, [answers, level, timeout])
         ]
 
-    async def count(
+    def count(
         self,
         key: str,
         *,
@@ -880,9 +867,9 @@ class Multistore(Held[V]):
         Consistency: as `get`.
         Cost: as `get`.
         """
-        return await do(self._ask, "multistore.count", key, [answers, level, timeout])
+        return do(self._ask, "multistore.count", key, [answers, level, timeout])
 
-    async def page(self, after: str) -> list[StoreEntry[V]]:
+    def page(self, after: str) -> list[StoreEntry[V]]:
         """Returns the values of up to 1,000 keys, with their versions: those of the keys that follow `after` in the
         ring's order, or of the first ones if it is "". Give the last key of a page to get the next one. An empty page
         is the end.
@@ -892,9 +879,9 @@ class Multistore(Held[V]):
         meanwhile, it may be shown as it was before or after.
         Cost: one round trip to all peers.
         """
-        return [StoreEntry(*each) for each in await do(self._ask, "multistore.page", after)]
+        return [StoreEntry(*each) for each in do(self._ask, "multistore.page", after)]
 
-    async def set(
+    def set(
         self,
         key: str,
         value: V,
@@ -924,7 +911,7 @@ class Multistore(Held[V]):
         Cost: one round trip to the peers that keep the key with `seen`, two without.
         """
         return Kept(
-            *await do(
+            *do(
                 self._ask,
                 "multistore.set",
                 key,
@@ -933,7 +920,7 @@ class Multistore(Held[V]):
             )
         )
 
-    async def delete(
+    def delete(
         self,
         key: str,
         *,
@@ -957,9 +944,9 @@ class Multistore(Held[V]):
         Consistency: as `set`.
         Cost: as `set`.
         """
-        return Kept(*await do(self._ask, "multistore.delete", key, [seen, answers, level, stand_in, timeout]))
+        return Kept(*do(self._ask, "multistore.delete", key, [seen, answers, level, stand_in, timeout]))
 
-    async def add(
+    def add(
         self,
         key: str,
         value: V,
@@ -982,12 +969,10 @@ class Multistore(Held[V]):
         Cost: two round trips to the peers that keep the key.
         """
         return Kept(
-            *await do(
-                self._ask, "multistore.add", key, self._encode(value), [answers, level, stand_in, timeout]
-            )
+            *do(self._ask, "multistore.add", key, self._encode(value), [answers, level, stand_in, timeout])
         )
 
-    async def incr(
+    def incr(
         self,
         key: str,
         by: int = 1,
@@ -1015,9 +1000,9 @@ class Multistore(Held[V]):
         same time, this may stay with all that the process has added.
         Cost: two round trips to the peers that keep the key.
         """
-        return await do(self._ask, "multistore.incr", key, by, [answers, level, stand_in, timeout])
+        return do(self._ask, "multistore.incr", key, by, [answers, level, stand_in, timeout])
 
-    async def remove(
+    def remove(
         self,
         key: str,
         value: V,
@@ -1040,15 +1025,13 @@ class Multistore(Held[V]):
         Cost: two round trips to the peers that keep the key.
         """
         return Kept(
-            *await do(
-                self._ask, "multistore.remove", key, self._encode(value), [answers, level, stand_in, timeout]
-            )
+            *do(self._ask, "multistore.remove", key, self._encode(value), [answers, level, stand_in, timeout])
         )
 
-    async def __aiter__(self) -> AsyncIterator[StoreEntry[V]]:
+    def __iter__(self) -> Iterator[StoreEntry[V]]:
         """Yields the entries of all keys: see `page`."""
         after = ""
-        while entries := await self.page(after):
+        while entries := self.page(after):
             for entry in entries:
                 after = entry.key
                 yield entry
@@ -1064,11 +1047,11 @@ class Multistore(Held[V]):
         return self._codec.name
 
     def __repr__(self) -> str:
-        return f"<ponos.Multistore {self.name!r}>"
+        return f"<ponos.sync.Multistore {self.name!r}>"
 
 
 class Pool(Held[V]):
-    """A handle to a worker pool, made by `client.pool`: share it between tasks, threads and event loops.
+    """A handle to a worker pool, made by `client.pool`: share it between threads.
 
     Programs ask it for tasks, and workers, in the same or in other programs, run them. An accepted task runs
     until it has ended, as long as there is a worker for its kind. Two workers never own it at the same time.
@@ -1083,7 +1066,7 @@ class Pool(Held[V]):
 
     __slots__ = ()
 
-    async def enqueue(
+    def enqueue(
         self,
         kind: str,
         payload: V,
@@ -1162,14 +1145,14 @@ class Pool(Held[V]):
         it again with the same `task_id`.
         Cost: one round trip, which concurrent calls share; about 400 bytes at the engine, plus the payload.
 
-            client = await ponos.open("memory://")
-            reports = await client.pool("reports", codec=ponos.json)
-            rows = await reports.enqueue("collect", {"day": 7}, key="day 7", retries=3)
-            page = await reports.enqueue("print", {"day": 7}, after=[rows.id])
-            assert (await page.info()).state == "queued"
+            client = ponos.sync.open("memory://")
+            reports = client.pool("reports", codec=ponos.json)
+            rows = reports.enqueue("collect", {"day": 7}, key="day 7", retries=3)
+            page = reports.enqueue("print", {"day": 7}, after=[rows.id])
+            assert (page.info()).state == "queued"
         """
         return Task(
-            await do(
+            do(
                 self._ask,
                 "pool.enqueue",
                 kind,
@@ -1204,7 +1187,7 @@ class Pool(Held[V]):
             self._codec,
         )
 
-    async def enqueue_many(
+    def enqueue_many(
         self,
         kind: str,
         payloads: Iterable[V],
@@ -1284,7 +1267,7 @@ class Pool(Held[V]):
         Cost: one round trip for all.
         """
         return Batch(
-            *await do(
+            *do(
                 self._ask,
                 "pool.enqueue_many",
                 kind,
@@ -1318,7 +1301,7 @@ class Pool(Held[V]):
             )
         )
 
-    async def enqueue_batch(
+    def enqueue_batch(
         self,
         kind: str,
         payloads: Iterable[V],
@@ -1399,7 +1382,7 @@ class Pool(Held[V]):
         Cost: one round trip for all.
         """
         return Batch(
-            *await do(
+            *do(
                 self._ask,
                 "pool.enqueue_batch",
                 kind,
@@ -1435,7 +1418,7 @@ class Pool(Held[V]):
             )
         )
 
-    async def enqueue_batch_with(
+    def enqueue_batch_with(
         self,
         kind: str,
         payloads: Iterable[V],
@@ -1523,7 +1506,7 @@ class Pool(Held[V]):
         - `then_park`: The last task is parked when its retries are used up.
         """
         return Batch(
-            *await do(
+            *do(
                 self._ask,
                 "pool.enqueue_batch_with",
                 kind,
@@ -1565,24 +1548,24 @@ class Pool(Held[V]):
             )
         )
 
-    async def complete(self, token: str, result: V) -> None:
+    def complete(self, token: str, result: V) -> None:
         """Ends a task that its handler left open, with this result. Any program can do this, once. If the handler has
         not returned yet, this waits for it.
 
         Errors: `ConflictError` if the task is not open any more.
         Cost: two round trips.
         """
-        await do(self._ask, "pool.complete", token, self._encode(result))
+        do(self._ask, "pool.complete", token, self._encode(result))
 
-    async def fail(self, token: str, reason: str) -> None:
+    def fail(self, token: str, reason: str) -> None:
         """Reports that a task failed that its handler left open. It is retried, as after a failure of the handler.
 
         Errors: `ConflictError` if nobody waits for that any more.
         Cost: two round trips.
         """
-        await do(self._ask, "pool.fail", token, reason)
+        do(self._ask, "pool.fail", token, reason)
 
-    async def dispatch(
+    def dispatch(
         self,
         kind: str,
         key: str,
@@ -1618,26 +1601,26 @@ class Pool(Held[V]):
         Consistency: as `enqueue`.
         Cost: one round trip.
 
-            client = await ponos.open("memory://")
-            rooms = await client.pool("rooms", codec=ponos.json)
+            client = ponos.sync.open("memory://")
+            rooms = client.pool("rooms", codec=ponos.json)
 
-            async def room(job: ponos.Job[int]) -> None:  # one for each key, on one of all workers
+            def room(job: ponos.sync.Job[int]) -> None:  # one for each key, on one of all workers
                 guests = job.kept or 0
-                while await job.receive():
+                while job.receive():
                     if job.asks:
                         job.answer(guests)
                     else:
                         guests += job.message
                         job.keep(guests)  # stored with the messages: another worker continues from here
 
-            async with rooms.work({"room": room}):
-                await rooms.dispatch("room", "blue", 0)
-                await rooms.notify("blue", 2)
-                await rooms.notify("blue", 3)
-                assert await rooms.ask("blue", 0, within=5.0) == 5
+            with rooms.work({"room": room}):
+                rooms.dispatch("room", "blue", 0)
+                rooms.notify("blue", 2)
+                rooms.notify("blue", 3)
+                assert rooms.ask("blue", 0, within=5.0) == 5
         """
         return Task(
-            await do(
+            do(
                 self._ask,
                 "pool.dispatch",
                 kind,
@@ -1648,9 +1631,7 @@ class Pool(Held[V]):
             self._codec,
         )
 
-    async def reconcile(
-        self, kind: str, keys: Topics, payload: V, *, tenant: str | None = None
-    ) -> Reconciled:
+    def reconcile(self, kind: str, keys: Topics, payload: V, *, tenant: str | None = None) -> Reconciled:
         """Makes the residents of a kind match these keys: starts the missing ones with this payload, and stops all
         others of this tenant. Without keys it stops all.
 
@@ -1663,9 +1644,9 @@ class Pool(Held[V]):
         Consistency: not atomic; after an error, call it again.
         Cost: it reads all residents of the pool; then a `stop` or a `dispatch` for each difference.
         """
-        return Reconciled(*await do(self._ask, "pool.reconcile", kind, keys, self._encode(payload), [tenant]))
+        return Reconciled(*do(self._ask, "pool.reconcile", kind, keys, self._encode(payload), [tenant]))
 
-    async def notify(self, key: str, payload: V, *, tenant: str | None = None) -> None:
+    def notify(self, key: str, payload: V, *, tenant: str | None = None) -> None:
         """Sends a message to the resident of a key. It gets all messages in order, each once.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -1676,9 +1657,9 @@ class Pool(Held[V]):
         Consistency: when this returns, the message is stored until the resident has processed it.
         Cost: one round trip, which concurrent calls share.
         """
-        await do(self._ask, "pool.notify", key, self._encode(payload), [tenant])
+        do(self._ask, "pool.notify", key, self._encode(payload), [tenant])
 
-    async def ask(self, key: str, payload: V, within: float | timedelta, *, tenant: str | None = None) -> V:
+    def ask(self, key: str, payload: V, within: float | timedelta, *, tenant: str | None = None) -> V:
         """Sends a request to the resident of a key, and returns its answer.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -1688,9 +1669,9 @@ class Pool(Held[V]):
         time.
         Cost: as `notify`, and the time of the resident.
         """
-        return (await do(self._ask, "pool.ask", key, self._encode(payload), within, [tenant])).decoded()
+        return (do(self._ask, "pool.ask", key, self._encode(payload), within, [tenant])).decoded()
 
-    async def stop(self, key: str, *, tenant: str | None = None) -> None:
+    def stop(self, key: str, *, tenant: str | None = None) -> None:
         """Stops the resident of a key, after it has processed all earlier messages. A handler that does not ask for
         messages is cancelled after the `grace` of its worker.
 
@@ -1700,9 +1681,9 @@ class Pool(Held[V]):
         Errors: `NotFoundError` if there is none.
         Cost: as `notify`.
         """
-        await do(self._ask, "pool.stop", key, [tenant])
+        do(self._ask, "pool.stop", key, [tenant])
 
-    async def schedule(
+    def schedule(
         self,
         name: str,
         kind: str,
@@ -1812,7 +1793,7 @@ class Pool(Held[V]):
         Consistency: it adds tasks while there is a worker.
         Cost: one round trip, and four for each task.
         """
-        await do(
+        do(
             self._ask,
             "pool.schedule",
             name,
@@ -1856,7 +1837,7 @@ class Pool(Held[V]):
             ],
         )
 
-    async def backfill(
+    def backfill(
         self, name: str, start: float | datetime, end: float | datetime, *, tenant: str | None = None
     ) -> Batch:
         """Adds the tasks of a schedule for past times, from the start to before the end. The id of each ends with "@"
@@ -1870,9 +1851,9 @@ class Pool(Held[V]):
         Consistency: not atomic; a time whose task is still kept gets no second one; see `keep_done` of the workers.
         Cost: one round trip, and one for each task.
         """
-        return Batch(*await do(self._ask, "pool.backfill", name, start, end, [tenant]))
+        return Batch(*do(self._ask, "pool.backfill", name, start, end, [tenant]))
 
-    async def unschedule(self, name: str, *, tenant: str | None = None) -> None:
+    def unschedule(self, name: str, *, tenant: str | None = None) -> None:
         """Removes a schedule, and its task if that has not started.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -1881,9 +1862,9 @@ class Pool(Held[V]):
         Errors: `NotFoundError` if there is none.
         Cost: one round trip.
         """
-        await do(self._ask, "pool.unschedule", name, [tenant])
+        do(self._ask, "pool.unschedule", name, [tenant])
 
-    async def limit_tenant(
+    def limit_tenant(
         self,
         tenant: str,
         *,
@@ -1911,11 +1892,9 @@ class Pool(Held[V]):
         limits again change nothing.
         Cost: one round trip.
         """
-        await do(
-            self._ask, "pool.limit_tenant", tenant, [running, waiting, rate, period, share, paused, burst]
-        )
+        do(self._ask, "pool.limit_tenant", tenant, [running, waiting, rate, period, share, paused, burst])
 
-    async def limit_kind(
+    def limit_kind(
         self,
         kind: str,
         *,
@@ -1938,9 +1917,9 @@ class Pool(Held[V]):
         - `paused`: It is paused.
         - `burst`: How many may start at once under a `rate`, after a quiet time. Default: 1.
         """
-        await do(self._ask, "pool.limit_kind", kind, [running, waiting, rate, period, share, paused, burst])
+        do(self._ask, "pool.limit_kind", kind, [running, waiting, rate, period, share, paused, burst])
 
-    async def limit_key(
+    def limit_key(
         self,
         key: str,
         *,
@@ -1964,9 +1943,9 @@ class Pool(Held[V]):
         - `paused`: It is paused.
         - `burst`: How many may start at once under a `rate`, after a quiet time. Default: 1.
         """
-        await do(self._ask, "pool.limit_key", key, [running, waiting, rate, period, share, paused, burst])
+        do(self._ask, "pool.limit_key", key, [running, waiting, rate, period, share, paused, burst])
 
-    async def limit_tenant_key(
+    def limit_tenant_key(
         self,
         tenant: str,
         key: str,
@@ -1992,7 +1971,7 @@ class Pool(Held[V]):
 
         Errors: `ConflictError` while programs of 0.2.0 use the pool.
         """
-        await do(
+        do(
             self._ask,
             "pool.limit_tenant_key",
             tenant,
@@ -2000,7 +1979,7 @@ class Pool(Held[V]):
             [running, waiting, rate, period, share, paused, burst],
         )
 
-    async def limit_queue(self, *, waiting: int | None = None) -> None:
+    def limit_queue(self, *, waiting: int | None = None) -> None:
         """Limits how many tasks and residents may wait in the whole pool. It counts those that are added while the pool
         has a limit. Without options it removes the limit.
 
@@ -2009,9 +1988,9 @@ class Pool(Held[V]):
         Consistency: when this returns, it holds for all programs; only schedules and retries may exceed it.
         Cost: one round trip.
         """
-        await do(self._ask, "pool.limit_queue", [waiting])
+        do(self._ask, "pool.limit_queue", [waiting])
 
-    async def resume_all(
+    def resume_all(
         self,
         state: Literal[
             "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
@@ -2024,9 +2003,9 @@ class Pool(Held[V]):
         Consistency: not atomic; a task is skipped if it has changed meanwhile, or if its unique name is taken.
         Cost: that of `tasks`, and one round trip for each.
         """
-        return await do(self._ask, "pool.resume_all", state, max)
+        return do(self._ask, "pool.resume_all", state, max)
 
-    async def assign_tenant(self, tenant: str, group: str) -> None:
+    def assign_tenant(self, tenant: str, group: str) -> None:
         """Assigns a tenant to a group of workers: from now on, only workers of this group run its tasks and residents.
         The group "default" serves all tenants that were never assigned.
 
@@ -2036,13 +2015,13 @@ class Pool(Held[V]):
         Consistency: when this returns, no program adds a task of the tenant to another group.
         Cost: one round trip.
         """
-        await do(self._ask, "pool.assign_tenant", tenant, group)
+        do(self._ask, "pool.assign_tenant", tenant, group)
 
-    async def shutdown(self) -> None:
+    def shutdown(self) -> None:
         """Closes all workers of the pool, in all programs, and waits until they have ended. Tasks that wait are kept,
         and run when there are workers again.
         """
-        await do(self._ask, "pool.shutdown")
+        do(self._ask, "pool.shutdown")
 
     def task(self, id: str) -> Task[V]:
         """Returns the task with this id, which any program may have added.
@@ -2052,7 +2031,7 @@ class Pool(Held[V]):
         """
         return Task(self._ask("pool.task", id), self._codec)
 
-    async def resident(self, key: str, *, tenant: str | None = None) -> Task[V]:
+    def resident(self, key: str, *, tenant: str | None = None) -> Task[V]:
         """Returns the resident of a key, whether it runs or waits for a worker.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -2061,9 +2040,9 @@ class Pool(Held[V]):
         Errors: `NotFoundError` if there is none; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
         """
-        return Task(await do(self._ask, "pool.resident", key, [tenant]), self._codec)
+        return Task(do(self._ask, "pool.resident", key, [tenant]), self._codec)
 
-    async def tasks(
+    def tasks(
         self,
         state: Literal[
             "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
@@ -2076,9 +2055,9 @@ class Pool(Held[V]):
         Consistency: each task as it was at some moment of the search.
         Cost: a few round trips for some hundreds, however many other tasks there are.
         """
-        return [TaskInfo(*each) for each in await do(self._ask, "pool.tasks", state, max)]
+        return [TaskInfo(*each) for each in do(self._ask, "pool.tasks", state, max)]
 
-    async def schedule_info(self, name: str, *, tenant: str | None = None) -> ScheduleInfo:
+    def schedule_info(self, name: str, *, tenant: str | None = None) -> ScheduleInfo:
         """Returns the state of a schedule.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -2087,26 +2066,26 @@ class Pool(Held[V]):
         Errors: `NotFoundError` if there is none; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
         """
-        return ScheduleInfo._of(await do(self._ask, "pool.schedule_info", name, [tenant]))
+        return ScheduleInfo._of(do(self._ask, "pool.schedule_info", name, [tenant]))
 
-    async def schedules(self) -> list[ScheduleInfo]:
+    def schedules(self) -> list[ScheduleInfo]:
         """Returns the schedules of all tenants, sorted by name.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: each as it was at some moment of the search.
         Cost: two round trips for some hundreds.
         """
-        return [ScheduleInfo._of(each) for each in await do(self._ask, "pool.schedules")]
+        return [ScheduleInfo._of(each) for each in do(self._ask, "pool.schedules")]
 
-    async def counts(self) -> list[TaskCount]:
+    def counts(self) -> list[TaskCount]:
         """Returns the number of tasks of each tenant, and that of each kind. So each task is counted twice.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
         """
-        return [TaskCount(*each) for each in await do(self._ask, "pool.counts")]
+        return [TaskCount(*each) for each in do(self._ask, "pool.counts")]
 
-    async def backlog(self) -> list[Backlog]:
+    def backlog(self) -> list[Backlog]:
         """Returns how many tasks are due and have not started, and how long the oldest has waited: for each tenant, kind
         and priority, sorted by these.
 
@@ -2115,19 +2094,19 @@ class Pool(Held[V]):
         Cost: it reads all waiting tasks without their payloads, some hundreds at a time; `counts` takes one round
         trip.
         """
-        return [Backlog._of(each) for each in await do(self._ask, "pool.backlog")]
+        return [Backlog._of(each) for each in do(self._ask, "pool.backlog")]
 
-    async def workers(self) -> list[WorkerInfo]:
+    def workers(self) -> list[WorkerInfo]:
         """Returns the workers of the pool in all programs. One that died is listed until its lease ends.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: three round trips.
         """
-        return [WorkerInfo(*each) for each in await do(self._ask, "pool.workers")]
+        return [WorkerInfo(*each) for each in do(self._ask, "pool.workers")]
 
     def work(
         self,
-        handlers: Mapping[str, Callable[[Job[V]], object] | Callable[[SyncJob[V]], object]],
+        handlers: Mapping[str, Callable[[Job[V]], object]],
         *,
         concurrency: int | None = None,
         grace: float | timedelta | None = None,
@@ -2141,14 +2120,14 @@ class Pool(Held[V]):
         max_blocked: float | timedelta | None = None,
         defaults: Mapping[str, KindOptions] | None = None,
         keep_ids_for: float | timedelta | None = None,
-    ) -> Opening[Worker[V]]:
+    ) -> Worker[V]:
         """Starts a worker: it runs tasks with these handlers, one for each kind, until it is closed. What a handler
         returns is the result of the task; if it fails, the task is retried. Any number of programs can do this, also
-        with handlers for other kinds. A task without a key starts on any worker that has room. Use it with `async
-        with`, or `await` it.
+        with handlers for other kinds. A task without a key starts on any worker that has room. Use it with `with`, or
+        by itself.
 
-        `async def` handlers run on this event loop, `def` handlers in threads. There, the calls of what a handler is
-        given wait for their answers.
+        Handlers run in threads, which cannot be interrupted: `ponos.cancellation` tells a handler that it is
+        cancelled.
 
         - `concurrency`: How many tasks it runs at the same time. Default: 64.
         - `grace`, in seconds: How long running handlers may continue when the worker closes, or a resident has to
@@ -2177,52 +2156,50 @@ class Pool(Held[V]):
         Cost: some round trips to join; an idle worker sends about one command a second. It holds only the tasks that
         it runs.
 
-            client = await ponos.open("memory://")
-            greetings = await client.pool("greetings", codec=ponos.json)
+            client = ponos.sync.open("memory://")
+            greetings = client.pool("greetings", codec=ponos.json)
 
-            async def greet(job: ponos.Job[str]) -> str:
+            def greet(job: ponos.sync.Job[str]) -> str:
                 return f"hello {job.payload}"
 
-            async with greetings.work({"greet": greet}, concurrency=8):
-                task = await greetings.enqueue("greet", "ann")
-                assert await task.result() == "hello ann"
+            with greetings.work({"greet": greet}, concurrency=8):
+                task = greetings.enqueue("greet", "ann")
+                assert task.result() == "hello ann"
         """
-        return Opening(
-            self._open(
-                lambda handle: Worker(handle, handlers, self._codec),
-                "pool.work",
-                list(handlers),
-                [
-                    concurrency,
-                    grace,
-                    weight,
-                    group,
-                    versions,
-                    keep_done,
-                    keep_done_for,
-                    keep_dead,
-                    keep_dead_for,
-                    max_blocked,
-                    defaults,
-                    keep_ids_for,
-                ],
-            )
+        return self._open(
+            lambda handle: Worker(handle, handlers, self._codec),
+            "pool.work",
+            list(handlers),
+            [
+                concurrency,
+                grace,
+                weight,
+                group,
+                versions,
+                keep_done,
+                keep_done_for,
+                keep_dead,
+                keep_dead_for,
+                max_blocked,
+                defaults,
+                keep_ids_for,
+            ],
         )
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Closes the pool in this client, with its workers. Tasks that wait are kept. A second call does nothing."""
-        await do(self._ask, "pool.close")
+        do(self._ask, "pool.close")
 
-    async def info(self) -> PoolInfo:
+    def info(self) -> PoolInfo:
         """Returns the settings of the pool, for each kind how many tasks are in each state, and why tasks wait.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: about ten round trips, and one for each long queue. Tasks that run, or wait for their key or for other
         tasks, are read one by one: up to 20,000 of each sort.
         """
-        return PoolInfo._of(await do(self._ask, "pool.info"))
+        return PoolInfo._of(do(self._ask, "pool.info"))
 
-    async def find(
+    def find(
         self,
         *,
         state: Literal[
@@ -2269,7 +2246,7 @@ class Pool(Held[V]):
         narrow the search without a scan.
         """
         return TaskPage._of(
-            await do(
+            do(
                 self._ask,
                 "pool.find",
                 [
@@ -2291,7 +2268,7 @@ class Pool(Held[V]):
             )
         )
 
-    async def error_groups(
+    def error_groups(
         self,
         *,
         state: Literal[
@@ -2311,9 +2288,9 @@ class Pool(Held[V]):
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: it reads all these tasks with their errors: four round trips for each 250.
         """
-        return [ErrorGroup(*each) for each in await do(self._ask, "pool.error_groups", [state, kind, tenant])]
+        return [ErrorGroup(*each) for each in do(self._ask, "pool.error_groups", [state, kind, tenant])]
 
-    async def history(self) -> list[PoolSample]:
+    def history(self) -> list[PoolSample]:
         """Returns the numbers of the pool over the last day, oldest first: one sample a minute for the last hour, and
         four an hour before that. Its workers store them, so there are none of a time without workers, or in which
         nothing changed.
@@ -2321,9 +2298,9 @@ class Pool(Held[V]):
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
         """
-        return [PoolSample._of(each) for each in await do(self._ask, "pool.history")]
+        return [PoolSample._of(each) for each in do(self._ask, "pool.history")]
 
-    async def events(self, *, cursor: str | None = None, wait: float | timedelta | None = None) -> TaskPage:
+    def events(self, *, cursor: str | None = None, wait: float | timedelta | None = None) -> TaskPage:
         """Returns the next page of the pool's feed: the tasks that became done, dead, parked or cancelled, in the order
         of time.
 
@@ -2334,9 +2311,9 @@ class Pool(Held[V]):
         Consistency: a cursor stays valid across restarts. A task is left out if it was resumed, or is no longer kept.
         Cost: seven round trips for up to 250 tasks; while it waits, it polls up to four times a second.
         """
-        return TaskPage._of(await do(self._ask, "pool.events", [cursor, wait]))
+        return TaskPage._of(do(self._ask, "pool.events", [cursor, wait]))
 
-    async def why_key(self, key: str, *, tenant: str | None = None) -> Why:
+    def why_key(self, key: str, *, tenant: str | None = None) -> Why:
         """Says what keeps the tasks of a key waiting: why the task that holds the key has not ended, or its resident.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -2345,17 +2322,17 @@ class Pool(Held[V]):
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: about ten round trips; if no task of this tenant holds the key, a scan of the tasks that have not ended.
         """
-        return Why(*await do(self._ask, "pool.why_key", key, [tenant]))
+        return Why(*do(self._ask, "pool.why_key", key, [tenant]))
 
-    async def limits(self) -> list[LimitInfo]:
+    def limits(self) -> list[LimitInfo]:
         """Returns all limits and pauses that are set.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: three round trips for some hundreds.
         """
-        return [LimitInfo._of(each) for each in await do(self._ask, "pool.limits")]
+        return [LimitInfo._of(each) for each in do(self._ask, "pool.limits")]
 
-    async def schedule_runs(self, name: str, *, tenant: str | None = None) -> list[ScheduleRun]:
+    def schedule_runs(self, name: str, *, tenant: str | None = None) -> list[ScheduleRun]:
         """Returns the last five runs of a schedule that have ended or are parked, oldest first. One that was no longer
         kept at the next tick is left out.
 
@@ -2364,9 +2341,9 @@ class Pool(Held[V]):
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
           tenant, or else that of the only tenant that has this key or name.
         """
-        return [ScheduleRun(*each) for each in await do(self._ask, "pool.schedule_runs", name, [tenant])]
+        return [ScheduleRun(*each) for each in do(self._ask, "pool.schedule_runs", name, [tenant])]
 
-    async def schedule_payload(self, name: str, *, tenant: str | None = None) -> V:
+    def schedule_payload(self, name: str, *, tenant: str | None = None) -> V:
         """Returns the payload of a schedule's tasks.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -2375,9 +2352,9 @@ class Pool(Held[V]):
         Errors: `NotFoundError` if there is no such schedule; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
         """
-        return (await do(self._ask, "pool.schedule_payload", name, [tenant])).decoded()
+        return (do(self._ask, "pool.schedule_payload", name, [tenant])).decoded()
 
-    async def resume_where(
+    def resume_where(
         self,
         *,
         state: Literal[
@@ -2427,7 +2404,7 @@ class Pool(Held[V]):
         Cost: that of `find`, and a round trip for about 20 changes.
         """
         return BulkResult(
-            *await do(
+            *do(
                 self._ask,
                 "pool.resume_where",
                 by_name(
@@ -2451,7 +2428,7 @@ class Pool(Held[V]):
             )
         )
 
-    async def cancel_where(
+    def cancel_where(
         self,
         *,
         state: Literal[
@@ -2499,7 +2476,7 @@ class Pool(Held[V]):
         Consistency: as `resume_where`.
         """
         return BulkResult(
-            *await do(
+            *do(
                 self._ask,
                 "pool.cancel_where",
                 by_name(
@@ -2523,7 +2500,7 @@ class Pool(Held[V]):
             )
         )
 
-    async def delete_where(
+    def delete_where(
         self,
         *,
         state: Literal[
@@ -2571,7 +2548,7 @@ class Pool(Held[V]):
         Consistency: as `resume_where`.
         """
         return BulkResult(
-            *await do(
+            *do(
                 self._ask,
                 "pool.delete_where",
                 by_name(
@@ -2595,7 +2572,7 @@ class Pool(Held[V]):
             )
         )
 
-    async def pause(self, *, kind: str | None = LEFT_OUT, tenant: str | None = LEFT_OUT) -> None:
+    def pause(self, *, kind: str | None = LEFT_OUT, tenant: str | None = LEFT_OUT) -> None:
         """Pauses the pool, a kind or a tenant. Its limits stay as they are, and setting them does not end the pause.
 
         - `kind`: The kind.
@@ -2604,18 +2581,18 @@ class Pool(Held[V]):
         Consistency: when this returns, no worker claims such a task; running tasks continue.
         Cost: one round trip.
         """
-        await do(self._ask, "pool.pause", by_name(kind=kind, tenant=tenant))
+        do(self._ask, "pool.pause", by_name(kind=kind, tenant=tenant))
 
-    async def resume(self, *, kind: str | None = LEFT_OUT, tenant: str | None = LEFT_OUT) -> None:
+    def resume(self, *, kind: str | None = LEFT_OUT, tenant: str | None = LEFT_OUT) -> None:
         """Ends a pause, also one that was set with a limit. The other limits stay, and so do pauses of other kinds and
         tenants.
 
         - `kind`: The kind.
         - `tenant`: The tenant.
         """
-        await do(self._ask, "pool.resume", by_name(kind=kind, tenant=tenant))
+        do(self._ask, "pool.resume", by_name(kind=kind, tenant=tenant))
 
-    async def pause_schedule(self, name: str, *, tenant: str | None = None) -> None:
+    def pause_schedule(self, name: str, *, tenant: str | None = None) -> None:
         """Pauses a schedule, also if a program declares it again. Runs in between are not made up for.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -2623,9 +2600,9 @@ class Pool(Held[V]):
 
         Errors: `NotFoundError` if there is none.
         """
-        await do(self._ask, "pool.pause_schedule", name, [tenant])
+        do(self._ask, "pool.pause_schedule", name, [tenant])
 
-    async def resume_schedule(self, name: str, *, tenant: str | None = None) -> None:
+    def resume_schedule(self, name: str, *, tenant: str | None = None) -> None:
         """Ends the pause of a schedule, also one that it was declared with.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -2633,9 +2610,9 @@ class Pool(Held[V]):
 
         Errors: `NotFoundError` if there is none.
         """
-        await do(self._ask, "pool.resume_schedule", name, [tenant])
+        do(self._ask, "pool.resume_schedule", name, [tenant])
 
-    async def trigger(self, name: str, *, tenant: str | None = None) -> Task[V]:
+    def trigger(self, name: str, *, tenant: str | None = None) -> Task[V]:
         """Adds a task of a schedule now, also if the schedule is paused. Its next run stays as it is.
 
         - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
@@ -2643,18 +2620,18 @@ class Pool(Held[V]):
 
         Errors: `NotFoundError` if there is none.
         """
-        return Task(await do(self._ask, "pool.trigger", name, [tenant]), self._codec)
+        return Task(do(self._ask, "pool.trigger", name, [tenant]), self._codec)
 
-    async def drain(self, worker: str) -> None:
+    def drain(self, worker: str) -> None:
         """Closes the worker with this id, in any program: it takes nothing new, and its handlers have their grace. This
         does not wait.
 
         Errors: `NotFoundError` if there is no such worker.
         """
-        await do(self._ask, "pool.drain", worker)
+        do(self._ask, "pool.drain", worker)
 
-    async def _open(self, kind: Callable[[Any], T], *args: object) -> T:
-        return kind(await do(self._ask, *args))
+    def _open(self, kind: Callable[[Any], T], *args: object) -> T:
+        return kind(do(self._ask, *args))
 
     @property
     def name(self) -> str:
@@ -2667,18 +2644,17 @@ class Pool(Held[V]):
         return self._codec.name
 
     def __repr__(self) -> str:
-        return f"<ponos.Pool {self.name!r}>"
+        return f"<ponos.sync.Pool {self.name!r}>"
 
-    async def __aenter__(self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
 
 class Task(Held[V]):
-    """A task that a pool was asked for, made by `Pool.enqueue` or `Pool.task`: `await task.result()` waits for its
-    end.
+    """A task that a pool was asked for, made by `Pool.enqueue` or `Pool.task`: `task.result()` waits for its end.
 
     Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
     Cost: one round trip.
@@ -2700,30 +2676,30 @@ class Task(Held[V]):
         """
         return self._ask("task.is_new")
 
-    async def info(self) -> TaskInfo:
+    def info(self) -> TaskInfo:
         """Returns its state.
 
         Cost: one round trip; up to four if it waits, has failed or has reported progress.
         """
-        return TaskInfo(*await do(self._ask, "task.info"))
+        return TaskInfo(*do(self._ask, "task.info"))
 
-    async def next_progress(self, seen: str) -> str:
+    def next_progress(self, seen: str) -> str:
         """Waits until its handler has reported a progress other than the one that was seen, and returns it; empty text
         if the task has ended without one.
 
         Consistency: the latest report; earlier ones may be skipped.
         Cost: as `result`, and a round trip for each report.
         """
-        return await do(self._ask, "task.next_progress", seen)
+        return do(self._ask, "task.next_progress", seen)
 
-    async def payload(self) -> V:
+    def payload(self) -> V:
         """Returns its payload, for example to export or correct a task that was given up.
 
         Errors: `NotFoundError` if it is done: then only its result is kept.
         """
-        return (await do(self._ask, "task.payload")).decoded()
+        return (do(self._ask, "task.payload")).decoded()
 
-    async def result(self, *, timeout: float | timedelta | None = None) -> V | None:
+    def result(self, *, timeout: float | timedelta | None = None) -> V | None:
         """Waits until it has ended, and returns what its handler returned.
 
         - `timeout`, in seconds: How long the call waits at most. The task goes on after that. Default: no limit.
@@ -2734,16 +2710,16 @@ class Task(Held[V]):
         the first hour.
         """
         with lending(self):
-            found = await do(self._ask, "task.result", [timeout])
+            found = do(self._ask, "task.result", [timeout])
         return None if found is None else self._codec.decode_result(found.encoded())
 
-    async def cancel(self) -> None:
+    def cancel(self) -> None:
         """Cancels it. If it waits, it does not start; if it runs, its handler is cancelled, and it is not retried. If
         the last worker of the pool has died with it, this waits for a lease to be sure of that.
         """
-        await do(self._ask, "task.cancel")
+        do(self._ask, "task.cancel")
 
-    async def resume(
+    def resume(
         self,
         *,
         forget: Topics = (),
@@ -2762,9 +2738,9 @@ class Task(Held[V]):
         Errors: `ConflictError` in another state, and for a cancelled task that is a resident, followed others or
         keeps its checkpoints; `InvalidError` for the name of a checkpoint that it does not have.
         """
-        await do(self._ask, "task.resume", [forget, forget_from, forget_all, keep])
+        do(self._ask, "task.resume", [forget, forget_from, forget_all, keep])
 
-    async def resume_with(
+    def resume_with(
         self,
         payload: V,
         *,
@@ -2781,64 +2757,64 @@ class Task(Held[V]):
         - `forget_all`: It forgets all.
         - `keep`: It forgets all but these.
         """
-        await do(
+        do(
             self._ask,
             "task.resume_with",
             payload if isinstance(payload, bytes) else self._encode(payload),
             [forget, forget_from, forget_all, keep],
         )
 
-    async def why(self) -> Why:
+    def why(self) -> Why:
         """Says why the task has not ended, and what would end the wait. If there are several causes, it names the first
         to remove.
 
         Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: about ten round trips.
         """
-        return Why(*await do(self._ask, "task.why"))
+        return Why(*do(self._ask, "task.why"))
 
-    async def headers(self) -> dict[str, bytes]:
+    def headers(self) -> dict[str, bytes]:
         """Returns the headers that it was added with, such as the context of its trace.
 
         Errors: `NotFoundError` if it is done, or has ended long ago; `ClosedError`, `TimeoutError`,
         `UnavailableError`.
         Cost: one round trip.
         """
-        return dict(await do(self._ask, "task.headers"))
+        return dict(do(self._ask, "task.headers"))
 
-    async def attempts(self) -> list[Attempt]:
+    def attempts(self) -> list[Attempt]:
         """Returns its attempts, oldest first: the last 20 that have failed, and the one that runs or has succeeded.
 
         Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: four round trips.
         """
-        return [Attempt(*each) for each in await do(self._ask, "task.attempts")]
+        return [Attempt(*each) for each in do(self._ask, "task.attempts")]
 
-    async def logs(self) -> TaskLog:
+    def logs(self) -> TaskLog:
         """Returns what its handlers have written with `log`: the newest 32 KiB, for as long as the task is kept.
 
         Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: two round trips.
         """
-        return TaskLog._of(await do(self._ask, "task.logs"))
+        return TaskLog._of(do(self._ask, "task.logs"))
 
-    async def run_now(self) -> None:
+    def run_now(self) -> None:
         """Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A
         suspended task runs, and waits again if its code still has that wait.
 
         Errors: `ConflictError` if it is not delayed, retrying or suspended.
         """
-        await do(self._ask, "task.run_now")
+        do(self._ask, "task.run_now")
 
-    async def delete(self) -> None:
+    def delete(self) -> None:
         """Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks that
         wait for it.
 
         Errors: `ConflictError` if it runs and is not cancelled.
         """
-        await do(self._ask, "task.delete")
+        do(self._ask, "task.delete")
 
-    async def signal(self, name: str, value: object) -> None:
+    def signal(self, name: str, value: object) -> None:
         """Sends the signal that its handler waits for, now or later. A name takes one signal.
 
         Errors: `ConflictError` if the task has ended, has this signal already, or has stopped waiting for it;
@@ -2847,39 +2823,39 @@ class Task(Held[V]):
         Consistency: when this returns, the signal is stored with the task.
         Cost: one round trip.
         """
-        await do(self._ask, "task.signal", name, encode_any(self._codec, value))
+        do(self._ask, "task.signal", name, encode_any(self._codec, value))
 
-    async def checkpoints(self) -> list[CheckpointInfo]:
+    def checkpoints(self) -> list[CheckpointInfo]:
         """Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
         `keep_checkpoints`.
 
         Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: three round trips, and one more for every 125 checkpoints.
         """
-        return [CheckpointInfo(*each) for each in await do(self._ask, "task.checkpoints")]
+        return [CheckpointInfo(*each) for each in do(self._ask, "task.checkpoints")]
 
-    async def watch_progress(self) -> AsyncIterator[str]:
+    def watch_progress(self) -> Iterator[str]:
         """Yields the progress that its handler reports, until the task has ended: see `next_progress`."""
         seen = ""
-        while seen := await self.next_progress(seen):
+        while seen := self.next_progress(seen):
             yield seen
 
     def __repr__(self) -> str:
-        return f"<ponos.Task {self.id}>"
+        return f"<ponos.sync.Task {self.id}>"
 
 
 class Ring(Held[Any]):
-    """This process as a peer of a ring, made by `ponos.join_ring`: share it between tasks, threads and event loops.
+    """This process as a peer of a ring, made by `ponos.sync.join_ring`: share it between threads.
 
     Each key is kept on several peers, and any peer takes any call. Peers can come, go and die while the ring
-    works: the others make new copies. At the end of `async with` it leaves the ring, and hands its keys over;
-    `close` ends it at once.
+    works: the others make new copies. At the end of `with` it leaves the ring, and hands its keys over; `close`
+    ends it at once.
     """
 
     __slots__ = ()
 
     @overload
-    async def store(
+    def store(
         self,
         name: str,
         *,
@@ -2890,7 +2866,7 @@ class Ring(Held[Any]):
     ) -> Store[bytes]: ...
 
     @overload
-    async def store(
+    def store(
         self,
         name: str,
         *,
@@ -2900,7 +2876,7 @@ class Ring(Held[Any]):
         copies: int | None = ...,
     ) -> Store[V]: ...
 
-    async def store(
+    def store(
         self,
         name: str,
         *,
@@ -2923,10 +2899,10 @@ class Ring(Held[Any]):
         Cost: none.
         """
         codec = known(codec)
-        handle = await do(self._ask, "ring.store", name, codec.name, [answers, level, copies])
+        handle = do(self._ask, "ring.store", name, codec.name, [answers, level, copies])
         return Store(handle if codec is raw else Handle(handle, codec=codec), codec, name)
 
-    async def dashboard(
+    def dashboard(
         self,
         *,
         listen: str | None = None,
@@ -2955,14 +2931,14 @@ class Ring(Held[Any]):
         bad option; `ClosedError`.
         Cost: none while no page is open.
         """
-        return await do(
+        return do(
             self._ask,
             "ring.dashboard",
             [listen, user, password, read_only, hide_payloads, path_prefix, proxy_host],
         )
 
     @overload
-    async def multistore(
+    def multistore(
         self,
         name: str,
         *,
@@ -2973,7 +2949,7 @@ class Ring(Held[Any]):
     ) -> Multistore[bytes]: ...
 
     @overload
-    async def multistore(
+    def multistore(
         self,
         name: str,
         *,
@@ -2983,7 +2959,7 @@ class Ring(Held[Any]):
         copies: int | None = ...,
     ) -> Multistore[V]: ...
 
-    async def multistore(
+    def multistore(
         self,
         name: str,
         *,
@@ -3006,18 +2982,18 @@ class Ring(Held[Any]):
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces).
         Cost: none.
 
-            ring = await ponos.join_ring("ring://127.0.0.1:0")
-            carts = await ring.multistore("carts", codec=ponos.json)
-            await carts.set("ann", ["milk"])
+            ring = ponos.sync.join_ring("ring://127.0.0.1:0")
+            carts = ring.multistore("carts", codec=ponos.json)
+            carts.set("ann", ["milk"])
 
-            found = await carts.entries("ann")  # several values, if programs have written them at the same time
+            found = carts.entries("ann")  # several values, if programs have written them at the same time
             things = {thing for cart in found for thing in cart.value} | {"tea"}
-            await carts.set("ann", sorted(things), seen=[cart.version for cart in found])
-            assert await carts.get("ann") == [["milk", "tea"]]
-            await ring.leave()
+            carts.set("ann", sorted(things), seen=[cart.version for cart in found])
+            assert carts.get("ann") == [["milk", "tea"]]
+            ring.leave()
         """
         codec = known(codec)
-        handle = await do(self._ask, "ring.multistore", name, codec.name, [answers, level, copies])
+        handle = do(self._ask, "ring.multistore", name, codec.name, [answers, level, copies])
         return Multistore(handle if codec is raw else Handle(handle, codec=codec), codec, name)
 
     @property
@@ -3025,15 +3001,15 @@ class Ring(Held[Any]):
         """Where others reach this peer: with the port that it has got, if the URL has port 0. A client has none: ""."""
         return self._ask("ring.address")
 
-    async def status(self) -> RingStatus:
+    def status(self) -> RingStatus:
         """Returns who is in the ring, and how much this peer has.
 
         Errors: `ClosedError`.
         Cost: none.
         """
-        return RingStatus._of(await do(self._ask, "ring.status"))
+        return RingStatus._of(do(self._ask, "ring.status"))
 
-    async def events(self, after: int) -> list[RingEvent]:
+    def events(self, after: int) -> list[RingEvent]:
         """Returns the events whose numbers are above `after`, and waits if there is none yet. Give 0 first, and then the
         number of the last event that you have got.
 
@@ -3042,9 +3018,9 @@ class Ring(Held[Any]):
         gap, read the status.
         Cost: none.
         """
-        return [RingEvent._of(each) for each in await do(self._ask, "ring.events", after)]
+        return [RingEvent._of(each) for each in do(self._ask, "ring.events", after)]
 
-    async def layout(self) -> list[Owners]:
+    def layout(self) -> list[Owners]:
         """Returns the owners of each partition, in the order of the partitions. During a hand-over these are the new
         owners.
 
@@ -3052,9 +3028,9 @@ class Ring(Held[Any]):
         Consistency: as this peer knows the ring.
         Cost: none.
         """
-        return [Owners(*each) for each in await do(self._ask, "ring.layout")]
+        return [Owners(*each) for each in do(self._ask, "ring.layout")]
 
-    async def declare_lost(self, peers: Topics) -> None:
+    def declare_lost(self, peers: Topics) -> None:
         """Declares peers permanently lost, by their addresses, so that a ring goes on without those that its status
         lists in `waiting_for`. Otherwise it waits for them: they could still be there, in another part of a split
         network. If you can, start a lost peer again at its address instead: then the ring goes on by itself.
@@ -3068,9 +3044,9 @@ class Ring(Held[Any]):
         Consistency: when this returns, the ring takes calls again. Keys that only the lost peers had are lost.
         Cost: as long as the others need to copy what they lack.
         """
-        await do(self._ask, "ring.declare_lost", peers)
+        do(self._ask, "ring.declare_lost", peers)
 
-    async def leave(self) -> None:
+    def leave(self) -> None:
         """Leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last peer of a
         ring takes the data with it. The peer takes calls until the others have its keys. Then new reads and writes
         fail, and it waits for those in flight.
@@ -3080,25 +3056,25 @@ class Ring(Held[Any]):
         Cost: as long as the others need to copy the keys of this peer. It does not wait for a dead peer that the ring
         can do without.
         """
-        await do(self._ask, "ring.leave")
+        do(self._ask, "ring.leave")
 
-    async def quit(self) -> None:
+    def quit(self) -> None:
         """Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged."""
-        await do(self._ask, "ring.quit")
+        do(self._ask, "ring.quit")
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A
         second call does nothing.
         """
-        await do(self._ask, "ring.close")
+        do(self._ask, "ring.close")
 
     @overload
-    async def channel(self, name: str, *, codec: None = ...) -> Channel[bytes]: ...
+    def channel(self, name: str, *, codec: None = ...) -> Channel[bytes]: ...
 
     @overload
-    async def channel(self, name: str, *, codec: Codec[V]) -> Channel[V]: ...
+    def channel(self, name: str, *, codec: Codec[V]) -> Channel[V]: ...
 
-    async def channel(self, name: str, *, codec: Codec[Any] | None = None) -> Channel[Any]:
+    def channel(self, name: str, *, codec: Codec[Any] | None = None) -> Channel[Any]:
         """Opens the channel of this name, for messages between peers and for their announcements. All handles of a peer
         share one inbox.
 
@@ -3109,10 +3085,10 @@ class Ring(Held[Any]):
         Cost: none.
         """
         codec = known(codec)
-        handle = await do(self._ask, "ring.channel", name, codec.name, [])
+        handle = do(self._ask, "ring.channel", name, codec.name, [])
         return Channel(handle if codec is raw else Handle(handle, codec=codec), codec, name)
 
-    async def limiter(
+    def limiter(
         self,
         name: str,
         count: int,
@@ -3139,10 +3115,10 @@ class Ring(Held[Any]):
         Cost: none.
         """
         return Limiter(
-            await do(self._ask, "ring.limiter", name, count, per, [burst, mode, lease, when_down, timeout])
+            do(self._ask, "ring.limiter", name, count, per, [burst, mode, lease, when_down, timeout])
         )
 
-    async def take_all(self, parts: Iterable[tuple[Limiter, str] | tuple[Limiter, str, int]]) -> Decision:
+    def take_all(self, parts: Iterable[tuple[Limiter, str] | tuple[Limiter, str, int]]) -> Decision:
         """Takes tokens of several keys or limiters, all or nothing. Each part is a limiter, a key and a cost, which is 1
         if it is left out.
 
@@ -3151,21 +3127,21 @@ class Ring(Held[Any]):
         another caller gets the last token in between, they are refunded.
         Cost: that of one `take` for a refusal, and else of three.
 
-            ring = await ponos.join_ring("ring://127.0.0.1:0")
-            users, site = await ring.limiter("users", 10, per=60), await ring.limiter("site", 1_000, per=1)
-            decision = await ring.take_all([(users, "ann"), (site, "search", 5)])
+            ring = ponos.sync.join_ring("ring://127.0.0.1:0")
+            users, site = ring.limiter("users", 10, per=60), ring.limiter("site", 1_000, per=1)
+            decision = ring.take_all([(users, "ann"), (site, "search", 5)])
             assert decision.allowed
-            await ring.leave()
+            ring.leave()
         """
-        return Decision._of(await do(self._ask, "ring.take_all", with_handles(parts)))
+        return Decision._of(do(self._ask, "ring.take_all", with_handles(parts)))
 
     @overload
-    async def pubsub(self, name: str, *, codec: None = ...) -> PubSub[bytes]: ...
+    def pubsub(self, name: str, *, codec: None = ...) -> PubSub[bytes]: ...
 
     @overload
-    async def pubsub(self, name: str, *, codec: Codec[V]) -> PubSub[V]: ...
+    def pubsub(self, name: str, *, codec: Codec[V]) -> PubSub[V]: ...
 
-    async def pubsub(self, name: str, *, codec: Codec[Any] | None = None) -> PubSub[Any]:
+    def pubsub(self, name: str, *, codec: Codec[Any] | None = None) -> PubSub[Any]:
         """Opens publish and subscribe under this name, which is a namespace of topics.
 
         `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
@@ -3175,32 +3151,32 @@ class Ring(Held[Any]):
         Cost: a round trip to all peers, the first time.
         """
         codec = known(codec)
-        handle = await do(self._ask, "ring.pubsub", name, codec.name, [])
+        handle = do(self._ask, "ring.pubsub", name, codec.name, [])
         return PubSub(handle if codec is raw else Handle(handle, codec=codec), codec, name)
 
-    async def metrics(self) -> str:
+    def metrics(self) -> str:
         """Returns the metrics of the ring as this peer sees it, and of its own calls, as text for Prometheus.
 
         Errors: `ClosedError`.
         Cost: none.
         """
-        return await do(self._ask, "ring.metrics")
+        return do(self._ask, "ring.metrics")
 
-    async def serve_metrics(self, listen: str) -> str:
+    def serve_metrics(self, listen: str) -> str:
         """Serves the metrics at "host:port", without a login, until this peer has ended. Returns their URL.
 
         Errors: `InvalidError` if the address is wrong or in use; `ClosedError`.
         """
-        return await do(self._ask, "ring.serve_metrics", listen)
+        return do(self._ask, "ring.serve_metrics", listen)
 
     def __repr__(self) -> str:
-        return f"<ponos.Ring {self.address}>"
+        return f"<ponos.sync.Ring {self.address}>"
 
-    async def __aenter__(self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.quit()
+    def __exit__(self, *_: object) -> None:
+        self.quit()
 
 
 class Store(Held[V]):
@@ -3212,7 +3188,7 @@ class Store(Held[V]):
 
     __slots__ = ()
 
-    async def get(
+    def get(
         self,
         key: str,
         *,
@@ -3237,10 +3213,10 @@ class Store(Held[V]):
         Consistency: shows every write that had returned.
         Cost: one round trip to the peers that keep the key.
         """
-        found = await do(self._ask, "store.get", key, [min_version, answers, level, timeout])
+        found = do(self._ask, "store.get", key, [min_version, answers, level, timeout])
         return None if found is None else found.decoded()
 
-    async def entry(
+    def entry(
         self,
         key: str,
         *,
@@ -3264,10 +3240,10 @@ class Store(Held[V]):
         Consistency: as `get`.
         Cost: as `get`.
         """
-        found = await do(self._ask, "store.entry", key, [min_version, answers, level, timeout])
+        found = do(self._ask, "store.entry", key, [min_version, answers, level, timeout])
         return None if found is None else StoreEntry(*found)
 
-    async def owners(self, key: str, *, live: bool | None = None) -> Owners:
+    def owners(self, key: str, *, live: bool | None = None) -> Owners:
         """Returns which peers keep a key, or will do so as soon as they have their copies. The key need not be there.
 
         - `live`: Only those that have sent a heartbeat in the last two seconds. Default: false.
@@ -3276,9 +3252,9 @@ class Store(Held[V]):
         Consistency: as this peer knows the ring.
         Cost: none.
         """
-        return Owners(*await do(self._ask, "store.owners", key, [live]))
+        return Owners(*do(self._ask, "store.owners", key, [live]))
 
-    async def get_many(
+    def get_many(
         self,
         keys: Topics,
         *,
@@ -3298,29 +3274,28 @@ class Store(Held[V]):
         Cost: that of one `get`: the keys are asked for together.
         """
         return [
-            StoreEntry(*each)
-            for each in await do(self._ask, "store.get_many", keys, [answers, level, timeout])
+            StoreEntry(*each) for each in do(self._ask, "store.get_many", keys, [answers, level, timeout])
         ]
 
-    async def count(self) -> int:
+    def count(self) -> int:
         """Returns how many keys the store has in the whole ring.
 
         Errors: `QuorumError` if not enough peers answer in time; `ClosedError`.
         Consistency: keys that are written meanwhile may be counted or not.
         Cost: it lists all keys, with one round trip to all peers for each 1,000.
         """
-        return await do(self._ask, "store.count")
+        return do(self._ask, "store.count")
 
-    async def total_bytes(self) -> int:
+    def total_bytes(self) -> int:
         """Returns how many bytes the keys and values of the store have in the whole ring. Copies are not counted.
 
         Errors: as `count`.
         Consistency: as `count`.
         Cost: it reads all values, with one round trip to all peers for each 1,000 keys or megabyte.
         """
-        return await do(self._ask, "store.total_bytes")
+        return do(self._ask, "store.total_bytes")
 
-    async def page(self, after: str) -> list[StoreEntry[V]]:
+    def page(self, after: str) -> list[StoreEntry[V]]:
         """Returns up to 1,000 keys with their values and versions: those that follow the key `after` in the ring's
         order, or the first ones if it is "". Give the last key of a page to get the next one. An empty page is the
         end.
@@ -3330,16 +3305,16 @@ class Store(Held[V]):
         meanwhile, it may be shown as it was before or after.
         Cost: one round trip to all peers.
 
-            ring = await ponos.join_ring("ring://127.0.0.1:0")
-            prices = await ring.store("prices", codec=ponos.json)
-            await prices.set("btc", 64_000)
-            async for entry in prices:  # all keys, page by page
+            ring = ponos.sync.join_ring("ring://127.0.0.1:0")
+            prices = ring.store("prices", codec=ponos.json)
+            prices.set("btc", 64_000)
+            for entry in prices:  # all keys, page by page
                 assert (entry.key, entry.value) == ("btc", 64_000)
-            await ring.leave()
+            ring.leave()
         """
-        return [StoreEntry(*each) for each in await do(self._ask, "store.page", after)]
+        return [StoreEntry(*each) for each in do(self._ask, "store.page", after)]
 
-    async def set(
+    def set(
         self,
         key: str,
         value: V,
@@ -3376,7 +3351,7 @@ class Store(Held[V]):
         takes three, and needs most of these peers.
         """
         return Kept(
-            *await do(
+            *do(
                 self._ask,
                 "store.set",
                 key,
@@ -3395,7 +3370,7 @@ class Store(Held[V]):
             )
         )
 
-    async def set_many(
+    def set_many(
         self,
         keys: Topics,
         values: Iterable[V],
@@ -3431,7 +3406,7 @@ class Store(Held[V]):
         """
         return [
             SetResult(*each)
-            for each in await do(
+            for each in do(
                 self._ask,
                 "store.set_many",
                 keys,
@@ -3450,7 +3425,7 @@ class Store(Held[V]):
             )
         ]
 
-    async def delete(
+    def delete(
         self,
         key: str,
         *,
@@ -3477,7 +3452,7 @@ class Store(Held[V]):
         Cost: as `set`.
         """
         return Kept(
-            *await do(
+            *do(
                 self._ask,
                 "store.delete",
                 key,
@@ -3485,7 +3460,7 @@ class Store(Held[V]):
             )
         )
 
-    async def incr(
+    def incr(
         self,
         key: str,
         by: int = 1,
@@ -3508,20 +3483,17 @@ class Store(Held[V]):
         added.
         Cost: three round trips to the peers that keep the key. Those who add at the same time wait for each other.
         """
-        return await do(self._ask, "store.incr", key, by, [min, max, ttl])
+        return do(self._ask, "store.incr", key, by, [min, max, ttl])
 
     def register(
-        self,
-        handlers: Mapping[str, Callable[[Job[V]], object] | Callable[[SyncJob[V]], object]],
-        *,
-        concurrency: int | None = None,
-    ) -> Opening[Worker[V]]:
+        self, handlers: Mapping[str, Callable[[Job[V]], object]], *, concurrency: int | None = None
+    ) -> Worker[V]:
         """Registers handlers for commands on keys of this store, one for each name, until what this returns is closed.
         Any peer can `execute` them, in any language, and they run on the peers that keep the key. Register them on
-        all peers: those without are skipped. Use it with `async with`, or `await` it.
+        all peers: those without are skipped. Use it with `with`, or by itself.
 
-        `async def` handlers run on this event loop, `def` handlers in threads. There, the calls of what a handler is
-        given wait for their answers.
+        Handlers run in threads, which cannot be interrupted: `ponos.cancellation` tells a handler that it is
+        cancelled.
 
         A handler gets an `Invocation` with the name, the key and the payload, and returns the result. It may also
         take a `Job`, of which nothing else works for a command. For commands with state, see `define`.
@@ -3531,16 +3503,14 @@ class Store(Held[V]):
         Errors: `InvalidError` without handlers, or for a bad name; `ClosedError`.
         Cost: none.
         """
-        return Opening(
-            self._open(
-                lambda handle: Worker(handle, handlers, self._codec),
-                "store.register",
-                list(handlers),
-                [concurrency],
-            )
+        return self._open(
+            lambda handle: Worker(handle, handlers, self._codec),
+            "store.register",
+            list(handlers),
+            [concurrency],
         )
 
-    async def execute(
+    def execute(
         self,
         name: str,
         key: str,
@@ -3569,7 +3539,7 @@ class Store(Held[V]):
         """
         return [
             each.decoded()
-            for each in await do(
+            for each in do(
                 self._ask,
                 "store.execute",
                 name,
@@ -3585,9 +3555,9 @@ class Store(Held[V]):
         *,
         mode: Literal["exact", "fast"] | None = None,
         concurrency: int | None = None,
-    ) -> Opening[Worker[V]]:
+    ) -> Worker[V]:
         """Defines commands with state on keys of this store, one for each name, until the worker is closed. Any peer or
-        client can `apply` them, in any language. Define them on all peers. Use it with `async with`, or `await` it.
+        client can `apply` them, in any language. Define them on all peers. Use it with `with`, or by itself.
 
         Handlers are plain functions or coroutine functions. All run on one thread, so they must not block.
 
@@ -3601,25 +3571,21 @@ class Store(Held[V]):
         Errors: `InvalidError` without handlers, or for a bad name; `ClosedError`.
         Cost: none.
 
-            ring = await ponos.join_ring("ring://127.0.0.1:0")
-            sums = await ring.store("sums", codec=ponos.json)
-            async with sums.define({"add": lambda command: command.keep((command.state or 0) + command.payload)}):
-                await sums.apply("add", "ann", 2)
-            assert await sums.get("ann") == 2
-            await ring.leave()
+            ring = ponos.sync.join_ring("ring://127.0.0.1:0")
+            sums = ring.store("sums", codec=ponos.json)
+            with sums.define({"add": lambda command: command.keep((command.state or 0) + command.payload)}):
+                sums.apply("add", "ann", 2)
+            assert sums.get("ann") == 2
+            ring.leave()
         """
-        return Opening(
-            self._open(
-                lambda handle: Worker(handle, taking(Command, handlers), self._codec),
-                "store.define",
-                list(handlers),
-                [mode, concurrency],
-            )
+        return self._open(
+            lambda handle: Worker(handle, taking(Command, handlers), self._codec),
+            "store.define",
+            list(handlers),
+            [mode, concurrency],
         )
 
-    async def apply(
-        self, name: str, key: str, payload: V, *, timeout: float | timedelta | None = None
-    ) -> V | None:
+    def apply(self, name: str, key: str, payload: V, *, timeout: float | timedelta | None = None) -> V | None:
         """Runs a command of `define` on the state of a key, and returns its result; nothing if that is empty. The key
         need not exist.
 
@@ -3633,21 +3599,21 @@ class Store(Held[V]):
         Cost: a round trip to the first peer that keeps the key. "exact" adds an agreement of those peers, which
         concurrent calls for the key share.
         """
-        found = await do(self._ask, "store.apply", name, key, self._encode(payload), [timeout])
+        found = do(self._ask, "store.apply", name, key, self._encode(payload), [timeout])
         return None if found is None else found.decoded()
 
-    async def _open(self, kind: Callable[[Any], T], *args: object) -> T:
-        return kind(await do(self._ask, *args))
+    def _open(self, kind: Callable[[Any], T], *args: object) -> T:
+        return kind(do(self._ask, *args))
 
-    async def __aiter__(self) -> AsyncIterator[StoreEntry[V]]:
+    def __iter__(self) -> Iterator[StoreEntry[V]]:
         """Yields the entries of all keys: see `page`."""
         after = ""
-        while entries := await self.page(after):
+        while entries := self.page(after):
             for entry in entries:
                 after = entry.key
                 yield entry
 
-    async def execute_reconciled(
+    def execute_reconciled(
         self,
         name: str,
         key: str,
@@ -3667,9 +3633,7 @@ class Store(Held[V]):
         Cost: as `execute`.
         """
         return reconcile(
-            await self.execute(
-                name, key, payload, answers=answers, level=level, fanout=fanout, timeout=timeout
-            )
+            self.execute(name, key, payload, answers=answers, level=level, fanout=fanout, timeout=timeout)
         )
 
     @property
@@ -3683,7 +3647,7 @@ class Store(Held[V]):
         return self._codec.name
 
     def __repr__(self) -> str:
-        return f"<ponos.Store {self.name!r}>"
+        return f"<ponos.sync.Store {self.name!r}>"
 
 
 class Channel(Held[V]):
@@ -3694,16 +3658,16 @@ class Channel(Held[V]):
 
     __slots__ = ()
 
-    async def peers(self) -> list[ChannelPeer]:
+    def peers(self) -> list[ChannelPeer]:
         """Returns the peers of the ring, including this one.
 
         Errors: `ClosedError`.
         Consistency: as this peer knows the ring.
         Cost: none.
         """
-        return [ChannelPeer(*each) for each in await do(self._ask, "channel.peers")]
+        return [ChannelPeer(*each) for each in do(self._ask, "channel.peers")]
 
-    async def announcements(self) -> list[Announcement[V]]:
+    def announcements(self) -> list[Announcement[V]]:
         """Returns the announcements of all peers, including this one. Those of a dead member stay until the ring has
         given it up.
 
@@ -3711,9 +3675,9 @@ class Channel(Held[V]):
         Consistency: shows each `announce` and `withdraw` that returned while this peer was live.
         Cost: none, once this peer has heard from all live ones.
         """
-        return [Announcement(*each) for each in await do(self._ask, "channel.announcements")]
+        return [Announcement(*each) for each in do(self._ask, "channel.announcements")]
 
-    async def receive(self) -> list[ChannelEvent[V]]:
+    def receive(self) -> list[ChannelEvent[V]]:
         """Waits for events, and returns all that have arrived. The first ones name the peers and announcements that
         there are. A call that is cancelled loses none.
 
@@ -3723,11 +3687,11 @@ class Channel(Held[V]):
         """
         taken: list[Any] = []
         while not taken:
-            await do(self._ask, "channel.wait")
+            do(self._ask, "channel.wait")
             taken = self._ask("channel.take")
         return [channel_event(each) for each in taken]
 
-    async def send(self, peer: str, payload: V) -> None:
+    def send(self, peer: str, payload: V) -> None:
         """Sends a message to the peer with this id or address.
 
         Errors: `NotFoundError` if there is no such peer; `InvalidError` for a payload over "max_value";
@@ -3735,9 +3699,9 @@ class Channel(Held[V]):
         Consistency: at most once, and in order for each sender. The receiver gets a gap in place of lost messages.
         Cost: no round trip; it waits while 2 MiB are on their way.
         """
-        await do(self._ask, "channel.send", peer, self._encode(payload))
+        do(self._ask, "channel.send", peer, self._encode(payload))
 
-    async def announce(self, name: str, value: V) -> None:
+    def announce(self, name: str, value: V) -> None:
         """Announces a small value of this peer under a name, in place of the one before.
 
         Errors: `InvalidError` for a bad name, or a value over 64 KiB; `LimitedError` if this peer has announced 16
@@ -3745,16 +3709,16 @@ class Channel(Held[V]):
         Consistency: when this returns, all live peers know it. Others learn it when they join or come back.
         Cost: a round trip to all peers.
         """
-        await do(self._ask, "channel.announce", name, self._encode(value))
+        do(self._ask, "channel.announce", name, self._encode(value))
 
-    async def withdraw(self, name: str) -> None:
+    def withdraw(self, name: str) -> None:
         """Ends an announcement of this peer, if there is one.
 
         Errors: as `announce`.
         Consistency: as `announce`.
         Cost: as `announce`.
         """
-        await do(self._ask, "channel.withdraw", name)
+        do(self._ask, "channel.withdraw", name)
 
     @property
     def name(self) -> str:
@@ -3767,7 +3731,7 @@ class Channel(Held[V]):
         return self._codec.name
 
     def __repr__(self) -> str:
-        return f"<ponos.Channel {self.name!r}>"
+        return f"<ponos.sync.Channel {self.name!r}>"
 
 
 class Limiter(Held[Any]):
@@ -3788,7 +3752,7 @@ class Limiter(Held[Any]):
         """
         return Limiter(self._ask("limiter.also", count, per, [burst]))
 
-    async def peek(self, key: str, *, cost: int | None = None) -> Decision:
+    def peek(self, key: str, *, cost: int | None = None) -> Decision:
         """Returns whether `take` would be allowed, and takes nothing.
 
         - `cost`: The number of tokens. Default: 1.
@@ -3796,9 +3760,9 @@ class Limiter(Held[Any]):
         Errors: as `take`.
         Cost: a round trip to the first peer that keeps the key.
         """
-        return Decision._of(await do(self._ask, "limiter.peek", key, [cost]))
+        return Decision._of(do(self._ask, "limiter.peek", key, [cost]))
 
-    async def take(self, key: str, *, cost: int | None = None) -> Decision:
+    def take(self, key: str, *, cost: int | None = None) -> Decision:
         """Takes tokens of a key if it has enough, and returns the decision. A refusal takes nothing.
 
         - `cost`: The number of tokens. Default: 1.
@@ -3808,9 +3772,9 @@ class Limiter(Held[Any]):
         Consistency: as the `mode` of the limiter says.
         Cost: a round trip to the first peer that keeps the key; none for a leased token.
         """
-        return Decision._of(await do(self._ask, "limiter.take", key, [cost]))
+        return Decision._of(do(self._ask, "limiter.take", key, [cost]))
 
-    async def wait(
+    def wait(
         self, key: str, *, cost: int | None = None, timeout: float | timedelta | None = None
     ) -> Decision:
         """Waits until a key has enough tokens, and takes them. It returns a refusal as soon as the `timeout` cannot
@@ -3824,9 +3788,9 @@ class Limiter(Held[Any]):
         tokens back.
         Cost: one to three calls, and one in each second for the first caller of a key.
         """
-        return Decision._of(await do(self._ask, "limiter.wait", key, [cost, timeout]))
+        return Decision._of(do(self._ask, "limiter.wait", key, [cost, timeout]))
 
-    async def refund(self, key: str, *, cost: int | None = None) -> Decision:
+    def refund(self, key: str, *, cost: int | None = None) -> Decision:
         """Gives tokens back to a key, up to its burst.
 
         - `cost`: The number of tokens. Default: 1.
@@ -3834,15 +3798,15 @@ class Limiter(Held[Any]):
         Errors: as `take`.
         Cost: as `peek`.
         """
-        return Decision._of(await do(self._ask, "limiter.refund", key, [cost]))
+        return Decision._of(do(self._ask, "limiter.refund", key, [cost]))
 
-    async def reset(self, key: str) -> None:
+    def reset(self, key: str) -> None:
         """Gives a key its whole burst again.
 
         Errors: as `take`, but an outage is always an error.
         Cost: as `peek`.
         """
-        await do(self._ask, "limiter.reset", key)
+        do(self._ask, "limiter.reset", key)
 
 
 class PubSub(Held[V]):
@@ -3852,7 +3816,7 @@ class PubSub(Held[V]):
 
     __slots__ = ()
 
-    async def publish(self, topic: str, payload: V) -> Sent:
+    def publish(self, topic: str, payload: V) -> Sent:
         """Sends a message to the subscribers of a topic, such as "flights.SFO.late".
 
         Errors: `InvalidError` for a bad topic, or a payload over "max_value"; `TimeoutError`; `ClosedError`. A dead
@@ -3861,13 +3825,13 @@ class PubSub(Held[V]):
         Cost: one copy for each peer with a subscriber. Only the first message of this process for a subscription
         waits for a round trip, and the first 100 of a client.
         """
-        return Sent(*await do(self._ask, "pubsub.publish", topic, self._encode(payload)))
+        return Sent(*do(self._ask, "pubsub.publish", topic, self._encode(payload)))
 
     def subscribe(
         self, filter: str, *, group: str | None = None, buffer: int | None = None
-    ) -> Opening[Subscription[V]]:
+    ) -> Subscription[V]:
         """Subscribes to the topics that a filter matches. In a filter, "*" stands for one word between dots, and ">" at
-        its end for one or more. Use it with `async with` or `async for`, or `await` it.
+        its end for one or more. Use it with `with` or `for`, or by itself.
 
         - `group`: A queue group: only one of its subscribers gets each message.
         - `buffer`: How many bytes of messages may wait for this subscriber. Beyond that the oldest are dropped, and a
@@ -3877,19 +3841,19 @@ class PubSub(Held[V]):
         Consistency: each message that is published after this has returned arrives, or a gap says that it did not.
         Cost: a round trip to all peers.
 
-            ring = await ponos.join_ring("ring://127.0.0.1:0")
-            news = await ring.pubsub("news", codec=ponos.json)
-            async with news.subscribe("late.*") as late:
-                await news.publish("late.SFO", 25)
-                async for event in late:
+            ring = ponos.sync.join_ring("ring://127.0.0.1:0")
+            news = ring.pubsub("news", codec=ponos.json)
+            with news.subscribe("late.*") as late:
+                news.publish("late.SFO", 25)
+                for event in late:
                     assert event.kind == "message" and event.payload == 25
                     break
-            await ring.leave()
+            ring.leave()
         """
-        return Opening(self._open(Subscription[V], "pubsub.subscribe", filter, [group, buffer]))
+        return self._open(Subscription[V], "pubsub.subscribe", filter, [group, buffer])
 
-    async def _open(self, kind: Callable[[Any], T], *args: object) -> T:
-        return kind(await do(self._ask, *args))
+    def _open(self, kind: Callable[[Any], T], *args: object) -> T:
+        return kind(do(self._ask, *args))
 
     @property
     def name(self) -> str:
@@ -3902,12 +3866,12 @@ class PubSub(Held[V]):
         return self._codec.name
 
     def __repr__(self) -> str:
-        return f"<ponos.PubSub {self.name!r}>"
+        return f"<ponos.sync.PubSub {self.name!r}>"
 
 
 class Serving(Handled[V]):
     """A group that is being served by `Stream.serve`, until it is closed, or its stream or client is; also if nobody
-    keeps it. `async with` closes it at the end.
+    keeps it. `with` closes it at the end.
     """
 
     __slots__ = ()
@@ -3922,27 +3886,27 @@ class Serving(Handled[V]):
         """Changes how many events may be processed at the same time. Handlers that are already running continue."""
         self._ask("serving.set_concurrency", events)
 
-    async def ended(self) -> None:
+    def ended(self) -> None:
         """Waits until the handlers have ended, because this, the stream or the client was closed.
 
         Errors: the error that ended it, or that prevented it from leaving the group.
         """
-        await self._until("serving.ended")
+        self._until("serving.ended")
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Takes no more events, lets handlers finish, and leaves the group. Handlers that still run after the `grace`
         are cancelled. Two seconds later it stops waiting for them, and their events go to other consumers. That uses
         up no delivery.
 
         Errors: as `ended`.
         """
-        await self._until("serving.close")
+        self._until("serving.close")
 
-    async def __aenter__(self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
 
 class DeliveryCalls:
@@ -3957,24 +3921,24 @@ class DeliveryCalls:
     if TYPE_CHECKING:
         _ask: Callable[..., Any]
 
-    def ack(self) -> Coroutine[Any, Any, None]:
+    def ack(self) -> None:
         """Acknowledges the event: when this returns, it is not delivered again."""
         return answer(self, "sink.ack")
 
-    def nack(self, delay: float | timedelta | None = None) -> Coroutine[Any, Any, None]:
+    def nack(self, delay: float | timedelta | None = None) -> None:
         """Gives an event back, because it could not be processed: it is delivered again.
 
         - `delay`, in seconds: How long to wait before the next delivery. Default: the `backoff` of the group.
         """
         return answer(self, "sink.nack", [delay])
 
-    def term(self, reason: str) -> Coroutine[Any, Any, None]:
+    def term(self, reason: str) -> None:
         """Gives an event up, because it can never be processed. It goes to the dead-letter stream of the group at once,
         with the reason; if there is none, it is dropped.
         """
         return answer(self, "sink.term", reason)
 
-    def ack_with(self, step: Step) -> Coroutine[Any, Any, None]:
+    def ack_with(self, step: Step) -> None:
         """Acknowledges an event and does the writes of a step, in one atomic step: both happen, or neither.
 
         Errors: `ConflictError` if a condition of the step does not hold; then nothing has changed, and the event can
@@ -3982,13 +3946,13 @@ class DeliveryCalls:
         stream; the errors of its parts.
         Cost: one round trip.
 
-            client = await ponos.open("memory://")
+            client = ponos.sync.open("memory://")
             shop = client.scope("shop")
-            orders, totals = await shop.stream("orders"), await shop.map("totals", codec=ponos.json)
-            async with orders.sink("billing") as billing:
-                await orders.publish("created", b"7")
-                event = await anext(billing)
-                await event.ack_with(ponos.Step().map(totals.txn().incr("orders")))
+            orders, totals = shop.stream("orders"), shop.map("totals", codec=ponos.json)
+            with orders.sink("billing") as billing:
+                orders.publish("created", b"7")
+                event = next(billing)
+                event.ack_with(ponos.sync.Step().map(totals.txn().incr("orders")))
             assert totals["orders"] == 1
         """
         return answer(self, "sink.ack_with", getattr(step, "_parts", step))
@@ -4012,7 +3976,7 @@ class DeliveryCalls:
 
 
 class Stream(Held[V]):
-    """A handle to a stream, made by `client.stream`: share it between tasks, threads and event loops.
+    """A handle to a stream, made by `client.stream`: share it between threads.
 
     A stream is an ordered log of events with topics. Readers each see all of it, sinks of one group share the
     work. Every event is delivered to a group at least once, until it is acknowledged; what was trimmed before it
@@ -4025,7 +3989,7 @@ class Stream(Held[V]):
 
     __slots__ = ()
 
-    async def publish(
+    def publish(
         self,
         topic: str,
         payload: V,
@@ -4054,14 +4018,14 @@ class Stream(Held[V]):
         is no stream; `LimitedError` if the stream is full of events that a group has not acknowledged.
         Consistency: when this returns, the event has its number, and every reader and group will get it.
 
-            client = await ponos.open("memory://")
-            orders = await client.stream("orders", codec=ponos.json)
-            done = await orders.publish("created", {"id": 7}, key="ann", headers={"source": "web"}, dedup_id="7")
+            client = ponos.sync.open("memory://")
+            orders = client.stream("orders", codec=ponos.json)
+            done = orders.publish("created", {"id": 7}, key="ann", headers={"source": "web"}, dedup_id="7")
             assert done.seq == 1 and not done.duplicate
-            assert (await orders.publish("created", {"id": 7}, dedup_id="7")).duplicate
+            assert (orders.publish("created", {"id": 7}, dedup_id="7")).duplicate
         """
         return Published(
-            *await do(
+            *do(
                 self._ask,
                 "stream.publish",
                 topic,
@@ -4070,7 +4034,7 @@ class Stream(Held[V]):
             )
         )
 
-    async def publish_batch(
+    def publish_batch(
         self, messages: Iterable[Message[V]], *, expect_last: int | None = None, if_exists: bool = False
     ) -> list[Published]:
         """Publishes 1 to 1,000 events in order, all or none.
@@ -4080,19 +4044,19 @@ class Stream(Held[V]):
 
         Errors: as `publish`. If one event is refused, the whole batch is.
 
-            client = await ponos.open("memory://")
-            payments = await client.stream("payments", codec=ponos.text)
-            done = await payments.publish_batch([ponos.Message("created", "7"), ponos.Message("paid", "7", key="ann")])
+            client = ponos.sync.open("memory://")
+            payments = client.stream("payments", codec=ponos.text)
+            done = payments.publish_batch([ponos.Message("created", "7"), ponos.Message("paid", "7", key="ann")])
             assert [each.seq for each in done] == [1, 2]
         """
         return [
             Published(*each)
-            for each in await do(
+            for each in do(
                 self._ask, "stream.publish_batch", packed(messages, self._encode), [expect_last, if_exists]
             )
         ]
 
-    async def request(self, topic: str, payload: V, *, timeout: float | timedelta) -> V:
+    def request(self, topic: str, payload: V, *, timeout: float | timedelta) -> V:
         """Publishes an event and waits for a reply to it. A consumer sends the reply with `reply`.
 
         - `timeout`, in seconds: How long to wait for the reply. Has to be given.
@@ -4102,18 +4066,18 @@ class Stream(Held[V]):
         then.
         Cost: two round trips, and the time of the consumer.
 
-            client = await ponos.open("memory://")
-            sums = await client.stream("sums", codec=ponos.json)
-            async with sums.sink("adders") as adders:
-                asking = asyncio.create_task(sums.request("add", [1, 2], timeout=5.0))
-                event = await anext(adders)
-                assert await sums.reply(event, sum(event.value))
-                await event.ack()
-                assert await asking == 3
+            client = ponos.sync.open("memory://")
+            sums = client.stream("sums", codec=ponos.json)
+            with sums.sink("adders") as adders, ThreadPoolExecutor() as threads:
+                asking = threads.submit(sums.request, "add", [1, 2], timeout=5.0)
+                event = next(adders)
+                assert sums.reply(event, sum(event.value))
+                event.ack()
+                assert asking.result() == 3
         """
-        return (await do(self._ask, "stream.request", topic, self._encode(payload), [timeout])).decoded()
+        return (do(self._ask, "stream.request", topic, self._encode(payload), [timeout])).decoded()
 
-    async def reply(self, event: StreamEvent[Any], payload: V) -> bool:
+    def reply(self, event: StreamEvent[Any], payload: V) -> bool:
         """Replies to an event that was published by `request`. Returns whether the reply could be delivered: on Redis,
         whether the client that asked is still connected, even if the request has timed out; in memory, whether the
         call still waits.
@@ -4121,51 +4085,51 @@ class Stream(Held[V]):
         Errors: `InvalidError` if the event is not a request, or for a payload over `max_value`.
         Cost: one round trip.
         """
-        return await do(
+        return do(
             self._ask,
             "stream.reply",
             list(event.headers.items()) if hasattr(event, "headers") else event,
             self._encode(payload),
         )
 
-    async def remove(self, id: str) -> bool:
+    def remove(self, id: str) -> bool:
         """Removes an event: readers and groups that have not read it yet will not get it. Returns whether it was there.
         Its number is not used again.
 
         Errors: `InvalidError` for a bad id.
         Cost: two round trips.
         """
-        return await do(self._ask, "stream.remove", id)
+        return do(self._ask, "stream.remove", id)
 
-    async def destroy(self) -> bool:
+    def destroy(self) -> bool:
         """Deletes the stream with its events and groups; returns whether it existed. Readers and sinks get an item that
         says so. They stay open, and continue when the next publish or sink creates the stream again.
 
         Cost: two round trips, and one for each 500 groups after the first 500.
         """
-        return await do(self._ask, "stream.destroy")
+        return do(self._ask, "stream.destroy")
 
-    async def delete_group(self, group: str) -> bool:
+    def delete_group(self, group: str) -> bool:
         """Deletes a consumer group, also the events that it has not acknowledged; returns whether it existed. Close its
         sinks first: an open sink creates the group again at the next event.
 
         Cost: one round trip.
         """
-        return await do(self._ask, "stream.delete_group", group)
+        return do(self._ask, "stream.delete_group", group)
 
     @deprecated("disband is deprecated: use delete_group")
-    async def disband(self, group: str) -> bool:
+    def disband(self, group: str) -> bool:
         """Is the deprecated name of `delete_group`.
 
         Deprecated: use `delete_group`.
         """
-        return await do(self._ask, "stream.disband", group)
+        return do(self._ask, "stream.disband", group)
 
     def reader(
         self, *, from_: Start | None = None, topics: Topics = (), replay: float | None = None
-    ) -> Opening[Reader[V]]:
-        """Opens a reader. It gets every event from its start on, in order, each once. Use it with `async with` or `async
-        for`, or `await` it.
+    ) -> Reader[V]:
+        """Opens a reader. It gets every event from its start on, in order, each once. Use it with `with` or `for`, or by
+        itself.
 
         - `from_`: Where to start. Default: with events that are published from now on. `"first"`, `"end"`, a
           `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
@@ -4177,11 +4141,11 @@ class Stream(Held[V]):
         event, and the stream was deleted since then.
         Cost: one round trip to open, one for each 500 past events, none for new ones.
 
-            client = await ponos.open("memory://")
-            readings = await client.stream("readings", codec=ponos.json)
-            await readings.publish("created.eu", {"id": 7})
-            async with readings.reader(from_="first", topics=["created.*"]) as reader:
-                async for item in reader:
+            client = ponos.sync.open("memory://")
+            readings = client.stream("readings", codec=ponos.json)
+            readings.publish("created.eu", {"id": 7})
+            with readings.reader(from_="first", topics=["created.*"]) as reader:
+                for item in reader:
                     match item:
                         case ponos.StreamEvent(topic, value):
                             assert (topic, value) == ("created.eu", {"id": 7})
@@ -4189,7 +4153,7 @@ class Stream(Held[V]):
                         case ponos.Gap(count=count):
                             print(count, "events are gone")
         """
-        return Opening(self._open(Reader[V], "stream.reader", [from_, topics, replay]))
+        return self._open(Reader[V], "stream.reader", [from_, topics, replay])
 
     def sink(
         self,
@@ -4206,12 +4170,12 @@ class Stream(Held[V]):
         max_in_flight: int | None = None,
         prefetch: int | None = None,
         lease: float | timedelta | None = None,
-    ) -> Opening[Sink[V]]:
+    ) -> Sink[V]:
         """Joins a consumer group, and creates it if it does not exist. Each event goes to one consumer of the group,
         until it is acknowledged. The options `from_`, `lease`, `max_in_flight` and `prefetch` are those of this
         consumer. All others belong to the group: its first consumer sets them, and later ones leave them out or give
         the same. They may add `backoff`, `max_deliver` and `dead_letter`; other changes need `edit_group`. Use it
-        with `async with` or `async for`, or `await` it.
+        with `with` or `for`, or by itself.
 
         - `from_`: Where a new group starts. Default: with events that are published from now on. `"first"`, `"end"`,
           a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
@@ -4239,36 +4203,34 @@ class Stream(Held[V]):
         Consistency: a new group gets every event that is published after this returns.
         Cost: two round trips.
 
-            client = await ponos.open("memory://")
-            jobs = await client.stream("jobs", codec=ponos.json)
-            async with jobs.sink("billing", ack_wait=10.0, backoff=[1.0, 5.0]) as billing:
-                await jobs.publish("created", {"id": 7})
-                async for event in billing:
+            client = ponos.sync.open("memory://")
+            jobs = client.stream("jobs", codec=ponos.json)
+            with jobs.sink("billing", ack_wait=10.0, backoff=[1.0, 5.0]) as billing:
+                jobs.publish("created", {"id": 7})
+                for event in billing:
                     if event.kind == "event":
                         print("bill", event.value)
-                        await event.ack()
+                        event.ack()
                         break
-            assert (await jobs.info()).groups[0].pending == 0
+            assert (jobs.info()).groups[0].pending == 0
         """
-        return Opening(
-            self._open(
-                Sink[V],
-                "stream.sink",
-                group,
-                [
-                    from_,
-                    topics,
-                    order,
-                    partitions,
-                    ack_wait,
-                    list(backoff),
-                    max_deliver,
-                    dead_letter,
-                    max_in_flight,
-                    prefetch,
-                    lease,
-                ],
-            )
+        return self._open(
+            Sink[V],
+            "stream.sink",
+            group,
+            [
+                from_,
+                topics,
+                order,
+                partitions,
+                ack_wait,
+                list(backoff),
+                max_deliver,
+                dead_letter,
+                max_in_flight,
+                prefetch,
+                lease,
+            ],
         )
 
     def serve(
@@ -4289,14 +4251,14 @@ class Stream(Held[V]):
         lease: float | timedelta | None = None,
         concurrency: int | None = None,
         grace: float | timedelta | None = None,
-    ) -> Opening[Serving[V]]:
+    ) -> Serving[V]:
         """Joins a consumer group, and calls a handler for each event. If the handler returns, the event is acknowledged.
         If it fails, the error is logged and the event is delivered again, after the `backoff` of the group. A group
         without one waits 100 ms, and twice as long after each further failure, up to 30 s. By default this never
-        ends: set `max_deliver` and `dead_letter` to limit it. Use it with `async with`, or `await` it.
+        ends: set `max_deliver` and `dead_letter` to limit it. Use it with `with`, or by itself.
 
-        `async def` handlers run on this event loop, `def` handlers in threads. There, the calls of what a handler is
-        given wait for their answers.
+        Handlers run in threads, which cannot be interrupted: `ponos.cancellation` tells a handler that it is
+        cancelled.
 
         The event stays with its handler as long as it runs: its `ack_wait` starts again and again. If this process
         loses the event, for example because it cannot reach the engine for too long, the handler is cancelled. A
@@ -4330,76 +4292,74 @@ class Stream(Held[V]):
         on.
         Cost: as `sink`, and a round trip for each acknowledgement; concurrent ones share it.
 
-            client = await ponos.open("memory://")
-            parcels = await client.stream("parcels", codec=ponos.json)
-            sent = asyncio.Event()
+            client = ponos.sync.open("memory://")
+            parcels = client.stream("parcels", codec=ponos.json)
+            sent = threading.Event()
 
-            async def send(event: ponos.Delivery[object]) -> None:
+            def send(event: ponos.sync.Delivery[object]) -> None:
                 print("send", event.value)
                 sent.set()
 
-            async with parcels.serve("post", send, concurrency=8):
-                await parcels.publish("packed", {"id": 7})
-                await sent.wait()
-            assert (await parcels.info()).groups[0].pending == 0
+            with parcels.serve("post", send, concurrency=8):
+                parcels.publish("packed", {"id": 7})
+                sent.wait()
+            assert (parcels.info()).groups[0].pending == 0
         """
-        return Opening(
-            self._open(
-                lambda handle: Serving(handle, {"event": handler}),
-                "stream.serve",
-                group,
-                [
-                    from_,
-                    topics,
-                    order,
-                    partitions,
-                    ack_wait,
-                    list(backoff),
-                    max_deliver,
-                    dead_letter,
-                    max_in_flight,
-                    prefetch,
-                    lease,
-                    concurrency,
-                    grace,
-                ],
-            )
+        return self._open(
+            lambda handle: Serving(handle, {"event": handler}),
+            "stream.serve",
+            group,
+            [
+                from_,
+                topics,
+                order,
+                partitions,
+                ack_wait,
+                list(backoff),
+                max_deliver,
+                dead_letter,
+                max_in_flight,
+                prefetch,
+                lease,
+                concurrency,
+                grace,
+            ],
         )
 
-    async def info(self) -> StreamInfo | None:
+    def info(self) -> StreamInfo | None:
         """Returns the length and the size of the stream, and the state of its groups; nothing if it does not exist."""
-        found = await do(self._ask, "stream.info")
+        found = do(self._ask, "stream.info")
         return None if found is None else StreamInfo._of(found)
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Closes the stream everywhere in this client: readers end, and sinks leave their groups. The stream itself
         stays at the engine. A second call does nothing.
         """
-        await do(self._ask, "stream.close")
+        do(self._ask, "stream.close")
 
     @property
     def stored_codec(self) -> str:
         """Returns the name of the codec that the stream has. With `inspect` it may be another than it was opened with."""
         return self._ask("stream.stored_codec")
 
-    async def events(self, start: Start, max: int) -> list[StoredEvent]:
+    def events(self, start: Start, max: int) -> list[StoredEvent]:
         """Reads a page of up to `max` events or about 16 MiB, without waiting for new ones. The next page starts behind
         the last event, and is empty at the end.
 
         Errors: as `reader`; `InvalidError` unless `max` is from 1 to 10,000.
         Cost: a few round trips, and one for each 200 events.
         """
-        return [StoredEvent._of(each) for each in await do(self._ask, "stream.events", start, max)]
+        return [StoredEvent._of(each) for each in do(self._ask, "stream.events", start, max)]
 
-    async def group(self, group: str) -> GroupDetails:
+    def group(self, group: str) -> GroupDetails:
         """Returns the options, the position and the consumers of a group, and why its events wait.
 
         Errors: `NotFoundError` if there is no such group.
         Cost: three round trips.
         """
-        return GroupDetails._of(await do(self._ask, "stream.group", group))
+        return GroupDetails._of(do(self._ask, "stream.group", group))
 
-    async def history(self, group: str) -> list[GroupSample]:
+    def history(self, group: str) -> list[GroupSample]:
         """Returns the numbers of a group over the last day, oldest first: one sample a minute for the last hour, and
         four an hour before that. Its consumers store them, so there are none of a time without consumers, or in which
         nothing changed.
@@ -4407,25 +4367,25 @@ class Stream(Held[V]):
         Errors: `NotFoundError` if there is no such group.
         Cost: two round trips.
         """
-        return [GroupSample._of(each) for each in await do(self._ask, "stream.history", group)]
+        return [GroupSample._of(each) for each in do(self._ask, "stream.history", group)]
 
-    async def preview_seek(self, group: str, start: Start) -> SeekPreview:
+    def preview_seek(self, group: str, start: Start) -> SeekPreview:
         """Says how many events `seek` would drop, and how many it would deliver again. It changes nothing.
 
         Errors: `NotFoundError` if there is no such group.
         Cost: a few round trips.
         """
-        return SeekPreview(*await do(self._ask, "stream.preview_seek", group, start))
+        return SeekPreview(*do(self._ask, "stream.preview_seek", group, start))
 
-    async def pending(self, group: str, max: int) -> list[PendingEvent]:
+    def pending(self, group: str, max: int) -> list[PendingEvent]:
         """Lists the oldest `max` events that a group has taken and not settled.
 
         Errors: `NotFoundError` if there is no such group; `InvalidError` unless `max` is from 1 to 10,000.
         Cost: two round trips, and one for each run of neighbouring events.
         """
-        return [PendingEvent._of(each) for each in await do(self._ask, "stream.pending", group, max)]
+        return [PendingEvent._of(each) for each in do(self._ask, "stream.pending", group, max)]
 
-    async def why(self, group: str, *, event: str | None = None) -> Why:
+    def why(self, group: str, *, event: str | None = None) -> Why:
         """Says why a group, or one event in it, waits, and what would end the wait.
 
         - `event`: The id of one event. Default: the whole group.
@@ -4433,9 +4393,9 @@ class Stream(Held[V]):
         Errors: `NotFoundError` if there is no such group or event.
         Cost: as `pending`.
         """
-        return Why(*await do(self._ask, "stream.why", group, [event]))
+        return Why(*do(self._ask, "stream.why", group, [event]))
 
-    async def edit_group(
+    def edit_group(
         self,
         group: str,
         *,
@@ -4455,41 +4415,41 @@ class Stream(Held[V]):
         Errors: `NotFoundError` if there is no such group; `InvalidError` for a bad option.
         Cost: three round trips.
         """
-        await do(self._ask, "stream.edit_group", group, [ack_wait, list(backoff), max_deliver, dead_letter])
+        do(self._ask, "stream.edit_group", group, [ack_wait, list(backoff), max_deliver, dead_letter])
 
-    async def pause(self, group: str) -> None:
+    def pause(self, group: str) -> None:
         """Stops the delivery to a group until it is resumed. Handlers that run go on.
 
         Errors: `NotFoundError` if there is no such group.
         """
-        await do(self._ask, "stream.pause", group)
+        do(self._ask, "stream.pause", group)
 
-    async def resume(self, group: str) -> None:
+    def resume(self, group: str) -> None:
         """Lets a paused group go on.
 
         Errors: `NotFoundError` if there is no such group.
         """
-        await do(self._ask, "stream.resume", group)
+        do(self._ask, "stream.resume", group)
 
-    async def seek(self, group: str, start: Start) -> None:
+    def seek(self, group: str, start: Start) -> None:
         """Moves a group back or forward, as if it were created with this start. Its pending events are dropped, and
         their handlers cancelled.
 
         Errors: `NotFoundError` if there is no such group.
         Cost: a few round trips.
         """
-        await do(self._ask, "stream.seek", group, start)
+        do(self._ask, "stream.seek", group, start)
 
-    async def skip(self, group: str, id: str) -> bool:
+    def skip(self, group: str, id: str) -> bool:
         """Settles a pending event for one group, without a dead letter; returns whether it was pending. Its handler is
         cancelled.
 
         Errors: `NotFoundError` if there is no such group.
         Cost: three round trips.
         """
-        return await do(self._ask, "stream.skip", group, id)
+        return do(self._ask, "stream.skip", group, id)
 
-    async def redrive(self, group: str, *, event: str | None = LEFT_OUT, max: int | None = None) -> Redriven:
+    def redrive(self, group: str, *, event: str | None = LEFT_OUT, max: int | None = None) -> Redriven:
         """Delivers the dead letters of a group to that group again, with their old ids and a new count of deliveries.
 
         - `event`: Only that of this event: the id in its header "ponos-id". Default: all of the group.
@@ -4500,16 +4460,16 @@ class Stream(Held[V]):
         Consistency: at least once, if a failed call is repeated.
         Cost: it reads the dead-letter stream, and takes up to three round trips for each letter.
         """
-        return Redriven(*await do(self._ask, "stream.redrive", group, by_name(event=event, max=max)))
+        return Redriven(*do(self._ask, "stream.redrive", group, by_name(event=event, max=max)))
 
-    async def purge(self) -> int:
+    def purge(self) -> int:
         """Trims all events, and returns how many they were. Groups and delayed events stay. Readers and groups get a gap
         for the events that they had not fetched.
         """
-        return await do(self._ask, "stream.purge")
+        return do(self._ask, "stream.purge")
 
-    async def _open(self, kind: Callable[[Any], T], *args: object) -> T:
-        return kind(await do(self._ask, *args))
+    def _open(self, kind: Callable[[Any], T], *args: object) -> T:
+        return kind(do(self._ask, *args))
 
     @property
     def name(self) -> str:
@@ -4522,28 +4482,28 @@ class Stream(Held[V]):
         return self._codec.name
 
     def __repr__(self) -> str:
-        return f"<ponos.Stream {self.name!r}>"
+        return f"<ponos.sync.Stream {self.name!r}>"
 
-    async def __aenter__(self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
 
 class Txn(Generic[V]):
-    """A transaction being put together; nothing happens before `commit`, or the end of `async with`.
+    """A transaction being put together; nothing happens before `commit`, or the end of `with`.
 
     If all conditions hold, the operations before `otherwise` are done, else those after it. Each sees what those
     before it have done. One that is refused (a bound, a wrong type) refuses the whole. Calls can be chained:
 
-        client = await ponos.open("memory://")
-        accounts = await client.map("accounts", codec=ponos.json)
-        await accounts.set("a", 10)
-        done = await accounts.txn().when("a", value=10).incr("a", -4).incr("b", 4).commit()
+        client = ponos.sync.open("memory://")
+        accounts = client.map("accounts", codec=ponos.json)
+        accounts.set("a", 10)
+        done = accounts.txn().when("a", value=10).incr("a", -4).incr("b", 4).commit()
         assert done.matched and accounts.snapshot() == {"a": 6, "b": 4}
 
-        async with accounts.txn() as t:  # commits at the end, unless the block raises
+        with accounts.txn() as t:  # commits at the end, unless the block raises
             t.when("lock", absent=True).set("lock", "me", ttl=10.0)
             t.otherwise().incr("missed")
         assert t.result.matched
@@ -4568,7 +4528,7 @@ class Txn(Generic[V]):
         self._branch = 2
         return self
 
-    async def commit(self) -> TxnDone:
+    def commit(self) -> TxnDone:
         """Does it.
 
         Errors: `InvalidError` if it is empty (or committed before), has over 1,000 parts, or a part is bad;
@@ -4577,15 +4537,15 @@ class Txn(Generic[V]):
         Cost: one round trip.
         """
         parts, self._parts = self._parts, [[], [], []]
-        self.result = TxnDone(*await do(self._map._ask, "map.txn", *parts))
+        self.result = TxnDone(*do(self._map._ask, "map.txn", *parts))
         return self.result
 
-    async def __aenter__(self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
-    async def __aexit__(self, kind: object, *_: object) -> None:
+    def __exit__(self, kind: object, *_: object) -> None:
         if kind is None and self.result is None:
-            await self.commit()
+            self.commit()
 
     def when(
         self,
@@ -4705,8 +4665,8 @@ class Txn(Generic[V]):
 
 
 class Job(Held[V]):
-    """A task that a handler works on: `await job.progress("3 of 7")` says how far it is. What is written by it is
-    refused if another worker has the task by then.
+    """A task that a handler works on: `job.progress("3 of 7")` says how far it is. What is written by it is refused
+    if another worker has the task by then.
 
     If the task is not done when the handler returns, call `give_up`, `decline`, `postpone` or `leave_open`
     before.
@@ -4825,7 +4785,7 @@ class Job(Held[V]):
         """
         return self._ask("job.stop_reason")
 
-    async def results(self) -> list[V | None]:
+    def results(self) -> list[V | None]:
         """Returns the results of the tasks that it came `after`, or of its batch, in their order. There is nothing in
         the place of a task that has failed, was cancelled or has returned nothing.
 
@@ -4835,19 +4795,19 @@ class Job(Held[V]):
         """
         return [
             None if each is None else self._codec.decode_result(each.encoded())
-            for each in await do(self._ask, "job.results")
+            for each in do(self._ask, "job.results")
         ]
 
-    async def progress(self, text: str) -> None:
+    def progress(self, text: str) -> None:
         """Reports the progress of the task; `info` and `watch_progress` of the task show it.
 
         Errors: `FencedError` if another worker has the task by now: stop; `InvalidError` above `max_value`;
         `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip, which concurrent calls share.
         """
-        await do(self._ask, "job.progress", text)
+        do(self._ask, "job.progress", text)
 
-    async def log(self, text: str) -> None:
+    def log(self, text: str) -> None:
         """Adds a line to the log of the task, which `logs` of the task and its page in the dashboard show. A line is cut
         after 2,000 bytes.
 
@@ -4856,9 +4816,9 @@ class Job(Held[V]):
         line.
         Cost: one write; the call waits only for earlier lines.
         """
-        await do(self._ask, "job.log", text)
+        do(self._ask, "job.log", text)
 
-    async def enqueue(
+    def enqueue(
         self,
         kind: str,
         payload: V,
@@ -4937,7 +4897,7 @@ class Job(Held[V]):
         each a `task_id` to get it once.
         Cost: one round trip.
         """
-        return await do(
+        return do(
             self._ask,
             "job.enqueue",
             kind,
@@ -4970,7 +4930,7 @@ class Job(Held[V]):
             ],
         )
 
-    async def remember(self, name: str, result: V) -> None:
+    def remember(self, name: str, result: V) -> None:
         """Stores the result of a finished part of the task, so that a retry can skip that part: see `remembers` and
         `recall`. `once` does all three.
 
@@ -4979,9 +4939,9 @@ class Job(Held[V]):
         again.
         Cost: one round trip, which concurrent calls share.
         """
-        await do(self._ask, "job.remember", name, self._encode(result))
+        do(self._ask, "job.remember", name, self._encode(result))
 
-    async def receive(self) -> bool:
+    def receive(self) -> bool:
         """Waits for the next message to a resident, and returns whether there is one. If not, the resident ends here,
         and its handler returns.
 
@@ -4993,9 +4953,9 @@ class Job(Held[V]):
         resident by now: that one gets the messages.
         Cost: one round trip, which concurrent calls share.
         """
-        return await do(self._ask, "job.receive")
+        return do(self._ask, "job.receive")
 
-    async def done_with(self, result: V, step: Step) -> None:
+    def done_with(self, result: V, step: Step) -> None:
         """Ends the task with this result, together with a step on maps and streams: all is stored, or nothing. What the
         handler returns after that changes nothing.
 
@@ -5007,26 +4967,26 @@ class Job(Held[V]):
         nothing was stored, and the task continues.
         Cost: one round trip.
 
-            client = await ponos.open("memory://")
+            client = ponos.sync.open("memory://")
             shop = client.scope("shop")
-            orders, stock = await shop.pool("orders"), await shop.map("stock", codec=ponos.json)
+            orders, stock = shop.pool("orders"), shop.map("stock", codec=ponos.json)
 
-            async def sell(job: ponos.Job[bytes]) -> None:
-                await job.done_with(b"sold", ponos.Step().map(stock.txn().incr("pens", -1)))
+            def sell(job: ponos.sync.Job[bytes]) -> None:
+                job.done_with(b"sold", ponos.sync.Step().map(stock.txn().incr("pens", -1)))
 
-            async with orders.work({"sell": sell}):
-                assert await (await orders.enqueue("sell", b"")).result() == b"sold"
+            with orders.work({"sell": sell}):
+                assert (orders.enqueue("sell", b"")).result() == b"sold"
             assert stock["pens"] == -1
         """
-        await do(self._ask, "job.done_with", self._encode(result), getattr(step, "_parts", step))
+        do(self._ask, "job.done_with", self._encode(result), getattr(step, "_parts", step))
 
-    async def ack_with(self, step: Step) -> None:
+    def ack_with(self, step: Step) -> None:
         """Ends the messages that the resident has received so far, together with a step on maps and streams: the kept
         state, the answers and the step are stored, or nothing.
 
         Errors: as `done_with`. After an error, `receive` returns the messages again.
         """
-        await do(self._ask, "job.ack_with", getattr(step, "_parts", step))
+        do(self._ask, "job.ack_with", getattr(step, "_parts", step))
 
     @property
     def message(self) -> V:
@@ -5078,25 +5038,23 @@ class Job(Held[V]):
         """
         return self._ask("job.leave_open", within)
 
-    async def sleep(self, name: str, time: float | timedelta) -> None:
+    def sleep(self, name: str, time: float | timedelta) -> None:
         """Waits for this time, counted from the first run that gets here. Meanwhile the task is suspended: its handler
         is stopped, it holds no worker, and afterwards the handler is called again from its top.
 
         Cost: one round trip; none if it is stored.
         """
-        await do(self._ask, "job.sleep", name, time)
+        do(self._ask, "job.sleep", name, time)
 
     @overload
-    async def wait(
-        self, name: str, *, timeout: float | timedelta | None = None, type: type[T]
-    ) -> T | None: ...
+    def wait(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None: ...
 
     @overload
-    async def wait(
+    def wait(
         self, name: str, *, timeout: float | timedelta | None = None, type: UnionType | None = None
     ) -> Any: ...
 
-    async def wait(self, name: str, *, timeout: float | timedelta | None = None, type: object = None) -> Any:
+    def wait(self, name: str, *, timeout: float | timedelta | None = None, type: object = None) -> Any:
         """Waits for the `signal` of this name and returns its value; nothing if the `timeout` is over first. The signal
         may have come earlier. Meanwhile the task is suspended, as in `sleep`.
 
@@ -5109,10 +5067,10 @@ class Job(Held[V]):
         Consistency: all runs get the same outcome.
         Cost: one round trip, and one more for a time-out.
         """
-        found = await do(self._ask, "job.wait", name, [timeout])
+        found = do(self._ask, "job.wait", name, [timeout])
         return None if found is None else form_of(self._codec, name, type).result(found)
 
-    async def first(self, name: str, among: Topics, *, timeout: float | timedelta | None = None) -> str:
+    def first(self, name: str, among: Topics, *, timeout: float | timedelta | None = None) -> str:
         """Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the
         `timeout` is over first. They are signals, or children of `start`. The call that waits for that checkpoint
         then returns its value at once.
@@ -5123,10 +5081,10 @@ class Job(Held[V]):
         Consistency: all runs get the same name.
         Cost: three round trips; none if it is stored.
         """
-        return await do(self._ask, "job.first", name, among, [timeout])
+        return do(self._ask, "job.first", name, among, [timeout])
 
     @overload
-    async def call(
+    def call(
         self,
         name: str,
         kind: str,
@@ -5160,7 +5118,7 @@ class Job(Held[V]):
     ) -> T: ...
 
     @overload
-    async def call(
+    def call(
         self,
         name: str,
         kind: str,
@@ -5193,7 +5151,7 @@ class Job(Held[V]):
         type: UnionType | None = None,
     ) -> Any: ...
 
-    async def call(
+    def call(
         self,
         name: str,
         kind: str,
@@ -5274,7 +5232,7 @@ class Job(Held[V]):
         Errors: those of both.
         Cost: two round trips; none if it is stored.
         """
-        found = await do(
+        found = do(
             self._ask,
             "job.call",
             name,
@@ -5309,7 +5267,7 @@ class Job(Held[V]):
         )
         return form_of(self._codec, name, type).result(found)
 
-    async def start(
+    def start(
         self,
         name: str,
         kind: str,
@@ -5388,7 +5346,7 @@ class Job(Held[V]):
         with the key of this task.
         Cost: one round trip; none if it is stored.
         """
-        return await do(
+        return do(
             self._ask,
             "job.start",
             name,
@@ -5423,12 +5381,12 @@ class Job(Held[V]):
         )
 
     @overload
-    async def join(self, name: str, *, type: type[T]) -> T: ...
+    def join(self, name: str, *, type: type[T]) -> T: ...
 
     @overload
-    async def join(self, name: str, *, type: UnionType | None = None) -> Any: ...
+    def join(self, name: str, *, type: UnionType | None = None) -> Any: ...
 
-    async def join(self, name: str, *, type: object = None) -> Any:
+    def join(self, name: str, *, type: object = None) -> Any:
         """Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile the
         task is suspended, as in `sleep`.
 
@@ -5438,17 +5396,17 @@ class Job(Held[V]):
         Errors: `ConflictError` if the child was given up, cancelled or deleted: each run gets that.
         Cost: one round trip; none if it is stored.
         """
-        found = await do(self._ask, "job.join", name)
+        found = do(self._ask, "job.join", name)
         return form_of(self._codec, name, type).result(found)
 
-    async def once_with(self, name: str, step: Step) -> None:
+    def once_with(self, name: str, step: Step) -> None:
         """Does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it counts exactly
         once, however often the task runs. The pool and all maps and streams of the step have to be in one scope.
 
         Errors: `ConflictError` if a condition of the step does not hold: each run gets that.
         Cost: one round trip; none if it is stored.
         """
-        await do(self._ask, "job.once_with", name, getattr(step, "_parts", step))
+        do(self._ask, "job.once_with", name, getattr(step, "_parts", step))
 
     def token_of(self, name: str) -> str:
         """Returns a text that is the same for this name in all runs of this task, and for no other. Give it to another
@@ -5462,23 +5420,23 @@ class Job(Held[V]):
         """
         self._ask("job.again", self._encode(payload))
 
-    async def __aiter__(self) -> AsyncIterator[V]:
+    def __iter__(self) -> Iterator[V]:
         """Yields the messages of a resident, until it ends: see `receive`."""
-        while await self.receive():
+        while self.receive():
             yield self.message
 
     @overload
-    async def once(
-        self, name: str, run: Callable[[], Awaitable[object]], *, type: type[T], retries: int | None = None
+    def once(
+        self, name: str, run: Callable[[], object], *, type: type[T], retries: int | None = None
     ) -> T: ...
 
     @overload
-    async def once(
-        self, name: str, run: Callable[[], Awaitable[T]], *, type: object = None, retries: int | None = None
+    def once(
+        self, name: str, run: Callable[[], T], *, type: object = None, retries: int | None = None
     ) -> T: ...
 
-    async def once(
-        self, name: str, run: Callable[[], Awaitable[Any]], *, type: object = None, retries: int | None = None
+    def once(
+        self, name: str, run: Callable[[], Any], *, type: object = None, retries: int | None = None
     ) -> Any:
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
         does not call it. The result has a type of its own, and may be empty.
@@ -5494,25 +5452,22 @@ class Job(Held[V]):
         Cost: one round trip, which concurrent calls share; none if it is stored.
         """
         form = form_of(self._codec, name, type, run)
-        while await self._checkpoint("job.begin", name):
+        while self._checkpoint("job.begin", name):
             try:
                 result = run()
-                # A plain function has done its work by now, and must not fail for that.
-                if isawaitable(result):
-                    result = await result
             except BaseException as error:
                 if retries is None or not is_failure(error):
                     self._abandon(name)
                     raise
-                await self._checkpoint("job.fail", name, described(error), retries)
+                self._checkpoint("job.fail", name, described(error), retries)
             else:
-                await self._checkpoint(*form.ending(result))
+                self._checkpoint(*form.ending(result))
                 break
         return form.decode(self._stored(name))
 
     # The job of a child process passes these three on to its worker.
-    async def _checkpoint(self, operation: str, *args: object) -> Any:
-        return await do(self._ask, operation, *args)
+    def _checkpoint(self, operation: str, *args: object) -> Any:
+        return do(self._ask, operation, *args)
 
     def _abandon(self, name: str) -> None:
         self._ask("job.abandon", name)
@@ -5521,12 +5476,12 @@ class Job(Held[V]):
         return self._ask("job.recall", name).encoded()
 
     def __repr__(self) -> str:
-        return f"<ponos.Job {self.kind!r} {self.id}>"
+        return f"<ponos.sync.Job {self.kind!r} {self.id}>"
 
 
 class Worker(Handled[V]):
     """Handlers that run tasks of a pool, begun by `Pool.work`, until it is closed, or its pool or client is; also if
-    nobody keeps it. `async with` closes it at the end.
+    nobody keeps it. `with` closes it at the end.
     """
 
     __slots__ = ()
@@ -5534,32 +5489,47 @@ class Worker(Handled[V]):
     _of = "worker"
     _job: Any = Job
 
-    def _for_thread(self, given: Any) -> Any:
-        return thread_job(Job)(given._handle, self._codec)
-
     @property
     def running(self) -> int:
         """Returns how many tasks it is running."""
         return self._ask("worker.running")
 
-    async def ended(self) -> None:
+    def ended(self) -> None:
         """Waits until it has ended, because the worker, its pool or its client was closed."""
-        await self._until("worker.ended")
+        self._until("worker.ended")
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Closes the worker. It takes no more tasks. Running tasks may finish within the `grace`; after that they are
         cancelled and run elsewhere, which does not count as a retry. It waits two more seconds for them to end.
         """
-        await self._until("worker.close")
+        self._until("worker.close")
 
-    async def __aenter__(self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
 
-adopt(Delivery, DeliveryCalls, " count")
+# Both forms have the same class: only type checkers see one whose answers wait.
+if TYPE_CHECKING:
+    _V = TypeVar("_V")
+
+    @final
+    class Delivery(DeliveryCalls, StreamEvent[_V]):
+        """An event that a sink gave, to be answered once: with `ack`, `nack`, `term` or `ack_with`. Unanswered, it is
+        delivered again when its `ack_wait` is over. A copy of it for another process is an event: nobody can answer
+        that.
+        """
+
+        def _ask(self, op: str, *args: object) -> _V:
+            """Asks its sink about it."""
+
+        _waits: bool
+        _group: str
+        count: int
+else:
+    from .._ponos import Delivery
 
 
 class Watcher(Feed[MapEvent[V]]):
@@ -5568,8 +5538,8 @@ class Watcher(Feed[MapEvent[V]]):
     It records changes from the moment it is created, not from the first read. If the program is slow and more
     than `watch_queue` events wait, events of the same key are merged into one. No change is lost silently.
 
-    Use it with `async for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (a
-    time-out, a cancelled task): the next loop goes on where this one was.
+    Use it with `for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (by
+    Ctrl-C, say): the next loop goes on where this one was.
     """
 
     __slots__ = ()
@@ -5592,8 +5562,8 @@ class Subscription(Feed[TopicEvent[V]]):
     """A subscriber's queue of messages and gaps. A payload that the codec cannot read is an error of that message
     alone. It ends when it is closed, or its peer has ended.
 
-    Use it with `async for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (a
-    time-out, a cancelled task): the next loop goes on where this one was.
+    Use it with `for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (by
+    Ctrl-C, say): the next loop goes on where this one was.
     """
 
     __slots__ = ()
@@ -5601,12 +5571,12 @@ class Subscription(Feed[TopicEvent[V]]):
     _take, _wait, _close = "subscription.take", "subscription.wait", "subscription.close"
     _read: ClassVar[Any] = staticmethod(topic_event)
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Unsubscribes. Unread messages go to the other members of its queue group, or are dropped. A second call does
         nothing.
         """
         self._buffer.clear()
-        await do(self._handle._ask, "subscription.close")
+        do(self._handle._ask, "subscription.close")
 
 
 class Sink(Feed[Delivery[V] | Gap | Deleted]):
@@ -5617,8 +5587,8 @@ class Sink(Feed[Delivery[V] | Gap | Deleted]):
     all events that are not acknowledged to other consumers at once. If the engine cannot be reached for most of
     its `lease`, the sink delivers nothing: by then other consumers may have its events.
 
-    Use it with `async for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (a
-    time-out, a cancelled task): the next loop goes on where this one was.
+    Use it with `for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (by
+    Ctrl-C, say): the next loop goes on where this one was.
     """
 
     __slots__ = ()
@@ -5626,16 +5596,16 @@ class Sink(Feed[Delivery[V] | Gap | Deleted]):
     _take, _wait, _close = "sink.take", "sink.wait", "sink.close"
     _ahead = 1
 
-    async def ack(self, events: Iterable[Delivery[V] | Gap | Deleted]) -> None:
+    def ack(self, events: Iterable[Delivery[V] | Gap | Deleted]) -> None:
         """Acknowledges several events. When this returns, none of them is delivered again. Gaps and deletions among them
         are ignored.
 
         Errors: the first error, if there is one; the other events are acknowledged anyway.
         Cost: one round trip for all.
         """
-        await do(self._handle._ask, "sink.ack", [each for each in events if not isinstance(each, NEWS)])
+        do(self._handle._ask, "sink.ack", [each for each in events if not isinstance(each, NEWS)])
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Leaves the group. Acknowledgements that were given before are sent; events that are not acknowledged go to
         other consumers at once. A second call does nothing.
 
@@ -5643,7 +5613,7 @@ class Sink(Feed[Delivery[V] | Gap | Deleted]):
         its `lease`.
         """
         self._buffer.clear()
-        await do(self._handle._ask, "sink.close")
+        do(self._handle._ask, "sink.close")
 
 
 class Reader(Feed[StreamEvent[V] | Gap | Deleted]):
@@ -5653,8 +5623,8 @@ class Reader(Feed[StreamEvent[V] | Gap | Deleted]):
     read. A deletion says that the stream was deleted; what follows belongs to the new stream of that name. If the
     engine cannot be reached, the reader waits. It ends when the stream or the reader is closed.
 
-    Use it with `async for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (a
-    time-out, a cancelled task): the next loop goes on where this one was.
+    Use it with `for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (by
+    Ctrl-C, say): the next loop goes on where this one was.
     """
 
     __slots__ = ()
@@ -5679,8 +5649,8 @@ class MergedReader(Feed[Merged[V]]):
     stream always keep their order. Gaps and deletions come at their place in the stream. It ends when all streams
     are closed, or when this reader is.
 
-    Use it with `async for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (a
-    time-out, a cancelled task): the next loop goes on where this one was.
+    Use it with `for`. Nothing is lost by leaving a loop, by an exception in it or by giving up waiting (by
+    Ctrl-C, say): the next loop goes on where this one was.
     """
 
     __slots__ = ()
@@ -5694,16 +5664,15 @@ class MergedReader(Feed[Merged[V]]):
 
 
 class Map(Reads[V], MapCalls[V]):
-    """A handle to a replicated map, made by `client.map`: share it between tasks, threads and event loops.
+    """A handle to a replicated map, made by `client.map`: share it between threads.
 
-    Reading is that of a `collections.abc.Mapping` over the local copy: no await, no round trip, never an error. It goes
+    Reading is that of a `collections.abc.Mapping` over the local copy: no round trip, never an error. It goes
     on, on the last known state, while the engine is out of reach, after `close`, and in a forked child.
 
     Writes are atomic at the engine, applied at most once even if the answer is lost, and visible here when they return;
     other nodes see them when the change arrives. They cost one round trip; on Redis, writes that meet share it. All
     raise `InvalidError` for a bad key (empty, over 64 KiB) or value (over `max_value`), `ClosedError`, `TimeoutError`,
-    `UnavailableError` (see `PonosError.maybe_applied`). To cancel one leaves it open whether it is applied.
-    Those on `memory://` are done at once; the event loop has a turn every 5 ms all the same.
+    `UnavailableError` (see `PonosError.maybe_applied`). To interrupt one leaves it open whether it is applied.
     """
 
     __slots__ = ("_codec", "_encode", "_name", "_origin")
@@ -5718,11 +5687,11 @@ class Map(Reads[V], MapCalls[V]):
 
         Cost: O(1); it keeps what it shows in memory.
 
-            client = await ponos.open("memory://")
-            prices = await client.map("prices", codec=ponos.json)
-            await prices.set("btc", 64_000)
+            client = ponos.sync.open("memory://")
+            prices = client.map("prices", codec=ponos.json)
+            prices.set("btc", 64_000)
             before = prices.snapshot()
-            await prices.set("btc", 64_100)
+            prices.set("btc", 64_100)
             assert before == {"btc": 64_000}
         """
         return Snapshot(self._ask("map.snapshot"))
@@ -5760,11 +5729,11 @@ class Map(Reads[V], MapCalls[V]):
         Consistency: an event comes after the local copy shows its change.
         Cost: no round trip, but for a revision; memory as `Watcher` says.
 
-            client = await ponos.open("memory://")
-            prices = await client.map("prices", codec=ponos.json)
+            client = ponos.sync.open("memory://")
+            prices = client.map("prices", codec=ponos.json)
             with prices.watch("btc*", from_="snapshot") as changes:
-                await prices.set("btc", 64_000)
-                async for change in changes:
+                prices.set("btc", 64_000)
+                for change in changes:
                     if change.kind == "set":
                         break
             assert (change.key, change.value, change.old) == ("btc", 64_000, None)
@@ -5774,7 +5743,7 @@ class Map(Reads[V], MapCalls[V]):
         return Watcher(self._ask("map.watch", [*patterns, *prefixes] or "*", from_))
 
     def __repr__(self) -> str:
-        return f"<ponos.Map {self.name!r} of {len(self)} keys at revision {self.revision}>"
+        return f"<ponos.sync.Map {self.name!r} of {len(self)} keys at revision {self.revision}>"
 
 
 class Scope(ScopeCalls):
@@ -5789,22 +5758,22 @@ class Scope(ScopeCalls):
         super().__init__(handle, name=scheme)
         self._scope, self._engine, self._adopted = scope, engine, dict[str, object]()
 
-    async def _opened(self, op: str, name: str, codec: Codec[Any] | None, options: list[object]) -> Any:
+    def _opened(self, op: str, name: str, codec: Codec[Any] | None, options: list[object]) -> Any:
         codec = known(codec).for_tasks() if op == "client.pool" else known(codec)
-        handle = await do(self._ask, op, name, codec.name, options)
+        handle = do(self._ask, op, name, codec.name, options)
         made: Any = {"client.map": Map, "client.stream": Stream, "client.pool": Pool}[op]
         made = made(handle if codec is raw else Handle(handle, codec=codec), codec, name)
         made._origin = (self._engine, op, name, codec.name, options)
         return made
 
     def __repr__(self) -> str:
-        return f"<ponos.Scope {self._scope!r}>"
+        return f"<ponos.sync.Scope {self._scope!r}>"
 
 
 class Client(Scope, ClientCalls):
-    """A client of one engine, made by `ponos.open`: share it between tasks, threads and event loops.
+    """A client of one engine, made by `ponos.sync.open`: share it between threads.
 
-    Close it, or use it as an async context manager. In a forked child it is closed: open a new one there.
+    Close it, or use it as a context manager. In a forked child it is closed: open a new one there.
     """
 
     __slots__ = ()
@@ -5814,13 +5783,13 @@ class Client(Scope, ClientCalls):
 
         Cost: none; it opens nothing.
 
-            client = await ponos.open("memory://")
+            client = ponos.sync.open("memory://")
             office = client.scope("office")
-            letters, counts = await office.stream("letters"), await office.map("counts")
+            letters, counts = office.stream("letters"), office.map("counts")
         """
         return Scope(self._handle, "" if name is None else name, "", self._engine)  # None is for no scope
 
-    async def adopt(self, step: Step) -> Step:
+    def adopt(self, step: Step) -> Step:
         """The same step on maps and streams of this client, which it opens and keeps open. A step that was pickled, to be done
         by another process, needs this there.
 
@@ -5831,19 +5800,19 @@ class Client(Scope, ClientCalls):
         for origin, (_, *part) in zip(step._origins, step._parts, strict=True):
             if origin[0] != self._engine:
                 raise InvalidError(f"{origin[2]!r} was opened by a client with another URL or other options")
-            handle = self._adopted[repr(origin)] = await do(self._ask, *origin[1:])
+            handle = self._adopted[repr(origin)] = do(self._ask, *origin[1:])
             adopted._add(origin, [handle, *part])
         return adopted
 
-    async def statuses(self) -> AsyncIterator[Literal["live", "lost", "refused", "closed"]]:
-        """The status now, and each time that it has changed, up to `"closed"`: `async for status in client.statuses()`. A change
+    def statuses(self) -> Iterator[Literal["live", "lost", "refused", "closed"]]:
+        """The status now, and each time that it has changed, up to `"closed"`: `for status in client.statuses()`. A change
         that is over before the loop comes back for the next one is not given."""
         yield (status := self.status)
         while status != "closed":
-            yield (status := await do(self._ask, "client.status_after", status))
+            yield (status := do(self._ask, "client.status_after", status))
 
     def __repr__(self) -> str:
-        return f"<ponos.Client of {self._name}>"
+        return f"<ponos.sync.Client of {self._name}>"
 
 
 class Step:
@@ -5879,7 +5848,7 @@ class Step:
         """Publishes to a stream. Once for each stream."""
         return self._add(stream._origin, [stream._handle, packed(messages, stream._encode)])
 
-    async def commit(self) -> None:
+    def commit(self) -> None:
         """Does it, without an event.
 
         Errors: `InvalidError` if it is empty, leaves its scope, has a bad part or over 1,000 parts; `ConflictError` if a condition does not
@@ -5887,11 +5856,11 @@ class Step:
         Consistency: when this returns, the maps show it here, and nobody ever sees a part of it alone at the engine.
         Cost: one round trip.
 
-            client = await ponos.open("memory://")
+            client = ponos.sync.open("memory://")
             shop = client.scope("shop")
-            stock, sales = await shop.map("stock", codec=ponos.json), await shop.stream("sales", codec=ponos.text)
-            step = ponos.Step().map(stock.txn().incr("pen", -1)).publish(sales, ponos.Message("sold", "pen"))
-            await step.commit()
+            stock, sales = shop.map("stock", codec=ponos.json), shop.stream("sales", codec=ponos.text)
+            step = ponos.sync.Step().map(stock.txn().incr("pen", -1)).publish(sales, ponos.Message("sold", "pen"))
+            step.commit()
             assert stock["pen"] == -1
         """
-        await do(Handle()._ask, "step.commit", self._parts)
+        do(Handle(waits=True)._ask, "step.commit", self._parts)

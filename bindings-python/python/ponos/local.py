@@ -11,7 +11,7 @@ from collections.abc import (
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
-from ..codec import Held
+from .codec import Held
 from .records import (
     Entry,
 )

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta
 from typing import Literal, TypedDict
 
-from ..encode import Headers, Topics
+from .encode import Headers, Topics
 
 
 class KindOptions(TypedDict, total=False):

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import threading
+import asyncio
 from collections import deque
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
 
-from ..._ponos import Handle
-from ...blocking import do, is_due
+from ._ponos import Handle
+from .runtime import do, is_due
 
 if TYPE_CHECKING:
     from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
@@ -19,7 +19,7 @@ BATCH = 256
 
 
 class Feed(Generic[T]):
-    """What comes one after the other: `for each in feed`. To give up waiting (by Ctrl-C, say) loses
+    """What comes one after the other: `async for each in feed`. To give up waiting (a time-out, a cancelled task) loses
     nothing."""
 
     __slots__ = ("_buffer", "_handle", "_turn")
@@ -32,40 +32,40 @@ class Feed(Generic[T]):
     _read: ClassVar[Any] = None
 
     def __init__(self, handle: Handle[Any]) -> None:
-        self._handle, self._buffer, self._turn = handle, deque[T](), threading.Lock()
+        self._handle, self._buffer, self._turn = handle, deque[T](), asyncio.Lock()
 
-    def __iter__(self) -> Self:
+    def __aiter__(self) -> Self:
         return self
 
-    def __enter__(self) -> Self:
+    async def __aenter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        do(self._handle._ask, self._close)
+    async def __aexit__(self, *_: object) -> None:
+        await do(self._handle._ask, self._close)
         self._buffer.clear()
 
-    def __next__(self) -> T:
+    async def __anext__(self) -> T:
         if is_due():  # before anything is taken, so that to be cancelled loses nothing
-            do(self._handle._ask, "pause")
+            await do(self._handle._ask, "pause")
         while not self._buffer:
-            self._buffer.extend(self._fetch(self._ahead))
+            self._buffer.extend(await self._fetch(self._ahead))
         return self._buffer.popleft()
 
     def batches(self, max: int = BATCH) -> Batches[T]:
-        """The same as lists of up to `max`: `for batch in feed.batches()`. The fast way."""
+        """The same as lists of up to `max`: `async for batch in feed.batches()`. The fast way."""
         return Batches(self, max)
 
-    def _fetch(self, max: int) -> list[T]:
+    async def _fetch(self, max: int) -> list[T]:
         taken: list[T] | None
         # If several share it, one waits for the core, and the others for what that one gets.
-        with self._turn:
+        async with self._turn:
             if self._buffer and max > 0:
                 return [self._buffer.popleft() for _ in range(min(max, len(self._buffer)))]
             while (taken := self._handle._ask(self._take, max)) == []:
                 # Two steps: a wait that is cancelled loses no item.
-                do(self._handle._ask, self._wait, max)
+                await do(self._handle._ask, self._wait, max)
         if taken is None:
-            raise StopIteration
+            raise StopAsyncIteration
         return taken if self._read is None else [*map(self._read, taken)]
 
 
@@ -77,10 +77,10 @@ class Batches(Generic[T]):
     def __init__(self, feed: Feed[T], max: int) -> None:
         self._feed, self._max = feed, max
 
-    def __iter__(self) -> Batches[T]:
+    def __aiter__(self) -> Batches[T]:
         return self
 
-    def __next__(self) -> list[T]:
+    async def __anext__(self) -> list[T]:
         if is_due():
-            do(self._feed._handle._ask, "pause")
-        return self._feed._fetch(self._max)
+            await do(self._feed._handle._ask, "pause")
+        return await self._feed._fetch(self._max)

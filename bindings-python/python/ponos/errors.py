@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import builtins
 
-from ..error import Interruption, PonosError
+from .error import Interruption, PonosError
 
 
 class InvalidError(PonosError, ValueError):

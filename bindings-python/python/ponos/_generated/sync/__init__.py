@@ -1,1 +1,0 @@
-"""@generated from bindings-core/src/api by `make generate`: import these names from `ponos.sync`."""

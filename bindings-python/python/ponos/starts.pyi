@@ -1,2 +1,0 @@
-# For type checkers: `paths.py` makes this module at run time.
-from ._generated.starts import *
