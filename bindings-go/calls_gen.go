@@ -75,6 +75,9 @@ func (c *Client) Advance(ctx context.Context, by time.Duration) error {
 //
 // Errors: [ErrInvalid] for a bad name; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: three round trips.
+//
+// Options:
+//   - [InScope]: the scope that it was opened in. Default: it was opened by the client itself.
 func (c *Client) DestroyMap(ctx context.Context, name string, options ...DestroyOption) (bool, error) {
 	return do(ctx, c.client, "client.destroy_map", (*answer).flag, name, named(options))
 }
@@ -84,6 +87,9 @@ func (c *Client) DestroyMap(ctx context.Context, name string, options ...Destroy
 //
 // Errors: [ErrInvalid] for a bad name; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: three round trips.
+//
+// Options:
+//   - [InScope]: the scope that it was opened in. Default: it was opened by the client itself.
 func (c *Client) DestroyStream(ctx context.Context, name string, options ...DestroyOption) (bool, error) {
 	return do(ctx, c.client, "client.destroy_stream", (*answer).flag, name, named(options))
 }
@@ -94,6 +100,9 @@ func (c *Client) DestroyStream(ctx context.Context, name string, options ...Dest
 //
 // Errors: [ErrInvalid] for a bad name; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: two round trips.
+//
+// Options:
+//   - [InScope]: the scope that it was opened in. Default: it was opened by the client itself.
 func (c *Client) DestroyPool(ctx context.Context, name string, options ...DestroyOption) (bool, error) {
 	return do(ctx, c.client, "client.destroy_pool", (*answer).flag, name, named(options))
 }
@@ -193,6 +202,13 @@ func (c *Client) ServeMetrics(ctx context.Context, listen string, options Metric
 // Set sets a key. An earlier time to live of the key ends, unless a new one is given.
 //
 // Errors: [ErrConflict] if the condition does not hold; then nothing has changed.
+//
+// Options:
+//   - [IfPresent]: only if the key is present.
+//   - [IfRevision]: only if this revision was the last to change the key.
+//   - [IfValue]: only if the key has exactly this value.
+//   - [IfAbsent]: only if the key is absent.
+//   - [TTL]: how long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for ever.
 func (w writes[T]) Set(ctx context.Context, key string, value T, options ...SetOption) (Written, error) {
 	encoded, err := w.of("map.set").Encode(value)
 	if err != nil {
@@ -204,6 +220,11 @@ func (w writes[T]) Set(ctx context.Context, key string, value T, options ...SetO
 // Delete removes a key. If it is absent, nothing changes.
 //
 // Errors: [ErrConflict] if the condition does not hold; then nothing has changed.
+//
+// Options:
+//   - [IfPresent]: only if the key is present.
+//   - [IfRevision]: only if this revision was the last to change the key.
+//   - [IfValue]: only if the key has exactly this value.
 func (m *Map) Delete(ctx context.Context, key string, options ...Condition) (Written, error) {
 	return do(ctx, m.reads.handle, "map.delete", readWritten, key, named(options))
 }
@@ -213,6 +234,10 @@ func (m *Map) Delete(ctx context.Context, key string, options ...Condition) (Wri
 //
 // Errors: [ErrConflict] if the result would exceed a limit or 64 bits; then nothing has changed; [ErrInvalid] if the
 // value is not an integer.
+//
+// Options:
+//   - [AtLeast]: the smallest result that is allowed. Default: no limit.
+//   - [AtMost]: the largest result that is allowed. Default: no limit.
 func (m *Map) Incr(ctx context.Context, key string, by int64, options ...Bound) (Counted[int64], error) {
 	return do(ctx, m.reads.handle, "map.incr", readCounted[int64], key, by, named(options))
 }
@@ -222,6 +247,10 @@ func (m *Map) Incr(ctx context.Context, key string, by int64, options ...Bound) 
 //
 // Errors: [ErrConflict] if the result would exceed a limit or not be finite; [ErrInvalid] if the given number is not
 // finite or the value is not a number.
+//
+// Options:
+//   - [AtLeast]: the smallest result that is allowed. Default: no limit.
+//   - [AtMost]: the largest result that is allowed. Default: no limit.
 func (m *Map) IncrFloat(ctx context.Context, key string, by float64, options ...Bound) (Counted[float64], error) {
 	return do(ctx, m.reads.handle, "map.incr_float", readCounted[float64], key, by, named(options))
 }
@@ -382,6 +411,12 @@ func (r reads) Range(start string, end string) iter.Seq2[string, Entry] {
 // Errors: [ErrInvalid] for a bad key (empty, over 64 KiB); [ErrQuorum] if not enough peers answer in time; [ErrClosed].
 // Consistency: shows every write that had returned.
 // Cost: one round trip to the peers that keep the key.
+//
+// Options:
+//   - [Answers]: how many peers have to answer. With fewer than most, a read may show an older value for a moment. Default:
+//     as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (m *Multistore[T]) Get(ctx context.Context, key string, options ...ReadOption) ([]T, error) {
 	replies, err := do(ctx, m.handle, "multistore.get", all(readReply), key, named(options))
 	if err != nil {
@@ -396,6 +431,12 @@ func (m *Multistore[T]) Get(ctx context.Context, key string, options ...ReadOpti
 // Errors: as Get.
 // Consistency: as Get.
 // Cost: as Get.
+//
+// Options:
+//   - [Answers]: how many peers have to answer. With fewer than most, a read may show an older value for a moment. Default:
+//     as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (m *Multistore[T]) Entries(ctx context.Context, key string, options ...ReadOption) ([]StoreEntry, error) {
 	return do(ctx, m.handle, "multistore.entries", all(readStoreEntry), key, named(options))
 }
@@ -405,6 +446,12 @@ func (m *Multistore[T]) Entries(ctx context.Context, key string, options ...Read
 // Errors: as Get; [ErrInvalid] if a value of the key is no whole number.
 // Consistency: as Get.
 // Cost: as Get.
+//
+// Options:
+//   - [Answers]: how many peers have to answer. With fewer than most, a read may show an older value for a moment. Default:
+//     as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (m *Multistore[T]) Count(ctx context.Context, key string, options ...ReadOption) (int64, error) {
 	return do(ctx, m.handle, "multistore.count", number[int64], key, named(options))
 }
@@ -427,6 +474,16 @@ func (m *Multistore[T]) Page(ctx context.Context, after string) ([]StoreEntry, e
 // peers answer in time: the write may still be applied then; [ErrClosed].
 // Consistency: a value that somebody else writes at the same time stays beside this one.
 // Cost: one round trip to the peers that keep the key with Seen, two without.
+//
+// Options:
+//   - [TTL]: the time to live. Default: for ever.
+//   - [Seen]: the versions of the values that you have seen: exactly these are replaced. Default: all that the key has now,
+//     which costs a read.
+//   - [Answers]: how many peers have to have it. Default: as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [StandIn]: other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
+//     a while.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (m *Multistore[T]) Set(ctx context.Context, key string, value T, options ...ValueOption) (Kept, error) {
 	encoded, err := m.of("multistore.set").Encode(value)
 	if err != nil {
@@ -440,6 +497,15 @@ func (m *Multistore[T]) Set(ctx context.Context, key string, value T, options ..
 // Errors: as Set.
 // Consistency: as Set.
 // Cost: as Set.
+//
+// Options:
+//   - [Seen]: the versions of the values that you have seen: exactly these are replaced. Default: all that the key has now,
+//     which costs a read.
+//   - [Answers]: how many peers have to have it. Default: as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [StandIn]: other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
+//     a while.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (m *Multistore[T]) Delete(ctx context.Context, key string, options ...ReplaceOption) (Kept, error) {
 	return do(ctx, m.handle, "multistore.delete", readKept, key, named(options))
 }
@@ -449,6 +515,13 @@ func (m *Multistore[T]) Delete(ctx context.Context, key string, options ...Repla
 // Errors: as Set.
 // Consistency: if somebody removes the same value at the same time, it stays.
 // Cost: two round trips to the peers that keep the key.
+//
+// Options:
+//   - [Answers]: how many peers have to have it. Default: as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [StandIn]: other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
+//     a while.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (m *Multistore[T]) Add(ctx context.Context, key string, value T, options ...EditOption) (Kept, error) {
 	encoded, err := m.of("multistore.add").Encode(value)
 	if err != nil {
@@ -468,6 +541,13 @@ func (m *Multistore[T]) Add(ctx context.Context, key string, value T, options ..
 // Consistency: nothing that was added is lost, on whatever side of a split. If somebody deletes the key at the same
 // time, this may stay with all that the process has added.
 // Cost: two round trips to the peers that keep the key.
+//
+// Options:
+//   - [Answers]: how many peers have to have it. Default: as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [StandIn]: other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
+//     a while.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (m *Multistore[T]) Incr(ctx context.Context, key string, by int64, options ...EditOption) (int64, error) {
 	return do(ctx, m.handle, "multistore.incr", number[int64], key, by, named(options))
 }
@@ -477,6 +557,13 @@ func (m *Multistore[T]) Incr(ctx context.Context, key string, by int64, options 
 // Errors: as Set.
 // Consistency: as Add.
 // Cost: two round trips to the peers that keep the key.
+//
+// Options:
+//   - [Answers]: how many peers have to have it. Default: as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [StandIn]: other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
+//     a while.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (m *Multistore[T]) Remove(ctx context.Context, key string, value T, options ...EditOption) (Kept, error) {
 	encoded, err := m.of("multistore.remove").Encode(value)
 	if err != nil {
@@ -504,6 +591,45 @@ func (m *Multistore[T]) Decode(entry StoreEntry) (T, error) {
 // Consistency: when this returns, the task is stored until it has ended. If the error says MaybeApplied, call it again
 // with the same TaskID.
 // Cost: one round trip, which concurrent calls share; about 400 bytes at the engine, plus the payload.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+//     Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
 func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (*Task[T], error) {
 	add := func(ctx context.Context, options []TaskOption) (*Task[T], error) {
 		encoded, err := p.of("pool.enqueue").Encode(payload)
@@ -522,6 +648,45 @@ func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options .
 // kind may not have so many more waiting tasks.
 // Consistency: as Enqueue.
 // Cost: one round trip for all.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+//     Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
 func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, options ...TaskOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
 		encoded, err := convert(payloads, p.of("pool.enqueue_many").Encode)
@@ -539,6 +704,45 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 //
 // Errors: as EnqueueMany.
 // Cost: one round trip for all.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+//     Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
 func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, then string, thenPayload T, options ...TaskOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
 		encoded, err := convert(payloads, p.of("pool.enqueue_batch").Encode)
@@ -555,6 +759,51 @@ func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, t
 }
 
 // EnqueueBatchWith adds tasks as EnqueueBatch does, with options of its own for the last one.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+//     Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
+//   - [ThenPriority]: the Priority of the last task. Default: that of the batch.
+//   - [ThenVersion]: the Version of the last task. Default: that of the batch.
+//   - [ThenKey]: the Key of the last task. Default: none.
+//   - [ThenDelay]: the Delay of the last task, from now on. Default: no delay.
+//   - [ThenExpires]: the Expires of the last task, from now on. Default: no limit.
+//   - [ThenPark]: the last task is parked when its retries are used up.
 func (p *Pool[T]) EnqueueBatchWith(ctx context.Context, kind string, payloads []T, then string, thenPayload T, options ...ThenOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
 		encoded, err := convert(payloads, p.of("pool.enqueue_batch_with").Encode)
@@ -597,6 +846,20 @@ func (p *Pool[T]) Fail(ctx context.Context, token string, reason string) error {
 // Errors: [ErrConflict] if the key has a resident.
 // Consistency: as Enqueue.
 // Cost: one round trip.
+//
+// Options:
+//   - [TaskID]: its id. If it is started again with the same id, it is the same resident. Default: a random id.
+//   - [Tenant]: the tenant, such as a customer, that it belongs to. Default: none.
+//   - [RetryAfter]: the pause before its handler starts again after its first failure. It doubles with each failure, up to
+//     5 minutes. Default: 1 s.
+//   - [Moving]: when it may move to another worker because workers have joined: always (Always, the default: its handler
+//     gets no more messages), while it waits for a message (Idle), or never (Never). When its worker closes, it moves in
+//     any case.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [WaitForStart]: how long the call waits for a worker to start it. After a timeout it is still stored, and starts
+//     later. Default: the call returns as soon as it is stored.
 func (p *Pool[T]) Dispatch(ctx context.Context, kind string, key string, payload T, options ...DispatchOption) (*Task[T], error) {
 	encoded, err := p.of("pool.dispatch").Encode(payload)
 	if err != nil {
@@ -612,6 +875,10 @@ func (p *Pool[T]) Dispatch(ctx context.Context, kind string, key string, payload
 // stopping, or is of another kind.
 // Consistency: not atomic; after an error, call it again.
 // Cost: it reads all residents of the pool; then a Stop or a Dispatch for each difference.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) Reconcile(ctx context.Context, kind string, keys []string, payload T, options ...TenantOption) (Reconciled, error) {
 	encoded, err := p.of("pool.reconcile").Encode(payload)
 	if err != nil {
@@ -626,6 +893,10 @@ func (p *Pool[T]) Reconcile(ctx context.Context, kind string, keys []string, pay
 // it.
 // Consistency: when this returns, the message is stored until the resident has processed it.
 // Cost: one round trip, which concurrent calls share.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) Notify(ctx context.Context, key string, payload T, options ...TenantOption) error {
 	encoded, err := p.of("pool.notify").Encode(payload)
 	if err != nil {
@@ -638,6 +909,10 @@ func (p *Pool[T]) Notify(ctx context.Context, key string, payload T, options ...
 //
 // Errors: as Notify; [ErrNotFound] also if it gives no answer; [ErrTimeout] if no answer came in this time.
 // Cost: as Notify, and the time of the resident.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) Ask(ctx context.Context, key string, payload T, within time.Duration, options ...TenantOption) (T, error) {
 	encoded, err := p.of("pool.ask").Encode(payload)
 	if err != nil {
@@ -655,6 +930,10 @@ func (p *Pool[T]) Ask(ctx context.Context, key string, payload T, within time.Du
 //
 // Errors: [ErrNotFound] if there is none.
 // Cost: as Notify.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption) error {
 	return tell(ctx, p.handle, "pool.stop", key, named(options))
 }
@@ -667,6 +946,62 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 // has a higher ScheduleVersion.
 // Consistency: it adds tasks while there is a worker.
 // Cost: one round trip, and four for each task.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+//     Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
+//   - [Cron]: a cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for
+//     seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every
+//     90s".
+//   - [Zone]: the time zone of Cron: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC.
+//   - [SkipMissingHour]: a time that the clocks of Zone jump over has no task. Default: its task is added at the moment of
+//     the change.
+//   - [RepeatDoubleHour]: a time that the clocks of Zone show twice has two tasks. Default: only the first time has one.
+//   - [Every]: the time between two tasks, instead of Cron.
+//   - [CatchingUp]: what to do about tasks that were missed while no worker ran: add none of them (Skip, the default), one
+//     (Once), or all (All).
+//   - [Overlapping]: what to do if the previous task has not ended: skip the next one (Skip, the default), let it wait
+//     (Queue), cancel the previous one (Cancel), or run both (Allow).
+//   - [ScheduleVersion]: the version of the schedule. A lower one cannot replace it, so old programs do not undo a change
+//     during a rolling deploy. Default: 0.
+//   - [Paused]: it is paused.
+//   - [DeclaredBy]: the application that declares it at each start. By this name in Schedules, a later release of that
+//     application finds those that it no longer declares.
 func (p *Pool[T]) Schedule(ctx context.Context, name string, kind string, payload T, options ...ScheduleOption) error {
 	encoded, err := p.of("pool.schedule").Encode(payload)
 	if err != nil {
@@ -682,6 +1017,10 @@ func (p *Pool[T]) Schedule(ctx context.Context, name string, kind string, payloa
 // Errors: [ErrNotFound] if there is none; [ErrInvalid] for more than 1,000 times.
 // Consistency: not atomic; a time whose task is still kept gets no second one; see KeepDone of the workers.
 // Cost: one round trip, and one for each task.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) Backfill(ctx context.Context, name string, start time.Time, end time.Time, options ...TenantOption) (Batch, error) {
 	return do(ctx, p.handle, "pool.backfill", readBatch, name, start.UnixMilli(), end.UnixMilli(), named(options))
 }
@@ -690,6 +1029,10 @@ func (p *Pool[T]) Backfill(ctx context.Context, name string, start time.Time, en
 //
 // Errors: [ErrNotFound] if there is none.
 // Cost: one round trip.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) Unschedule(ctx context.Context, name string, options ...TenantOption) error {
 	return tell(ctx, p.handle, "pool.unschedule", name, named(options))
 }
@@ -699,17 +1042,44 @@ func (p *Pool[T]) Unschedule(ctx context.Context, name string, options ...Tenant
 // Consistency: when this returns, no worker starts anything that exceeds it; running tasks continue. The same limits
 // again change nothing.
 // Cost: one round trip.
+//
+// Options:
+//   - [Running]: how many may run at the same time. Default: no limit.
+//   - [Waiting]: how many may wait; further tasks are refused. Default: no limit.
+//   - [Rate]: how many may start in each Period. Starts are evenly spaced, unless Burst allows more. Default: no limit.
+//   - [Period]: the period of Rate. Default: 1 s.
+//   - [Share]: the share of a tenant, relative to the other tenants. Default: 1.
+//   - [Paused]: it is paused.
+//   - [Burst]: how many may start at once under a Rate, after a quiet time. Default: 1.
 func (p *Pool[T]) LimitTenant(ctx context.Context, tenant string, options ...LimitOption) error {
 	return tell(ctx, p.handle, "pool.limit_tenant", tenant, named(options))
 }
 
 // LimitKind limits the tasks of a kind, as LimitTenant does.
+//
+// Options:
+//   - [Running]: how many may run at the same time. Default: no limit.
+//   - [Waiting]: how many may wait; further tasks are refused. Default: no limit.
+//   - [Rate]: how many may start in each Period. Starts are evenly spaced, unless Burst allows more. Default: no limit.
+//   - [Period]: the period of Rate. Default: 1 s.
+//   - [Share]: the share of a tenant, relative to the other tenants. Default: 1.
+//   - [Paused]: it is paused.
+//   - [Burst]: how many may start at once under a Rate, after a quiet time. Default: 1.
 func (p *Pool[T]) LimitKind(ctx context.Context, kind string, options ...LimitOption) error {
 	return tell(ctx, p.handle, "pool.limit_kind", kind, named(options))
 }
 
 // LimitKey limits the tasks of a key, of all tenants together, as LimitTenant does. It applies to tasks that are added
 // while the key has a limit. Without options it removes the limit.
+//
+// Options:
+//   - [Running]: how many may run at the same time. Default: no limit.
+//   - [Waiting]: how many may wait; further tasks are refused. Default: no limit.
+//   - [Rate]: how many may start in each Period. Starts are evenly spaced, unless Burst allows more. Default: no limit.
+//   - [Period]: the period of Rate. Default: 1 s.
+//   - [Share]: the share of a tenant, relative to the other tenants. Default: 1.
+//   - [Paused]: it is paused.
+//   - [Burst]: how many may start at once under a Rate, after a quiet time. Default: 1.
 func (p *Pool[T]) LimitKey(ctx context.Context, key string, options ...LimitOption) error {
 	return tell(ctx, p.handle, "pool.limit_key", key, named(options))
 }
@@ -717,6 +1087,15 @@ func (p *Pool[T]) LimitKey(ctx context.Context, key string, options ...LimitOpti
 // LimitTenantKey limits the tasks of one tenant's key, as LimitKey does and in the place of that limit.
 //
 // Errors: [ErrConflict] while programs of 0.2.0 use the pool.
+//
+// Options:
+//   - [Running]: how many may run at the same time. Default: no limit.
+//   - [Waiting]: how many may wait; further tasks are refused. Default: no limit.
+//   - [Rate]: how many may start in each Period. Starts are evenly spaced, unless Burst allows more. Default: no limit.
+//   - [Period]: the period of Rate. Default: 1 s.
+//   - [Share]: the share of a tenant, relative to the other tenants. Default: 1.
+//   - [Paused]: it is paused.
+//   - [Burst]: how many may start at once under a Rate, after a quiet time. Default: 1.
 func (p *Pool[T]) LimitTenantKey(ctx context.Context, tenant string, key string, options ...LimitOption) error {
 	return tell(ctx, p.handle, "pool.limit_tenant_key", tenant, key, named(options))
 }
@@ -725,6 +1104,9 @@ func (p *Pool[T]) LimitTenantKey(ctx context.Context, tenant string, key string,
 // pool has a limit. Without options it removes the limit.
 // Consistency: when this returns, it holds for all programs; only schedules and retries may exceed it.
 // Cost: one round trip.
+//
+// Options:
+//   - [Waiting]: how many may wait; further tasks are refused. Default: no limit.
 func (p *Pool[T]) LimitQueue(ctx context.Context, options ...QueueOption) error {
 	return tell(ctx, p.handle, "pool.limit_queue", named(options))
 }
@@ -767,6 +1149,10 @@ func (p *Pool[T]) Task(id string) (*Task[T], error) {
 //
 // Errors: [ErrNotFound] if there is none; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: one round trip.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) Resident(ctx context.Context, key string, options ...TenantOption) (*Task[T], error) {
 	return do(ctx, p.handle, "pool.resident", p.readTask, key, named(options))
 }
@@ -784,6 +1170,10 @@ func (p *Pool[T]) Tasks(ctx context.Context, state TaskState, max int) ([]TaskIn
 //
 // Errors: [ErrNotFound] if there is none; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: one round trip.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) ScheduleInfo(ctx context.Context, name string, options ...TenantOption) (ScheduleInfo, error) {
 	return do(ctx, p.handle, "pool.schedule_info", readScheduleInfo, name, named(options))
 }
@@ -834,6 +1224,28 @@ func (p *Pool[T]) Workers(ctx context.Context) ([]WorkerInfo, error) {
 // Consistency: at least once: the tasks of a killed program run elsewhere after the lease.
 // Cost: some round trips to join; an idle worker sends about one command a second. It holds only the tasks that it
 // runs.
+//
+// Options:
+//   - [Concurrency]: how many tasks it runs at the same time. Default: 64.
+//   - [Grace]: how long running handlers may continue when the worker closes, or a resident has to move or stop, before
+//     they are cancelled. Default: 30 s.
+//   - [Weight]: its share of the keys, and of the tasks while several workers have room. Default: 1.
+//   - [Group]: the group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see
+//     AssignTenant. Default: "default".
+//   - [Versions]: the versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other
+//     versions wait for another worker. Default: all.
+//   - [KeepDone]: how many tasks that are done or cancelled are kept, with their results: the newest ones of each of its
+//     kinds and each tenant, this number times the pool's Slots. Default: 100.
+//   - [KeepDoneFor]: how long it keeps tasks that are done or cancelled. Default: one day.
+//   - [KeepDead]: how many dead letters are kept of each kind and tenant: the newest ones, this number times Slots.
+//     Default: 1,000.
+//   - [KeepDeadFor]: how long it keeps dead letters. Default: 14 days.
+//   - [MaxBlocked]: how long a handler may block the thread that calls all handlers, before other workers take over. This
+//     worker joins again when it is free. Default: 10 min.
+//   - [Defaults]: defaults for the tasks of some kinds, by kind: Retries, RetryAfter, TimeLimit, KeepResult and
+//     KeepCheckpoints. They apply whichever program adds a task, unless it gives its own.
+//   - [KeepIDsFor]: how long after its end a task with a TaskID is kept however many others end, so that the id protects
+//     against repeats. A shorter KeepDoneFor or KeepDeadFor comes first. Default: 10 min.
 func (p *Pool[T]) Work(ctx context.Context, handlers map[string]TaskHandler[T], options ...WorkOption) (*Worker, error) {
 	return p.work(ctx, "pool.work", p.handleThrough(handlers), named(options))
 }
@@ -895,6 +1307,10 @@ func (p *Pool[T]) Events(ctx context.Context, options FeedOptions) (TaskPage, er
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: about ten round trips; if no task of this tenant holds the key, a scan of the tasks that have not ended.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) WhyKey(ctx context.Context, key string, options ...TenantOption) (Why, error) {
 	return do(ctx, p.handle, "pool.why_key", readWhy, key, named(options))
 }
@@ -911,6 +1327,10 @@ func (p *Pool[T]) Limits(ctx context.Context) ([]LimitInfo, error) {
 // longer kept at the next tick is left out.
 //
 // Errors*, *cost: as ScheduleInfo.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) ScheduleRuns(ctx context.Context, name string, options ...TenantOption) ([]ScheduleRun, error) {
 	return do(ctx, p.handle, "pool.schedule_runs", all(readScheduleRun), name, named(options))
 }
@@ -919,6 +1339,10 @@ func (p *Pool[T]) ScheduleRuns(ctx context.Context, name string, options ...Tena
 //
 // Errors: [ErrNotFound] if there is no such schedule; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: one round trip.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) SchedulePayload(ctx context.Context, name string, options ...TenantOption) (T, error) {
 	reply, err := do(ctx, p.handle, "pool.schedule_payload", readReply, name, named(options))
 	if err != nil {
@@ -963,6 +1387,10 @@ func (p *Pool[T]) Resume(ctx context.Context, options PauseOptions) error {
 // PauseSchedule pauses a schedule, also if a program declares it again. Runs in between are not made up for.
 //
 // Errors: [ErrNotFound] if there is none.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) PauseSchedule(ctx context.Context, name string, options ...TenantOption) error {
 	return tell(ctx, p.handle, "pool.pause_schedule", name, named(options))
 }
@@ -970,6 +1398,10 @@ func (p *Pool[T]) PauseSchedule(ctx context.Context, name string, options ...Ten
 // ResumeSchedule ends the pause of a schedule, also one that it was declared with.
 //
 // Errors: [ErrNotFound] if there is none.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) ResumeSchedule(ctx context.Context, name string, options ...TenantOption) error {
 	return tell(ctx, p.handle, "pool.resume_schedule", name, named(options))
 }
@@ -977,6 +1409,10 @@ func (p *Pool[T]) ResumeSchedule(ctx context.Context, name string, options ...Te
 // Trigger adds a task of a schedule now, also if the schedule is paused. Its next run stays as it is.
 //
 // Errors: [ErrNotFound] if there is none.
+//
+// Options:
+//   - [Tenant]: the tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant,
+//     or else that of the only tenant that has this key or name.
 func (p *Pool[T]) Trigger(ctx context.Context, name string, options ...TenantOption) (*Task[T], error) {
 	return do(ctx, p.handle, "pool.trigger", p.readTask, name, named(options))
 }
@@ -1255,6 +1691,16 @@ func (r *Ring) ServeMetrics(ctx context.Context, listen string) (string, error) 
 // Errors: [ErrInvalid] for a bad key (empty, over 64 KiB); [ErrQuorum] if not enough peers answer in time; [ErrClosed].
 // Consistency: shows every write that had returned.
 // Cost: one round trip to the peers that keep the key.
+//
+// Options:
+//   - [MinVersion]: a version of the key that a write or a read has returned: this read shows that one or a newer one, also
+//     with few Answers. If the peers that answer are behind, most peers are asked, and then all: up to three reads. If none
+//     has it the error is Quorum, unless the version is more than five minutes old: the key may have been deleted since,
+//     and the read returns what the peers have.
+//   - [Answers]: how many peers have to answer. With fewer than most, a read may show an older value for a moment. Default:
+//     as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (s *Store[T]) Get(ctx context.Context, key string, options ...LookupOption) (T, bool, error) {
 	reply, err := do(ctx, s.handle, "store.get", readReply, key, named(options))
 	if err != nil || reply == nil {
@@ -1269,6 +1715,16 @@ func (s *Store[T]) Get(ctx context.Context, key string, options ...LookupOption)
 // Errors: as Get.
 // Consistency: as Get.
 // Cost: as Get.
+//
+// Options:
+//   - [MinVersion]: a version of the key that a write or a read has returned: this read shows that one or a newer one, also
+//     with few Answers. If the peers that answer are behind, most peers are asked, and then all: up to three reads. If none
+//     has it the error is Quorum, unless the version is more than five minutes old: the key may have been deleted since,
+//     and the read returns what the peers have.
+//   - [Answers]: how many peers have to answer. With fewer than most, a read may show an older value for a moment. Default:
+//     as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (s *Store[T]) Entry(ctx context.Context, key string, options ...LookupOption) (*StoreEntry, error) {
 	return do(ctx, s.handle, "store.entry", maybe(readStoreEntry), key, named(options))
 }
@@ -1278,6 +1734,9 @@ func (s *Store[T]) Entry(ctx context.Context, key string, options ...LookupOptio
 // Errors: [ErrInvalid] for a bad key; [ErrClosed].
 // Consistency: as this peer knows the ring.
 // Cost: none.
+//
+// Options:
+//   - [Live]: only those that have sent a heartbeat in the last two seconds. Default: false.
 func (s *Store[T]) Owners(ctx context.Context, key string, options ...OwnersOption) (Owners, error) {
 	return do(ctx, s.handle, "store.owners", readOwners, key, named(options))
 }
@@ -1287,6 +1746,12 @@ func (s *Store[T]) Owners(ctx context.Context, key string, options ...OwnersOpti
 // Errors: as Get. If one key cannot be read, there is an error for all.
 // Consistency: as Get for each key; others may write some of them between the reads.
 // Cost: that of one Get: the keys are asked for together.
+//
+// Options:
+//   - [Answers]: how many peers have to answer. With fewer than most, a read may show an older value for a moment. Default:
+//     as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (s *Store[T]) GetMany(ctx context.Context, keys []string, options ...ReadOption) ([]StoreEntry, error) {
 	return do(ctx, s.handle, "store.get_many", all(readStoreEntry), listed(keys), named(options))
 }
@@ -1329,6 +1794,18 @@ func (s *Store[T]) Page(ctx context.Context, after string) ([]StoreEntry, error)
 // writes the key between the check and the write.
 // Cost: two round trips to the peers that keep the key, one with fewer Answers than most of them. A condition takes
 // three, and needs most of these peers.
+//
+// Options:
+//   - [IfAbsent]: only if the key is absent.
+//   - [TTL]: the time to live. Default: for ever.
+//   - [IfPresent]: only if the key is present.
+//   - [IfVersion]: only if nobody has written the key since it had this version.
+//   - [IfValue]: only if the key has exactly this value.
+//   - [Answers]: how many peers have to have it. Default: as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [StandIn]: other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
+//     a while, and an earlier write may win over it.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (s *Store[T]) Set(ctx context.Context, key string, value T, options ...PutOption) (Kept, error) {
 	encoded, err := s.of("store.set").Encode(value)
 	if err != nil {
@@ -1344,6 +1821,18 @@ func (s *Store[T]) Set(ctx context.Context, key string, value T, options ...PutO
 // written then. What fails for a single key is in its result.
 // Consistency: as Set for each key; they are not written in one step.
 // Cost: that of one Set: the keys are written together.
+//
+// Options:
+//   - [IfAbsent]: only if the key is absent.
+//   - [TTL]: the time to live. Default: for ever.
+//   - [IfPresent]: only if the key is present.
+//   - [IfVersion]: only if nobody has written the key since it had this version.
+//   - [IfValue]: only if the key has exactly this value.
+//   - [Answers]: how many peers have to have it. Default: as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [StandIn]: other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
+//     a while, and an earlier write may win over it.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (s *Store[T]) SetMany(ctx context.Context, keys []string, values []T, options ...PutOption) ([]SetResult, error) {
 	encoded, err := convert(values, s.of("store.set_many").Encode)
 	if err != nil {
@@ -1356,6 +1845,16 @@ func (s *Store[T]) SetMany(ctx context.Context, keys []string, values []T, optio
 //
 // Errors: as Set.
 // Cost: as Set.
+//
+// Options:
+//   - [IfPresent]: only if the key is present.
+//   - [IfVersion]: only if nobody has written the key since it had this version.
+//   - [IfValue]: only if the key has exactly this value.
+//   - [Answers]: how many peers have to have it. Default: as the store says.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [StandIn]: other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for
+//     a while, and an earlier write may win over it.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (s *Store[T]) Delete(ctx context.Context, key string, options ...WriteOption) (Kept, error) {
 	return do(ctx, s.handle, "store.delete", readKept, key, named(options))
 }
@@ -1367,6 +1866,12 @@ func (s *Store[T]) Delete(ctx context.Context, key string, options ...WriteOptio
 // not enough peers answer in time; [ErrClosed].
 // Consistency: exact, also if others add at the same time. If the error says MaybeApplied, it may have been added.
 // Cost: three round trips to the peers that keep the key. Those who add at the same time wait for each other.
+//
+// Options:
+//   - [AtLeast]: the smallest result that is allowed. Default: no limit.
+//   - [AtMost]: the largest result that is allowed. Default: no limit.
+//   - [TTL]: how long the counter lives, from the increment that creates it. A counter that expires already keeps its time.
+//     Default: for ever.
 func (s *Store[T]) Incr(ctx context.Context, key string, by int64, options ...Bound) (int64, error) {
 	return do(ctx, s.handle, "store.incr", number[int64], key, by, named(options))
 }
@@ -1383,6 +1888,9 @@ func (s *Store[T]) Incr(ctx context.Context, key string, by int64, options ...Bo
 //
 // Errors: [ErrInvalid] without handlers, or for a bad name; [ErrClosed].
 // Cost: none.
+//
+// Options:
+//   - [Concurrency]: how many commands they run at the same time on this peer. Default: 64.
 func (s *Store[T]) Register(ctx context.Context, handlers map[string]TaskHandler[T], options ...RegisterOption) (*Worker, error) {
 	return s.work(ctx, "store.register", s.handleThrough(handlers), named(options))
 }
@@ -1396,6 +1904,13 @@ func (s *Store[T]) Register(ctx context.Context, handlers map[string]TaskHandler
 // Consistency: it may run more than once, if an answer is lost or a peer dies: write handlers so that this does no
 // harm.
 // Cost: a round trip, none if this peer keeps the key.
+//
+// Options:
+//   - [Answers]: how many of the peers that keep the key have to answer. Default: 1, the first one that is live.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [Fanout]: how many of the peers that keep the key run the command: the first live ones. A Level counts among these.
+//     Default: 1 if one answer is enough, or else all.
+//   - [Timeout]: how long it may take. Default: the "timeout" of the ring, 5 s.
 func (s *Store[T]) Execute(ctx context.Context, name string, key string, payload T, options ...ExecuteOption) ([]T, error) {
 	encoded, err := s.of("store.execute").Encode(payload)
 	if err != nil {
@@ -1730,6 +2245,16 @@ func (d Delivery[T]) StopReason() StopReason {
 // [ErrConflict] if ExpectLast does not hold; [ErrNotFound] if IfExists is given and there is no stream; [ErrLimited] if
 // the stream is full of events that a group has not acknowledged.
 // Consistency: when this returns, the event has its number, and every reader and group will get it.
+//
+// Options:
+//   - [Key]: the ordering key, up to 1 KiB. A group with Order by key gets the events of one key one after the other.
+//     Default: none.
+//   - [Header]: names and values that are sent with the payload, up to 16 KiB.
+//   - [DedupID]: an id against duplicates. If the stream already has an event with this id, nothing is published. Ids are
+//     remembered for at least two minutes, unless a million newer ones come.
+//   - [Delay]: how long to wait before the event is published, up to 365 days. Default: no delay.
+//   - [ExpectLast]: only if the last event has this number; 0 means that there is no event.
+//   - [IfExists]: only if the stream exists.
 func (s *Stream[T]) Publish(ctx context.Context, topic string, payload T, options ...PublishOption) (Published, error) {
 	encoded, err := s.of("stream.publish").Encode(payload)
 	if err != nil {
@@ -1741,6 +2266,10 @@ func (s *Stream[T]) Publish(ctx context.Context, topic string, payload T, option
 // PublishBatch publishes 1 to 1,000 events in order, all or none.
 //
 // Errors: as Publish. If one event is refused, the whole batch is.
+//
+// Options:
+//   - [ExpectLast]: only if the last event has this number; 0 means that there is no event.
+//   - [IfExists]: only if the stream exists.
 func (s *Stream[T]) PublishBatch(ctx context.Context, messages []Message[T], options ...PublishCondition) ([]Published, error) {
 	encoded, err := s.pack(messages)
 	if err != nil {
@@ -1815,6 +2344,13 @@ func (s *Stream[T]) Disband(ctx context.Context, group string) (bool, error) {
 // Errors: [ErrInvalid] for a bad start, pattern or speed; [ErrNotFound] if the reader is to start after an event, and
 // the stream was deleted since then.
 // Cost: one round trip to open, one for each 500 past events, none for new ones.
+//
+// Options:
+//   - [FromFirst], [FromEnd], [FromBehind], [FromTime], [FromLast]: where to start. Default: with events that are published
+//     from now on.
+//   - [Topics]: patterns of the topics to read. * matches one level, > all that follow. Default: all topics.
+//   - [Replay]: replays past events at their original pace, multiplied by this factor: 2 is twice as fast. Default: as fast
+//     as possible.
 func (s *Stream[T]) Reader(ctx context.Context, options ...ReaderOption) (*Reader[T], error) {
 	read := func(a *answer) *Reader[T] { return &Reader[T]{coded[T]{newHandle(a.handle(), s.name()), s.codec}} }
 	return do(ctx, s.handle, "stream.reader", read, named(options))
@@ -1828,6 +2364,24 @@ func (s *Stream[T]) Reader(ctx context.Context, options ...ReaderOption) (*Reade
 // Errors: [ErrInvalid] for a bad name or option, or if the group has other options; [ErrNotFound] as for Reader.
 // Consistency: a new group gets every event that is published after this returns.
 // Cost: two round trips.
+//
+// Options:
+//   - [FromFirst], [FromEnd], [FromBehind], [FromTime], [FromLast]: where a new group starts. Default: with events that are
+//     published from now on.
+//   - [Topics]: patterns of the topics to read. * matches one level, > all that follow. Default: all topics.
+//   - [InOrder]: which events come in order: None (the default), the events of one Key, or all of them (Total).
+//   - [Partitions]: for an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition has one
+//     consumer at a time. Default: 64.
+//   - [AckWait]: how long a consumer may take to acknowledge an event; then it is delivered again. Default: 30 s.
+//   - [Backoff]: the pauses before the second, third … delivery of an event; the last one is used for all that follow.
+//     Default: no pause.
+//   - [MaxDeliver]: how often an event is delivered at most; then it is given up. Default: no limit.
+//   - [DeadLetter]: the name of the stream that gets events that are given up, with the reason in the header
+//     "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one
+//     was opened without a scope, that is the scope with its own name. Default: they are dropped.
+//   - [MaxInFlight]: how many events may be delivered and not acknowledged at the same time. Default: 1,000.
+//   - [Prefetch]: how many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
+//   - [ConsumerLease]: how long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
 func (s *Stream[T]) Sink(ctx context.Context, group string, options ...SinkOption) (*Sink[T], error) {
 	read := func(a *answer) *Sink[T] { return &Sink[T]{coded[T]{newHandle(a.handle(), group), s.codec}} }
 	return do(ctx, s.handle, "stream.sink", read, group, named(options))
@@ -2107,6 +2661,45 @@ func (j *Job[T]) Log(ctx context.Context, text string) error {
 // Consistency: when this returns, the child is stored. If this task is retried, it adds its children again: give each a
 // TaskID to get it once.
 // Cost: one round trip.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+//     Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
 func (j *Job[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (string, error) {
 	add := func(ctx context.Context, options []TaskOption) (string, error) {
 		encoded, err := j.of("job.enqueue").Encode(payload)
@@ -2272,6 +2865,45 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 //
 // Errors: those of both.
 // Cost: two round trips; none if it is stored.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+//     Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
 func (j *Job[T]) Call(ctx context.Context, name string, kind string, payload T, options ...TaskOption) (T, error) {
 	if _, err := j.Start(ctx, name, kind, payload, options...); err != nil {
 		return *new(T), err
@@ -2285,6 +2917,45 @@ func (j *Job[T]) Call(ctx context.Context, name string, kind string, payload T, 
 // Errors: those of the pool's Enqueue, where each run gets a [ErrConflict] again; [ErrInvalid] for a child with the key
 // of this task.
 // Cost: one round trip; none if it is stored.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+//     Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
 func (j *Job[T]) Start(ctx context.Context, name string, kind string, payload T, options ...TaskOption) (string, error) {
 	add := func(ctx context.Context, options []TaskOption) (string, error) {
 		encoded, err := j.of("job.start").Encode(payload)
@@ -2397,6 +3068,12 @@ func (k TaskKind[P, R]) Dispatch(ctx context.Context, pool *Pool[any], key strin
 // Consistency: the map shows at least every write that had returned in any process.
 // Cost: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500 to 1,000 if the
 // engine is embedded), plus its key and value.
+//
+// Options:
+//   - [Ordered]: keeps the keys sorted in a second index. Then Prefix and Range do not have to search all keys, but each
+//     change takes about 3 µs longer.
+//   - [WatchQueue]: how many events may wait for a slow watcher. After that, waiting events of the same key are merged.
+//     Default: 4,096.
 func (o opener) Map(ctx context.Context, name string, options ...MapOption) (*Map, error) {
 	codec, given := o.opening(named(options))
 	read := func(a *answer) *Map { return newMap(coded[[]byte]{newHandle(a.handle(), name), codec}) }
@@ -2435,6 +3112,12 @@ type Multistore[T any] struct{ coded[T] }
 //
 // Errors: [ErrInvalid] for a bad name (empty, over 200 bytes, with control characters or braces).
 // Cost: none.
+//
+// Options:
+//   - [Answers]: how many peers have to answer each call that says nothing else. Default: most of those that keep the key.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [Copies]: on how many peers each key of a store is kept, up to the "copies" of the ring, which is the default. Stores
+//     of one name with different numbers have no keys in common.
 func (r *Ring) Multistore(ctx context.Context, name string, options ...StoreOption) (*Multistore[[]byte], error) {
 	codec, given := opener{r.handle, nil}.opening(named(options))
 	read := func(a *answer) *Multistore[[]byte] {
@@ -2478,6 +3161,13 @@ type Pool[T any] struct{ coded[T] }
 // Errors: [ErrInvalid] for a bad name (as for streams), another codec than the pool has, or other options than it was
 // created with; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: two round trips.
+//
+// Options:
+//   - [Slots]: into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default:
+//     1,024.
+//   - [Lease]: how long a worker keeps its tasks without a heartbeat. Default: 5 s.
+//   - [Inspect]: it is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and
+//     also by a user who may only read.
 func (o opener) Pool(ctx context.Context, name string, options ...PoolOption) (*Pool[[]byte], error) {
 	codec, given := o.opening(named(options))
 	read := func(a *answer) *Pool[[]byte] { return &Pool[[]byte]{coded[[]byte]{newHandle(a.handle(), name), codec}} }
@@ -2521,6 +3211,12 @@ type Store[T any] struct{ coded[T] }
 //
 // Errors: [ErrInvalid] for a bad name (empty, over 200 bytes, with control characters or braces).
 // Cost: none.
+//
+// Options:
+//   - [Answers]: how many peers have to answer each call that says nothing else. Default: most of those that keep the key.
+//   - [Level]: how many peers have to answer, as a word in place of Answers: One, Quorum or All.
+//   - [Copies]: on how many peers each key of a store is kept, up to the "copies" of the ring, which is the default. Stores
+//     of one name with different numbers have no keys in common.
 func (r *Ring) Store(ctx context.Context, name string, options ...StoreOption) (*Store[[]byte], error) {
 	codec, given := opener{r.handle, nil}.opening(named(options))
 	read := func(a *answer) *Store[[]byte] {
@@ -2667,6 +3363,16 @@ type Stream[T any] struct{ coded[T] }
 // Errors: [ErrInvalid] for a bad name (empty, over 200 bytes, with control characters or braces), if the stream has
 // another codec, or if this client has it open with other options; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: two round trips; up to 1 MiB of memory for the latest events.
+//
+// Options:
+//   - [MaxLen]: how many events the stream keeps: when this client publishes, it trims older ones. Default: 1,000,000.
+//   - [MaxBytes]: how many bytes of events the stream keeps. Default: 256 MiB.
+//   - [MaxAge]: how long events are kept. Older ones are removed at the next publish. Default: for ever.
+//   - [WhenBehind]: what happens if the stream is full and a group has not acknowledged the oldest events. Keep (the
+//     default) keeps them, up to four times the limits; then a publish fails with [ErrLimited]. Skip removes them, and the
+//     group gets a gap. Reject keeps them, and a publish fails with [ErrLimited] at once.
+//   - [Inspect]: it is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and
+//     also by a user who may only read.
 func (o opener) Stream(ctx context.Context, name string, options ...StreamOption) (*Stream[[]byte], error) {
 	codec, given := o.opening(named(options))
 	read := func(a *answer) *Stream[[]byte] {
@@ -2708,8 +3414,11 @@ type Worker struct{ *handling }
 
 // Opener opens objects by name: a [Client], or a [Scope] of one.
 type Opener interface {
+	// Map opens a map: see [Client.Map].
 	Map(ctx context.Context, name string, options ...MapOption) (*Map, error)
+	// Pool opens a pool: see [Client.Pool].
 	Pool(ctx context.Context, name string, options ...PoolOption) (*Pool[[]byte], error)
+	// Stream opens a stream: see [Client.Stream].
 	Stream(ctx context.Context, name string, options ...StreamOption) (*Stream[[]byte], error)
 }
 
@@ -2822,6 +3531,14 @@ type MergedReader[T any] struct {
 // Consistency: the order is that of the engine's clock; with several engines, each event has the time of its own
 // engine.
 // Cost: a round trip for each stream to open, then that of a reader for each; up to 10,000 events wait in memory.
+//
+// Options:
+//   - [FromFirst], [FromEnd], [FromBehind], [FromTime], [FromLast]: where to start. Default: with events that are published
+//     from now on.
+//   - [Topics]: patterns of the topics to read. * matches one level, > all that follow. Default: all topics.
+//   - [Replay]: replays past events at their original pace, multiplied by this factor: 2 is twice as fast. Default: as fast
+//     as possible.
+//   - [MaxWait]: how long an event may wait for earlier events of the other streams. Default: 50 ms.
 func Merge[T any](ctx context.Context, streams []*Stream[T], options ...MergeOption) (*MergedReader[T], error) {
 	var on list
 	var codecs []coder[T]
@@ -2985,21 +3702,41 @@ func (t *Txn) Commit(ctx context.Context) (TxnDone, error) {
 }
 
 // Set sets a key, like Set of the map.
+//
+// Options:
+//   - [IfPresent]: only if the key is present.
+//   - [IfRevision]: only if this revision was the last to change the key.
+//   - [IfValue]: only if the key has exactly this value.
+//   - [IfAbsent]: only if the key is absent.
+//   - [TTL]: how long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for ever.
 func (t *Txn) Set(key string, value []byte, options ...SetOption) *Txn {
 	return t.add("set", key, value, named(options))
 }
 
 // Delete removes a key, like Delete of the map.
+//
+// Options:
+//   - [IfPresent]: only if the key is present.
+//   - [IfRevision]: only if this revision was the last to change the key.
+//   - [IfValue]: only if the key has exactly this value.
 func (t *Txn) Delete(key string, options ...Condition) *Txn {
 	return t.add("delete", key, named(options))
 }
 
 // Incr adds to an integer counter.
+//
+// Options:
+//   - [AtLeast]: the smallest result that is allowed. Default: no limit.
+//   - [AtMost]: the largest result that is allowed. Default: no limit.
 func (t *Txn) Incr(key string, by int64, options ...Bound) *Txn {
 	return t.add("incr", key, by, named(options))
 }
 
 // IncrFloat adds to a floating-point counter.
+//
+// Options:
+//   - [AtLeast]: the smallest result that is allowed. Default: no limit.
+//   - [AtMost]: the largest result that is allowed. Default: no limit.
 func (t *Txn) IncrFloat(key string, by float64, options ...Bound) *Txn {
 	return t.add("incr_float", key, by, named(options))
 }

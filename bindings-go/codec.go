@@ -14,8 +14,11 @@ import (
 // Codec makes bytes of values and values of bytes. Its name is kept with the map or stream, so that two languages cannot
 // disagree about what the bytes mean; "json" and "text" mean the same in every language.
 type Codec[T any] interface {
+	// Name is what the codec is called in all languages.
 	Name() string
+	// Encode returns the bytes of a value.
 	Encode(T) ([]byte, error)
+	// Decode returns the value of bytes.
 	Decode([]byte) (T, error)
 }
 

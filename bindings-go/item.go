@@ -35,7 +35,9 @@ func eventID(generation, seq uint64) EventID {
 
 // HeaderField is a header of an event.
 type HeaderField struct {
-	Name  string
+	// Name is the name of the header.
+	Name string
+	// Value is its value.
 	Value []byte
 }
 

@@ -9,7 +9,9 @@ import (
 
 // EnqueueRequest is what a call is about to add: one task, or several with the same options.
 type EnqueueRequest[T any] struct {
-	Kind     string
+	// Kind is the kind of the tasks.
+	Kind string
+	// Payloads has one payload for each task.
 	Payloads []T
 	// Options are those of the caller. Of two options with one name, the later one counts.
 	Options []TaskOption

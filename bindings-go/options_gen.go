@@ -69,7 +69,7 @@ type BulkOptions struct {
 	// ErrorPattern: the pattern of their last error, as ErrorGroups gives it.
 	ErrorPattern string
 	// AtMost: if more tasks match or would be cancelled with them, the call fails with [ErrLimited] and changes nothing. So
-	// a value that is missing by mistake does little harm.
+	// a value that is missing by mistake does little harm. Default: no limit.
 	AtMost *int
 }
 
@@ -504,7 +504,7 @@ func (o SignalOptions) record() *record {
 // SubscribeOptions: options of a subscription.
 type SubscribeOptions struct {
 
-	// Group: a queue group: only one of its subscribers gets each message.
+	// Group: a queue group: only one of its subscribers gets each message. Default: none.
 	Group string
 	// Buffer: how many bytes of messages may wait for this subscriber. Beyond that the oldest are dropped, and a gap counts
 	// them. Default: 16 MiB.
@@ -562,17 +562,20 @@ func (o WhyOptions) record() *record {
 
 // Message: an event of a batch or of a step, with options as [Stream.Publish] has them.
 type Message[T any] struct {
-	Topic   string
+	// Topic: the topic that it is published to.
+	Topic string
+	// Payload: its value, which the codec of the stream encodes.
 	Payload T
 
 	// Key: the ordering key, up to 1 KiB. A group with Order by key gets the events of one key one after the other.
+	// Default: none.
 	Key string
 	// Headers: names and values that are sent with the payload, up to 16 KiB.
 	Headers []HeaderField
 	// DedupID: an id against duplicates. If the stream already has an event with this id, nothing is published. Ids are
 	// remembered for at least two minutes, unless a million newer ones come.
 	DedupID string
-	// Delay: how long to wait before the event is published, up to 365 days.
+	// Delay: how long to wait before the event is published, up to 365 days. Default: no delay.
 	Delay time.Duration
 }
 
@@ -916,10 +919,10 @@ func IfAbsent() Match { return option{"if_absent", true} }
 // TTL: how long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for ever.
 func TTL(d time.Duration) Life { return option{"ttl", unless(d, Forever)} }
 
-// AtLeast: the smallest result that is allowed.
+// AtLeast: the smallest result that is allowed. Default: no limit.
 func AtLeast[N int | int64 | float64](sum N) Bound { return option{"min", sum} }
 
-// AtMost: the largest result that is allowed.
+// AtMost: the largest result that is allowed. Default: no limit.
 func AtMost[N int | int64 | float64](sum N) Bound { return option{"max", sum} }
 
 // Answers: how many peers have to answer. With fewer than most, a read may show an older value for a moment. Default:
@@ -945,23 +948,23 @@ func StandIn() EditOption { return option{"stand_in", true} }
 func TaskID(name string) JobOption { return option{"task_id", name} }
 
 // Key: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's
-// worker.
+// worker. Default: none.
 func Key(name string) Place { return option{"key", name} }
 
 // AtOnce: how many tasks of its key may run at the same time. Default: 1.
 func AtOnce(n int) TaskOption { return option{"at_once", n} }
 
-// Tenant: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
+// Tenant: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
 func Tenant(name string) TenantOption { return option{"tenant", name} }
 
 // Priority: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
-// waiting.
+// waiting. Default: 0.
 func Priority(n int) TaskOption { return option{"priority", n} }
 
-// Delay: how long to wait before it may start.
+// Delay: how long to wait before it may start. Default: no delay.
 func Delay(d time.Duration) Place { return option{"delay", d} }
 
-// NotBefore: the earliest time at which it may start. With a Delay, the later of both counts.
+// NotBefore: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
 func NotBefore(t time.Time) TaskOption { return option{"not_before", t.UnixMilli()} }
 
 // Expires: after this time the task is given up if it still waits, and is not retried. It does not stop a running
@@ -979,17 +982,19 @@ func Retries(n int) TaskOption { return option{"retries", n} }
 // Default: as its kind says, or 1 s.
 func RetryAfter(d time.Duration) JobOption { return option{"retry_after", d} }
 
-// Unique: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+// Unique: a unique name: until this task has ended, another task of its tenant with the same name is refused. Default:
+// none.
 func Unique(name string) TaskOption { return option{"unique", name} }
 
-// UniqueUntilStart: its Unique name is free again as soon as it starts.
+// UniqueUntilStart: its Unique name is free again as soon as it starts. Default: when it has ended.
 func UniqueUntilStart() TaskOption { return option{"unique_until_start", true} }
 
-// UniqueFor: how long its Unique name stays taken from now on, whether the task has ended or not.
+// UniqueFor: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it has
+// ended.
 func UniqueFor(d time.Duration) TaskOption { return option{"unique_for", d} }
 
 // Debounce: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
-// the payload and the options, and the wait begins again.
+// the payload and the options, and the wait begins again. Default: it does not wait.
 func Debounce(d time.Duration) TaskOption { return option{"debounce", d} }
 
 // DebounceMax: how long Debounce may delay it in all. Default: no limit.
@@ -1006,7 +1011,7 @@ func AtVersion(n int) JobOption { return option{"version", n} }
 // not served in order. Default: it fails at once.
 func WaitForRoom(d time.Duration) JobOption { return option{"wait_for_room", d} }
 
-// After: the ids of tasks that have to be done first. Its handler gets their Results.
+// After: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
 func After(ids ...string) TaskOption { return option{"after", listed(ids)} }
 
 // Moving: it matters only for residents: a running task never moves because workers join or leave.
@@ -1025,13 +1030,13 @@ func ThenPriority(n int) ThenOption { return option{"then_priority", n} }
 // ThenVersion: the Version of the last task. Default: that of the batch.
 func ThenVersion(n int) ThenOption { return option{"then_version", n} }
 
-// ThenKey: the Key of the last task.
+// ThenKey: the Key of the last task. Default: none.
 func ThenKey(name string) ThenOption { return option{"then_key", name} }
 
-// ThenDelay: the Delay of the last task, from now on.
+// ThenDelay: the Delay of the last task, from now on. Default: no delay.
 func ThenDelay(d time.Duration) ThenOption { return option{"then_delay", d} }
 
-// ThenExpires: the Expires of the last task, from now on.
+// ThenExpires: the Expires of the last task, from now on. Default: no limit.
 func ThenExpires(d time.Duration) ThenOption { return option{"then_expires", d} }
 
 // ThenPark: the last task is parked when its retries are used up.

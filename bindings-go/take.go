@@ -6,8 +6,10 @@ import "cmp"
 
 // Take is a part of [Ring.TakeAll]: tokens of one key of a limiter.
 type Take struct {
+	// Limiter is the limiter that has the tokens.
 	Limiter *Limiter
-	Key     string
+	// Key is the key whose tokens are taken.
+	Key string
 	// Cost is the number of tokens. Default: 1.
 	Cost int
 }

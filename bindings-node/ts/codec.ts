@@ -11,16 +11,23 @@ import type { Content } from "./packed.js";
 interface CodecOf<T, Data> {
   /** Kept with the map or stream, 1 to 64 bytes: who opens it with another codec is refused. */
   readonly name: string;
+  /** Returns the stored form of a value. */
   encode(value: T): Data;
   /** If it returns a frozen value, later reads get the same one until the key changes; otherwise each read decodes again. */
   decode(data: Data): T;
 }
 
 /** A codec that writes and reads bytes. */
-export type BytesCodec<T> = CodecOf<T, Uint8Array> & { readonly text?: false };
+export type BytesCodec<T> = CodecOf<T, Uint8Array> & {
+  /** Absent or `false`: it works on bytes. */
+  readonly text?: false;
+};
 
 /** A codec that writes and reads text, which Node handles faster than bytes. */
-export type TextCodec<T> = CodecOf<T, string> & { readonly text: true };
+export type TextCodec<T> = CodecOf<T, string> & {
+  /** It works on strings, which are stored as UTF-8. */
+  readonly text: true;
+};
 
 /**
  * How values are written and read: {@link bytes}, {@link text}, {@link json}, or one of your own.

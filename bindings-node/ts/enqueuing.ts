@@ -7,8 +7,11 @@ import { inMiddleware, origins } from "./queue.js";
 
 /** What a call is about to add: one task, or several with the same options. */
 export interface EnqueueRequest<T> {
+  /** The kind of the tasks. */
   readonly kind: string;
+  /** One payload for each task. */
   readonly payloads: readonly T[];
+  /** The options that the caller has given. */
   readonly options: Readonly<TaskOptions>;
 }
 

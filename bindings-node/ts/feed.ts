@@ -85,6 +85,7 @@ export abstract class Feed<I> extends Held implements AsyncIterableIterator<I, u
     return { done: true, value: undefined };
   }
 
+  /** Lets `for await` loop over its items. */
   [Symbol.asyncIterator](): this {
     return this;
   }

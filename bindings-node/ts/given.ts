@@ -12,7 +12,21 @@ import type { CallOptions } from "./queue.js";
  * literally; `{ key }`, `{ prefix }` or `{ glob }`, which are taken as what they say they are; or several of
  * these.
  */
-export type Filter = string | { key: string } | { prefix: string } | { glob: string } | readonly Filter[];
+export type Filter =
+  | string
+  | {
+      /** Exactly this key. */
+      key: string;
+    }
+  | {
+      /** The keys that begin with this text. */
+      prefix: string;
+    }
+  | {
+      /** The keys that match this pattern. */
+      glob: string;
+    }
+  | readonly Filter[];
 
 /** How to watch. */
 export interface WatchOptions extends CallOptions {
@@ -34,6 +48,7 @@ export type EventOptions = Omit<PublishOptions, keyof BatchOptions>;
 export interface Message<T> extends EventOptions {
   /** Where it belongs: 1 to 255 bytes, levels with dots between them, without white space. */
   topic: string;
+  /** Its value, which the codec of the stream encodes. */
   payload: T;
 }
 

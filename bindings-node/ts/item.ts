@@ -15,6 +15,7 @@ export type StreamItem<T> = StreamEvent<T> | Gap | Deleted;
  * its payload, reading `value` throws, and copies have the `payload` instead.
  */
 export class StreamEvent<T> {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "event" = "event";
   /** Its id: a generation of the stream and a number. A reader can start behind it, and `remove` takes it. */
   readonly id: string;

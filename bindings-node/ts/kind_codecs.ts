@@ -8,7 +8,9 @@ import { origins } from "./queue.js";
 
 /** The codecs of a `TaskKind`. They need the name of the pool's codec, which is the default for each. */
 export interface KindCodecs<P, R> {
+  /** The codec of its payloads. */
   readonly payload?: Codec<P>;
+  /** The codec of its results. */
   readonly result?: Codec<R>;
 }
 

@@ -8,6 +8,7 @@ export type LogLevel = "error" | "warn" | "info" | "debug" | "trace";
 
 /** One log record. */
 export interface LogRecord {
+  /** Its severity. */
   readonly level: LogLevel;
   /** Which part of the core speaks. */
   readonly target: string;

@@ -19,8 +19,16 @@ import { loop, note, read } from "./queue.js";
  * - `closed`: reads show the last state.
  */
 export type Status =
-  | { readonly state: "live" | "resyncing" | "closed" }
-  | { readonly state: "stale"; readonly since: Date };
+  | {
+      /** The state of the local copy. */
+      readonly state: "live" | "resyncing" | "closed";
+    }
+  | {
+      /** The state of the local copy. */
+      readonly state: "stale";
+      /** Since when the engine is out of reach. */
+      readonly since: Date;
+    };
 
 /**
  * A replicated map: this process has its own copy, which it reads with no round trip; writes are atomic

@@ -8,7 +8,21 @@
  * - `{ time }`: with the first event of this moment or later, a `Date` or milliseconds since 1970.
  * - `{ last }`: with this number of the latest events.
  */
-export type StreamStart = "first" | "end" | { behind: string } | { time: Date | number } | { last: number };
+export type StreamStart =
+  | "first"
+  | "end"
+  | {
+      /** The id of an event, or the `position` of a reader. */
+      behind: string;
+    }
+  | {
+      /** A `Date`, or milliseconds since 1970. */
+      time: Date | number;
+    }
+  | {
+      /** The number of the latest events. */
+      last: number;
+    };
 
 /** Names and values that go along with a payload: an object, or pairs where order or repetition matters. */
 export type EventHeaders =

@@ -107,10 +107,10 @@ pub struct DeleteOptions {
 #[derive(Default)]
 #[cfg_attr(apigen, go_option = "Bound")]
 pub struct IncrOptions {
-    /// The smallest result that is allowed.
+    /// The smallest result that is allowed. Default: no limit.
     #[cfg_attr(apigen, go_name = "AtLeast", bound)]
     pub min: Option<i64>,
-    /// The largest result that is allowed.
+    /// The largest result that is allowed. Default: no limit.
     #[cfg_attr(apigen, go_name = "AtMost", bound)]
     pub max: Option<i64>,
 }
@@ -119,9 +119,9 @@ pub struct IncrOptions {
 #[derive(Default)]
 #[cfg_attr(apigen, go_option = "Bound")]
 pub struct IncrFloatOptions {
-    /// The smallest result that is allowed.
+    /// The smallest result that is allowed. Default: no limit.
     pub min: Option<f64>,
-    /// The largest result that is allowed.
+    /// The largest result that is allowed. Default: no limit.
     pub max: Option<f64>,
 }
 

@@ -45,19 +45,20 @@ pub struct TaskOptions {
     /// Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
     #[cfg_attr(apigen, go_option = "JobOption")]
     pub task_id: Option<String>,
-    /// Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker.
+    /// Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default:
+    /// none.
     #[cfg_attr(apigen, go_option = "Place")]
     pub key: Option<String>,
     /// How many tasks of its key may run at the same time. Default: 1.
     pub at_once: Option<u32>,
-    /// The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
+    /// The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
     pub tenant: Option<String>,
-    /// The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting.
+    /// The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
     pub priority: Option<u8>,
-    /// How long to wait before it may start.
+    /// How long to wait before it may start. Default: no delay.
     #[cfg_attr(apigen, go_option = "Place")]
     pub delay: Option<Duration>,
-    /// The earliest time at which it may start. With a `delay`, the later of both counts.
+    /// The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
     pub not_before: Option<Timestamp>,
     /// After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`.
     /// Default: no limit.
@@ -71,14 +72,14 @@ pub struct TaskOptions {
     /// or 1 s.
     #[cfg_attr(apigen, go_option = "JobOption")]
     pub retry_after: Option<Duration>,
-    /// A unique name: until this task has ended, another task of its tenant with the same name is refused.
+    /// A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
     pub unique: Option<String>,
-    /// Its `unique` name is free again as soon as it starts.
+    /// Its `unique` name is free again as soon as it starts. Default: when it has ended.
     pub unique_until_start: bool,
-    /// How long its `unique` name stays taken from now on, whether the task has ended or not.
+    /// How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended.
     pub unique_for: Option<Duration>,
     /// How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the
-    /// options, and the wait begins again.
+    /// options, and the wait begins again. Default: it does not wait.
     pub debounce: Option<Duration>,
     /// How long `debounce` may delay it in all. Default: no limit.
     pub debounce_max: Option<Duration>,
@@ -92,7 +93,7 @@ pub struct TaskOptions {
     /// Default: it fails at once.
     #[cfg_attr(apigen, go_option = "JobOption")]
     pub wait_for_room: Option<Duration>,
-    /// The ids of tasks that have to be done first. Its handler gets their `results`.
+    /// The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
     #[cfg_attr(apigen, items = "ids")]
     pub after: Vec<String>,
     /// It matters only for residents: a running task never moves because workers join or leave.
@@ -100,7 +101,7 @@ pub struct TaskOptions {
     pub moves: Option<Moves>,
     /// Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
     pub any_worker: bool,
-    /// Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+    /// Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
     pub headers: Headers,
     /// Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
     #[cfg_attr(apigen, zero_matters)]
@@ -111,13 +112,13 @@ pub struct TaskOptions {
 #[derive(Default)]
 #[cfg_attr(apigen, reusable)]
 pub struct KindOptions {
-    /// How often a task is retried after a failure.
+    /// How often a task is retried after a failure. Default: 5.
     pub retries: Option<u32>,
-    /// The pause after the first failure.
+    /// The pause after the first failure. Default: 1 s.
     pub retry_after: Option<Duration>,
-    /// How long one attempt may run.
+    /// How long one attempt may run. Default: no limit.
     pub time_limit: Option<Duration>,
-    /// Whether results are kept.
+    /// Whether results are kept. Default: yes.
     pub keep_result: Option<bool>,
     /// The checkpoints of a task stay when it is done or cancelled, for as long as the task is kept.
     pub keep_checkpoints: bool,
@@ -137,7 +138,7 @@ pub struct ResultOptions {
 pub struct DispatchOptions {
     /// Its id. If it is started again with the same id, it is the same resident. Default: a random id.
     pub task_id: Option<String>,
-    /// The tenant, such as a customer, that it belongs to.
+    /// The tenant, such as a customer, that it belongs to. Default: none.
     pub tenant: Option<String>,
     /// The pause before its handler starts again after its first failure. It doubles with each failure, up to 5 minutes. Default: 1 s.
     pub retry_after: Option<Duration>,
@@ -213,11 +214,11 @@ pub struct ThenOptions {
     pub then_priority: Option<u8>,
     /// The `version` of the last task. Default: that of the batch.
     pub then_version: Option<u32>,
-    /// The `key` of the last task.
+    /// The `key` of the last task. Default: none.
     pub then_key: Option<String>,
-    /// The `delay` of the last task, from now on.
+    /// The `delay` of the last task, from now on. Default: no delay.
     pub then_delay: Option<Duration>,
-    /// The `expires` of the last task, from now on.
+    /// The `expires` of the last task, from now on. Default: no limit.
     pub then_expires: Option<Duration>,
     /// The last task is parked when its retries are used up.
     pub then_park: bool,

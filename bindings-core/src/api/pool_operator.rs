@@ -78,7 +78,8 @@ pub struct BulkOptions {
     pub all: bool,
     /// The pattern of their last error, as `error_groups` gives it.
     pub error_pattern: Option<String>,
-    /// If more tasks match or would be cancelled with them, the call fails with `Limited` and changes nothing. So a value that is missing by mistake does little harm.
+    /// If more tasks match or would be cancelled with them, the call fails with `Limited` and changes nothing. So a value that is missing
+    /// by mistake does little harm. Default: no limit.
     #[cfg_attr(apigen, zero_matters)]
     pub at_most: Option<usize>,
 }

@@ -26,7 +26,7 @@ pub struct PubSub(pub ponos_apps::PubSub);
 /// Options of a subscription.
 #[derive(Default)]
 pub struct SubscribeOptions {
-    /// A queue group: only one of its subscribers gets each message.
+    /// A queue group: only one of its subscribers gets each message. Default: none.
     pub group: Option<String>,
     /// How many bytes of messages may wait for this subscriber. Beyond that the oldest are dropped, and a gap counts them. Default: 16 MiB.
     pub buffer: Option<usize>,

@@ -40,15 +40,14 @@ pub struct StreamOptions {
 #[derive(Default)]
 #[cfg_attr(apigen, go_option = "PublishOption")]
 pub struct PublishOptions {
-    /// The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the
-    /// other.
+    /// The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the other. Default: none.
     pub key: Option<String>,
     /// Names and values that are sent with the payload, up to 16 KiB.
     pub headers: Headers,
     /// An id against duplicates. If the stream already has an event with this id, nothing is published. Ids
     /// are remembered for at least two minutes, unless a million newer ones come.
     pub dedup_id: Option<String>,
-    /// How long to wait before the event is published, up to 365 days.
+    /// How long to wait before the event is published, up to 365 days. Default: no delay.
     pub delay: Option<Duration>,
     /// Only if the last event has this number; 0 means that there is no event.
     pub expect_last: Needed<u64>,

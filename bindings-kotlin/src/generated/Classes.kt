@@ -828,8 +828,8 @@ public class PonosMap<T : Any> internal constructor(
      * Errors: [PonosException.Conflict] if the result would exceed a limit or 64 bits; then nothing has
      * changed; [PonosException.Invalid] if the value is not an integer.
      *
-     * @param min The smallest result that is allowed.
-     * @param max The largest result that is allowed.
+     * @param min The smallest result that is allowed. Default: no limit.
+     * @param max The largest result that is allowed. Default: no limit.
      */
     public suspend fun incr(
         key: String,
@@ -852,8 +852,8 @@ public class PonosMap<T : Any> internal constructor(
      * Errors: [PonosException.Conflict] if the result would exceed a limit or not be finite;
      * [PonosException.Invalid] if the given number is not finite or the value is not a number.
      *
-     * @param min The smallest result that is allowed.
-     * @param max The largest result that is allowed.
+     * @param min The smallest result that is allowed. Default: no limit.
+     * @param max The largest result that is allowed. Default: no limit.
      */
     public suspend fun incrFloat(
         key: String,
@@ -1586,14 +1586,15 @@ public class Pool<T : Any> internal constructor(
      * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
      * also for an empty one: a random id.
      * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
-     * were added, on the key's worker.
+     * were added, on the key's worker. Default: none.
      * @param atOnce How many tasks of its key may run at the same time. Default: 1.
      * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
-     * fairly.
+     * fairly. Default: none.
      * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
-     * worth half a minute of waiting.
-     * @param delay How long to wait before it may start.
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
      * @param expires After this time the task is given up if it still waits, and is not retried. It does
      * not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
@@ -1603,12 +1604,14 @@ public class Pool<T : Any> internal constructor(
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
      * failure, up to 5 minutes. Default: as its kind says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
-     * name is refused.
-     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
      * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
-     * not.
+     * not. Default: until it has ended.
      * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
-     * not refused: it replaces the payload and the options, and the wait begins again.
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
      * resumed or cancelled. Default: it is given up, and they continue.
@@ -1616,13 +1619,14 @@ public class Pool<T : Any> internal constructor(
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
      * fails. Callers that wait are not served in order. Default: it fails at once.
-     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
      * @param moves It matters only for residents: a running task never moves because workers join or
      * leave.
      * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
      * the key's worker.
      * @param headers Names and values that its handler gets beside the payload, such as the context of a
-     * trace. At most 16 KiB.
+     * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
      */
@@ -1756,14 +1760,15 @@ public class Pool<T : Any> internal constructor(
      * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
      * also for an empty one: a random id.
      * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
-     * were added, on the key's worker.
+     * were added, on the key's worker. Default: none.
      * @param atOnce How many tasks of its key may run at the same time. Default: 1.
      * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
-     * fairly.
+     * fairly. Default: none.
      * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
-     * worth half a minute of waiting.
-     * @param delay How long to wait before it may start.
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
      * @param expires After this time the task is given up if it still waits, and is not retried. It does
      * not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
@@ -1773,12 +1778,14 @@ public class Pool<T : Any> internal constructor(
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
      * failure, up to 5 minutes. Default: as its kind says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
-     * name is refused.
-     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
      * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
-     * not.
+     * not. Default: until it has ended.
      * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
-     * not refused: it replaces the payload and the options, and the wait begins again.
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
      * resumed or cancelled. Default: it is given up, and they continue.
@@ -1786,13 +1793,14 @@ public class Pool<T : Any> internal constructor(
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
      * fails. Callers that wait are not served in order. Default: it fails at once.
-     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
      * @param moves It matters only for residents: a running task never moves because workers join or
      * leave.
      * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
      * the key's worker.
      * @param headers Names and values that its handler gets beside the payload, such as the context of a
-     * trace. At most 16 KiB.
+     * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
      */
@@ -1866,14 +1874,15 @@ public class Pool<T : Any> internal constructor(
      * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
      * also for an empty one: a random id.
      * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
-     * were added, on the key's worker.
+     * were added, on the key's worker. Default: none.
      * @param atOnce How many tasks of its key may run at the same time. Default: 1.
      * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
-     * fairly.
+     * fairly. Default: none.
      * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
-     * worth half a minute of waiting.
-     * @param delay How long to wait before it may start.
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
      * @param expires After this time the task is given up if it still waits, and is not retried. It does
      * not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
@@ -1883,12 +1892,14 @@ public class Pool<T : Any> internal constructor(
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
      * failure, up to 5 minutes. Default: as its kind says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
-     * name is refused.
-     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
      * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
-     * not.
+     * not. Default: until it has ended.
      * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
-     * not refused: it replaces the payload and the options, and the wait begins again.
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
      * resumed or cancelled. Default: it is given up, and they continue.
@@ -1896,13 +1907,14 @@ public class Pool<T : Any> internal constructor(
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
      * fails. Callers that wait are not served in order. Default: it fails at once.
-     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
      * @param moves It matters only for residents: a running task never moves because workers join or
      * leave.
      * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
      * the key's worker.
      * @param headers Names and values that its handler gets beside the payload, such as the context of a
-     * trace. At most 16 KiB.
+     * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
      */
@@ -1972,14 +1984,15 @@ public class Pool<T : Any> internal constructor(
      * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
      * also for an empty one: a random id.
      * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
-     * were added, on the key's worker.
+     * were added, on the key's worker. Default: none.
      * @param atOnce How many tasks of its key may run at the same time. Default: 1.
      * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
-     * fairly.
+     * fairly. Default: none.
      * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
-     * worth half a minute of waiting.
-     * @param delay How long to wait before it may start.
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
      * @param expires After this time the task is given up if it still waits, and is not retried. It does
      * not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
@@ -1989,12 +2002,14 @@ public class Pool<T : Any> internal constructor(
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
      * failure, up to 5 minutes. Default: as its kind says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
-     * name is refused.
-     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
      * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
-     * not.
+     * not. Default: until it has ended.
      * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
-     * not refused: it replaces the payload and the options, and the wait begins again.
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
      * resumed or cancelled. Default: it is given up, and they continue.
@@ -2002,20 +2017,21 @@ public class Pool<T : Any> internal constructor(
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
      * fails. Callers that wait are not served in order. Default: it fails at once.
-     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
      * @param moves It matters only for residents: a running task never moves because workers join or
      * leave.
      * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
      * the key's worker.
      * @param headers Names and values that its handler gets beside the payload, such as the context of a
-     * trace. At most 16 KiB.
+     * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
      * @param thenPriority The `priority` of the last task. Default: that of the batch.
      * @param thenVersion The `version` of the last task. Default: that of the batch.
-     * @param thenKey The `key` of the last task.
-     * @param thenDelay The `delay` of the last task, from now on.
-     * @param thenExpires The `expires` of the last task, from now on.
+     * @param thenKey The `key` of the last task. Default: none.
+     * @param thenDelay The `delay` of the last task, from now on. Default: no delay.
+     * @param thenExpires The `expires` of the last task, from now on. Default: no limit.
      * @param thenPark The last task is parked when its retries are used up.
      */
     public suspend fun enqueueBatchWith(
@@ -2133,7 +2149,7 @@ public class Pool<T : Any> internal constructor(
      *
      * @param taskId Its id. If it is started again with the same id, it is the same resident. Default: a
      * random id.
-     * @param tenant The tenant, such as a customer, that it belongs to.
+     * @param tenant The tenant, such as a customer, that it belongs to. Default: none.
      * @param retryAfter The pause before its handler starts again after its first failure. It doubles with
      * each failure, up to 5 minutes. Default: 1 s.
      * @param moves When it may move to another worker because workers have joined: always (`always`, the
@@ -2308,14 +2324,15 @@ public class Pool<T : Any> internal constructor(
      * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
      * also for an empty one: a random id.
      * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
-     * were added, on the key's worker.
+     * were added, on the key's worker. Default: none.
      * @param atOnce How many tasks of its key may run at the same time. Default: 1.
      * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
-     * fairly.
+     * fairly. Default: none.
      * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
-     * worth half a minute of waiting.
-     * @param delay How long to wait before it may start.
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
      * @param expires After this time the task is given up if it still waits, and is not retried. It does
      * not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
@@ -2325,12 +2342,14 @@ public class Pool<T : Any> internal constructor(
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
      * failure, up to 5 minutes. Default: as its kind says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
-     * name is refused.
-     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
      * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
-     * not.
+     * not. Default: until it has ended.
      * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
-     * not refused: it replaces the payload and the options, and the wait begins again.
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
      * resumed or cancelled. Default: it is given up, and they continue.
@@ -2338,13 +2357,14 @@ public class Pool<T : Any> internal constructor(
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
      * fails. Callers that wait are not served in order. Default: it fails at once.
-     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
      * @param moves It matters only for residents: a running task never moves because workers join or
      * leave.
      * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
      * the key's worker.
      * @param headers Names and values that its handler gets beside the payload, such as the context of a
-     * trace. At most 16 KiB.
+     * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
      * @param cron A cron expression: minute, hour, day of the month, month, day of the week. With six
@@ -3164,7 +3184,7 @@ public class Pool<T : Any> internal constructor(
      * @param errorPattern The pattern of their last error, as `errorGroups` gives it.
      * @param atMost If more tasks match or would be cancelled with them, the call fails with
      * [PonosException.Limited] and changes nothing. So a value that is missing by mistake does little
-     * harm.
+     * harm. Default: no limit.
      */
     public suspend fun resumeWhere(
         state: TaskState? = null,
@@ -3231,7 +3251,7 @@ public class Pool<T : Any> internal constructor(
      * @param errorPattern The pattern of their last error, as `errorGroups` gives it.
      * @param atMost If more tasks match or would be cancelled with them, the call fails with
      * [PonosException.Limited] and changes nothing. So a value that is missing by mistake does little
-     * harm.
+     * harm. Default: no limit.
      */
     public suspend fun cancelWhere(
         state: TaskState? = null,
@@ -3298,7 +3318,7 @@ public class Pool<T : Any> internal constructor(
      * @param errorPattern The pattern of their last error, as `errorGroups` gives it.
      * @param atMost If more tasks match or would be cancelled with them, the call fails with
      * [PonosException.Limited] and changes nothing. So a value that is missing by mistake does little
-     * harm.
+     * harm. Default: no limit.
      */
     public suspend fun deleteWhere(
         state: TaskState? = null,
@@ -4403,8 +4423,8 @@ public class Store<T : Any> internal constructor(
      * Cost: three round trips to the peers that keep the key. Those who add at the same time wait for each
      * other.
      *
-     * @param min The smallest result that is allowed.
-     * @param max The largest result that is allowed.
+     * @param min The smallest result that is allowed. Default: no limit.
+     * @param max The largest result that is allowed. Default: no limit.
      * @param ttl How long the counter lives, from the increment that creates it. A counter that expires
      * already keeps its time. Default: for ever.
      */
@@ -4868,7 +4888,7 @@ public class PubSub<T : Any> internal constructor(
      *
      * Cost: a round trip to all peers.
      *
-     * @param group A queue group: only one of its subscribers gets each message.
+     * @param group A queue group: only one of its subscribers gets each message. Default: none.
      * @param buffer How many bytes of messages may wait for this subscriber. Beyond that the oldest are
      * dropped, and a gap counts them. Default: 16 MiB.
      */
@@ -5136,11 +5156,11 @@ public class Stream<T : Any> internal constructor(
      * Consistency: when this returns, the event has its number, and every reader and group will get it.
      *
      * @param key The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one
-     * after the other.
+     * after the other. Default: none.
      * @param headers Names and values that are sent with the payload, up to 16 KiB.
      * @param dedupId An id against duplicates. If the stream already has an event with this id, nothing is
      * published. Ids are remembered for at least two minutes, unless a million newer ones come.
-     * @param delay How long to wait before the event is published, up to 365 days.
+     * @param delay How long to wait before the event is published, up to 365 days. Default: no delay.
      * @param expectLast Only if the last event has this number; 0 means that there is no event.
      * @param ifExists Only if the stream exists.
      */
@@ -6004,14 +6024,15 @@ public class PonosJob<T : Any> internal constructor(
      * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
      * also for an empty one: a random id.
      * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
-     * were added, on the key's worker.
+     * were added, on the key's worker. Default: none.
      * @param atOnce How many tasks of its key may run at the same time. Default: 1.
      * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
-     * fairly.
+     * fairly. Default: none.
      * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
-     * worth half a minute of waiting.
-     * @param delay How long to wait before it may start.
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
      * @param expires After this time the task is given up if it still waits, and is not retried. It does
      * not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
@@ -6021,12 +6042,14 @@ public class PonosJob<T : Any> internal constructor(
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
      * failure, up to 5 minutes. Default: as its kind says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
-     * name is refused.
-     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
      * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
-     * not.
+     * not. Default: until it has ended.
      * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
-     * not refused: it replaces the payload and the options, and the wait begins again.
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
      * resumed or cancelled. Default: it is given up, and they continue.
@@ -6034,13 +6057,14 @@ public class PonosJob<T : Any> internal constructor(
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
      * fails. Callers that wait are not served in order. Default: it fails at once.
-     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
      * @param moves It matters only for residents: a running task never moves because workers join or
      * leave.
      * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
      * the key's worker.
      * @param headers Names and values that its handler gets beside the payload, such as the context of a
-     * trace. At most 16 KiB.
+     * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
      */
@@ -6310,14 +6334,15 @@ public class PonosJob<T : Any> internal constructor(
      * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
      * also for an empty one: a random id.
      * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
-     * were added, on the key's worker.
+     * were added, on the key's worker. Default: none.
      * @param atOnce How many tasks of its key may run at the same time. Default: 1.
      * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
-     * fairly.
+     * fairly. Default: none.
      * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
-     * worth half a minute of waiting.
-     * @param delay How long to wait before it may start.
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
      * @param expires After this time the task is given up if it still waits, and is not retried. It does
      * not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
@@ -6327,12 +6352,14 @@ public class PonosJob<T : Any> internal constructor(
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
      * failure, up to 5 minutes. Default: as its kind says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
-     * name is refused.
-     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
      * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
-     * not.
+     * not. Default: until it has ended.
      * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
-     * not refused: it replaces the payload and the options, and the wait begins again.
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
      * resumed or cancelled. Default: it is given up, and they continue.
@@ -6340,13 +6367,14 @@ public class PonosJob<T : Any> internal constructor(
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
      * fails. Callers that wait are not served in order. Default: it fails at once.
-     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
      * @param moves It matters only for residents: a running task never moves because workers join or
      * leave.
      * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
      * the key's worker.
      * @param headers Names and values that its handler gets beside the payload, such as the context of a
-     * trace. At most 16 KiB.
+     * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
      */
@@ -6483,14 +6511,15 @@ public class PonosJob<T : Any> internal constructor(
      * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
      * also for an empty one: a random id.
      * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
-     * were added, on the key's worker.
+     * were added, on the key's worker. Default: none.
      * @param atOnce How many tasks of its key may run at the same time. Default: 1.
      * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
-     * fairly.
+     * fairly. Default: none.
      * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
-     * worth half a minute of waiting.
-     * @param delay How long to wait before it may start.
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
      * @param expires After this time the task is given up if it still waits, and is not retried. It does
      * not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
@@ -6500,12 +6529,14 @@ public class PonosJob<T : Any> internal constructor(
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
      * failure, up to 5 minutes. Default: as its kind says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
-     * name is refused.
-     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts.
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
      * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
-     * not.
+     * not. Default: until it has ended.
      * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
-     * not refused: it replaces the payload and the options, and the wait begins again.
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
      * resumed or cancelled. Default: it is given up, and they continue.
@@ -6513,13 +6544,14 @@ public class PonosJob<T : Any> internal constructor(
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
      * fails. Callers that wait are not served in order. Default: it fails at once.
-     * @param after The ids of tasks that have to be done first. Its handler gets their `results`.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
      * @param moves It matters only for residents: a running task never moves because workers join or
      * leave.
      * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
      * the key's worker.
      * @param headers Names and values that its handler gets beside the payload, such as the context of a
-     * trace. At most 16 KiB.
+     * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
      */
@@ -6945,8 +6977,8 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
     /**
      * Adds to an integer counter.
      *
-     * @param min The smallest result that is allowed.
-     * @param max The largest result that is allowed.
+     * @param min The smallest result that is allowed. Default: no limit.
+     * @param max The largest result that is allowed. Default: no limit.
      */
     public fun incr(
         key: String,
@@ -6964,8 +6996,8 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
     /**
      * Adds to a floating-point counter.
      *
-     * @param min The smallest result that is allowed.
-     * @param max The largest result that is allowed.
+     * @param min The smallest result that is allowed. Default: no limit.
+     * @param max The largest result that is allowed. Default: no limit.
      */
     public fun incrFloat(
         key: String,
@@ -7029,22 +7061,25 @@ public class Txn<T : Any> internal constructor(private val codec: Codec<T>) : Br
     }
 }
 
-/**
- * An event to be published in a batch or a step.
- *
- * @param key The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one
- * after the other.
- * @param headers Names and values that are sent with the payload, up to 16 KiB.
- * @param dedupId An id against duplicates. If the stream already has an event with this id, nothing is
- * published. Ids are remembered for at least two minutes, unless a million newer ones come.
- * @param delay How long to wait before the event is published, up to 365 days.
- */
+/** An event to be published in a batch or a step. */
 public class Message<T : Any>(
+    /** The topic that it is published to. */
     public val topic: String,
+    /** Its value, which the codec of the stream encodes. */
     public val payload: T,
+    /**
+     * The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the
+     * other. Default: none.
+     */
     public val key: String? = null,
+    /** Names and values that are sent with the payload, up to 16 KiB. */
     public val headers: Map<String, String> = emptyMap(),
+    /**
+     * An id against duplicates. If the stream already has an event with this id, nothing is published. Ids
+     * are remembered for at least two minutes, unless a million newer ones come.
+     */
     public val dedupId: String? = null,
+    /** How long to wait before the event is published, up to 365 days. Default: no delay. */
     public val delay: Duration? = null,
 ) {
     internal fun lower(codec: Codec<T>): List<Any?> {
@@ -7060,21 +7095,17 @@ public class Message<T : Any>(
     }
 }
 
-/**
- * Defaults for the tasks of a kind, whichever program adds them. The options of a task come first.
- *
- * @param retries How often a task is retried after a failure.
- * @param retryAfter The pause after the first failure.
- * @param timeLimit How long one attempt may run.
- * @param keepResult Whether results are kept.
- * @param keepCheckpoints The checkpoints of a task stay when it is done or cancelled, for as long as
- * the task is kept.
- */
+/** Defaults for the tasks of a kind, whichever program adds them. The options of a task come first. */
 public class KindOptions(
+    /** How often a task is retried after a failure. Default: 5. */
     public val retries: Int? = null,
+    /** The pause after the first failure. Default: 1 s. */
     public val retryAfter: Duration? = null,
+    /** How long one attempt may run. Default: no limit. */
     public val timeLimit: Duration? = null,
+    /** Whether results are kept. Default: yes. */
     public val keepResult: Boolean? = null,
+    /** The checkpoints of a task stay when it is done or cancelled, for as long as the task is kept. */
     public val keepCheckpoints: Boolean = false,
 ) {
     internal fun lower(): Map<String, Any?> = mapOf(

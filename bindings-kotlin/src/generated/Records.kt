@@ -2167,6 +2167,7 @@ public enum class Consistency {
 
 /** An error of Ponos. Its class says what the caller can do next. */
 public abstract class PonosException private constructor(
+    /** The text that says what happened. */
     override val message: String,
     /** Whether the write may have been applied. If not, it is safe to repeat. */
     public val maybeApplied: Boolean,

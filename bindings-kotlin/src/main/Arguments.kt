@@ -6,6 +6,7 @@ import java.time.Instant
 
 /** Where a reader or a group starts. */
 public class Start private constructor(internal val raw: Any) {
+    /** The places where reading can begin. */
     public companion object {
         /** With the oldest event that is still there. */
         public val FIRST: Start = Start("first")
@@ -26,6 +27,7 @@ public class Start private constructor(internal val raw: Any) {
 
 /** Where a watcher starts. */
 public class WatchStart private constructor(internal val raw: Any) {
+    /** The places where watching can begin. */
     public companion object {
         /** With the next change. */
         public val NOW: WatchStart = WatchStart("now")
@@ -46,6 +48,7 @@ public class KeyFilter private constructor(internal val parts: List<Any>) {
     /** The keys that pass one of the two filters. */
     public infix fun or(other: KeyFilter): KeyFilter = KeyFilter(parts + other.parts)
 
+    /** The ways to choose keys. */
     public companion object {
         /** Every key. */
         public val ALL: KeyFilter = pattern("*")

@@ -9,8 +9,10 @@ public interface Codec<T : Any> {
     /** Stored with a map, stream or pool, so that two programs cannot disagree about what the bytes mean. */
     public val name: String
 
+    /** Returns the bytes of a value. */
     public fun encode(value: T): ByteArray
 
+    /** Returns the value of bytes. */
     public fun decode(bytes: ByteArray): T
 
     /** The codecs that mean the same in every language. */

@@ -50,12 +50,16 @@ public class Handlers<J, T : Any> internal constructor(internal val codec: Codec
 
 /** A kind of task with the types of its payload and its result, which producers and workers share. */
 public class TaskKind<P : Any, R : Any>(
+    /** The name that other programs and languages use for the kind. */
     public val name: String,
+    /** The codec of its payloads. */
     public val payload: Codec<P>,
+    /** The codec of its results. */
     public val result: Codec<R>,
 ) {
     override fun toString(): String = name
 
+    /** Makes kinds with the usual codecs. */
     public companion object {
         /** A kind for a pool with a JSON codec. [R] is `Unit` if it has no result. */
         public inline fun <reified P : Any, reified R : Any> json(name: String): TaskKind<P, R> =

@@ -4,6 +4,7 @@ internal class Header(val name: String, val value: ByteArray)
 
 /** Names and values that travel with a payload. As a map it shows the first value of each name, as UTF-8. */
 public class Headers internal constructor(internal val raw: List<Header>) : AbstractMap<String, String>() {
+    /** Each name with its first value, as UTF-8. */
     override val entries: Set<Map.Entry<String, String>> by lazy {
         raw.distinctBy { it.name }.associate { it.name to it.value.decodeToString() }.entries
     }
@@ -14,6 +15,7 @@ public class Headers internal constructor(internal val raw: List<Header>) : Abst
     /** Shows only the names, because a value may be a token. */
     override fun toString(): String = keys.toString()
 
+    /** Makes headers of bytes. */
     public companion object {
         /** Headers whose values are not text. */
         public fun ofBytes(headers: Map<String, ByteArray>): Headers = Headers(headers.map { Header(it.key, it.value) })

@@ -15,6 +15,7 @@ public data class Merged<out T : Any> internal constructor(
     val stream: Int,
     /** Whether an event that belongs after it was already returned. */
     val late: Boolean,
+    /** The event, gap or deletion. */
     val item: StreamItem<T>,
 )
 

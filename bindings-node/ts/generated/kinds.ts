@@ -10,6 +10,7 @@ import type { Task } from "./task.js";
 
 /** A task whose result has a type of its own. */
 export type TypedTask<P, R> = Omit<Task<P>, "result"> & {
+  /** Waits until it has ended, and returns its result: see {@link Task.result}. */
   result(options?: Options.ResultOptions): Promise<R>;
 };
 
@@ -29,6 +30,7 @@ export class TaskKind<P, R = void> {
 
   /** Takes the name that other programs and languages use for the kind. */
   constructor(
+    /** The name of the kind. */
     readonly name: string,
     codecs?: KindCodecs<P, R>,
   ) {

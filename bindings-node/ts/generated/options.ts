@@ -45,13 +45,23 @@ export interface BulkOptions extends FilterOptions {
   errorPattern?: string | undefined;
   /**
    * If more tasks match or would be cancelled with them, the call fails with `limited` and changes nothing. So
-   * a value that is missing by mistake does little harm.
+   * a value that is missing by mistake does little harm. Default: no limit.
    */
   atMost?: number | undefined;
 }
 
 /** A condition of a transaction on one key: exactly one of these. */
-export type Condition<T> = "present" | { revision: bigint | number } | { value: T } | "absent";
+export type Condition<T> =
+  | "present"
+  | {
+      /** This revision was the last to change the key. */
+      revision: bigint | number;
+    }
+  | {
+      /** The key has exactly this value. */
+      value: T;
+    }
+  | "absent";
 
 /** The limits of a counter of a store, and how long it lives. */
 export interface CounterOptions<N> extends IncrOptions<N> {
@@ -109,7 +119,7 @@ export interface DestroyOptions extends CallOptions {
 export interface DispatchOptions extends CallOptions {
   /** Its id. If it is started again with the same id, it is the same resident. Default: a random id. */
   taskId?: string | undefined;
-  /** The tenant, such as a customer, that it belongs to. */
+  /** The tenant, such as a customer, that it belongs to. Default: none. */
   tenant?: string | undefined;
   /**
    * The pause before its handler starts again after its first failure. It doubles with each failure, up to 5
@@ -243,17 +253,17 @@ export interface ImportOptions extends CallOptions {
 
 /** The limits of a floating-point counter. */
 export interface IncrFloatOptions extends CallOptions {
-  /** The smallest result that is allowed. */
+  /** The smallest result that is allowed. Default: no limit. */
   min?: number | undefined;
-  /** The largest result that is allowed. */
+  /** The largest result that is allowed. Default: no limit. */
   max?: number | undefined;
 }
 
 /** The limits of an integer counter. */
 export interface IncrOptions<N> extends CallOptions {
-  /** The smallest result that is allowed. */
+  /** The smallest result that is allowed. Default: no limit. */
   min?: N | undefined;
-  /** The largest result that is allowed. */
+  /** The largest result that is allowed. Default: no limit. */
   max?: N | undefined;
 }
 
@@ -290,13 +300,13 @@ export interface KeepOptions {
 
 /** Defaults for the tasks of a kind, whichever program adds them. The options of a task come first. */
 export interface KindOptions {
-  /** How often a task is retried after a failure. */
+  /** How often a task is retried after a failure. Default: 5. */
   retries?: number | undefined;
-  /** The pause after the first failure. */
+  /** The pause after the first failure. Default: 1 s. */
   retryAfterMs?: number | undefined;
-  /** How many milliseconds one attempt may run. */
+  /** How many milliseconds one attempt may run. Default: no limit. */
   timeLimitMs?: number | undefined;
-  /** Whether results are kept. */
+  /** Whether results are kept. Default: yes. */
   keepResult?: boolean | undefined;
   /** The checkpoints of a task stay when it is done or cancelled, for as long as the task is kept. */
   keepCheckpoints?: boolean | undefined;
@@ -482,7 +492,10 @@ export interface PoolOptions<T = Uint8Array> extends CallOptions {
 
 /** How an event is published. */
 export interface PublishOptions extends CallOptions {
-  /** The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the other. */
+  /**
+   * The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the other.
+   * Default: none.
+   */
   key?: string | undefined;
   /** Names and values that are sent with the payload, up to 16 KiB. */
   headers?: EventHeaders | undefined;
@@ -491,7 +504,7 @@ export interface PublishOptions extends CallOptions {
    * remembered for at least two minutes, unless a million newer ones come.
    */
   dedupId?: string | undefined;
-  /** How many milliseconds to wait before the event is published, up to 365 days. */
+  /** How many milliseconds to wait before the event is published, up to 365 days. Default: no delay. */
   delayMs?: number | undefined;
   /** Only if the last event has this number; 0 means that there is no event. */
   expectLast?: bigint | number;
@@ -742,7 +755,7 @@ export interface StreamOptions<T = Uint8Array> extends CallOptions {
 
 /** Options of a subscription. */
 export interface SubscribeOptions extends CallOptions {
-  /** A queue group: only one of its subscribers gets each message. */
+  /** A queue group: only one of its subscribers gets each message. Default: none. */
   group?: string | undefined;
   /**
    * How many bytes of messages may wait for this subscriber. Beyond that the oldest are dropped, and a gap
@@ -766,21 +779,21 @@ export interface TaskOptions extends CallOptions {
   taskId?: string | undefined;
   /**
    * Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
-   * key's worker.
+   * key's worker. Default: none.
    */
   key?: string | undefined;
   /** How many tasks of its key may run at the same time. Default: 1. */
   atOnce?: number | undefined;
-  /** The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. */
+  /** The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none. */
   tenant?: string | undefined;
   /**
    * The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
-   * waiting.
+   * waiting. Default: 0.
    */
   priority?: number | undefined;
-  /** How many milliseconds to wait before it may start. */
+  /** How many milliseconds to wait before it may start. Default: no delay. */
   delayMs?: number | undefined;
-  /** The earliest time at which it may start. With a `delayMs`, the later of both counts. */
+  /** The earliest time at which it may start. With a `delayMs`, the later of both counts. Default: now. */
   notBefore?: Date | number | undefined;
   /**
    * After this time the task is given up if it still waits, and is not retried. It does not stop a running
@@ -800,15 +813,21 @@ export interface TaskOptions extends CallOptions {
    * Default: as its kind says, or 1 s.
    */
   retryAfterMs?: number | undefined;
-  /** A unique name: until this task has ended, another task of its tenant with the same name is refused. */
+  /**
+   * A unique name: until this task has ended, another task of its tenant with the same name is refused.
+   * Default: none.
+   */
   unique?: string | undefined;
-  /** Its `unique` name is free again as soon as it starts. */
+  /** Its `unique` name is free again as soon as it starts. Default: when it has ended. */
   uniqueUntilStart?: boolean | undefined;
-  /** How many milliseconds its `unique` name stays taken from now on, whether the task has ended or not. */
+  /**
+   * How many milliseconds its `unique` name stays taken from now on, whether the task has ended or not.
+   * Default: until it has ended.
+   */
   uniqueForMs?: number | undefined;
   /**
    * How many milliseconds it waits for another task of its kind with its `unique` name. That one is not
-   * refused: it replaces the payload and the options, and the wait begins again.
+   * refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait.
    */
   debounceMs?: number | undefined;
   /** How many milliseconds `debounceMs` may delay it in all. Default: no limit. */
@@ -825,13 +844,16 @@ export interface TaskOptions extends CallOptions {
    * that wait are not served in order. Default: it fails at once.
    */
   waitForRoomMs?: number | undefined;
-  /** The ids of tasks that have to be done first. Its handler gets their `results`. */
+  /** The ids of tasks that have to be done first. Its handler gets their `results`. Default: none. */
   after?: readonly string[] | undefined;
   /** It matters only for residents: a running task never moves because workers join or leave. */
   moves?: Moves | undefined;
   /** Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker. */
   anyWorker?: boolean | undefined;
-  /** Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. */
+  /**
+   * Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+   * Default: none.
+   */
   headers?: EventHeaders | undefined;
   /**
    * Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind
@@ -858,11 +880,11 @@ export interface ThenOptions extends TaskOptions {
   thenPriority?: number | undefined;
   /** The `version` of the last task. Default: that of the batch. */
   thenVersion?: number | undefined;
-  /** The `key` of the last task. */
+  /** The `key` of the last task. Default: none. */
   thenKey?: string | undefined;
-  /** The `delayMs` of the last task, from now on. */
+  /** The `delayMs` of the last task, from now on. Default: no delay. */
   thenDelayMs?: number | undefined;
-  /** The `expiresMs` of the last task, from now on. */
+  /** The `expiresMs` of the last task, from now on. Default: no limit. */
   thenExpiresMs?: number | undefined;
   /** The last task is parked when its retries are used up. */
   thenPark?: boolean | undefined;

@@ -59,6 +59,7 @@ export abstract class ReadsCalls<T> extends Named<T> {
     return unpackEntries(read(this[NATIVE], "map.entries"), this[VALUES]);
   }
 
+  /** Lets `for … of` loop over `entries()`. */
   [Symbol.iterator](): IterableIterator<[string, T]> {
     return this.entries();
   }

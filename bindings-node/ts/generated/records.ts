@@ -20,6 +20,7 @@ import type {
 
 /** A key has a new value. */
 export interface SetEvent<T> {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "set";
   /** Which key. */
   readonly key: string;
@@ -37,6 +38,7 @@ export interface SetEvent<T> {
 
 /** A key was deleted. */
 export interface DeleteEvent<T> {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "delete";
   /** Which key. */
   readonly key: string;
@@ -50,6 +52,7 @@ export interface DeleteEvent<T> {
 
 /** A key's time to live ended. */
 export interface ExpireEvent<T> {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "expire";
   /** Which key. */
   readonly key: string;
@@ -63,6 +66,7 @@ export interface ExpireEvent<T> {
 
 /** Every key was removed. */
 export interface ClearEvent {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "clear";
   /** The revision that did it. */
   readonly revision: bigint;
@@ -72,6 +76,7 @@ export interface ClearEvent {
 
 /** The watcher has received everything up to this revision. From now on it gets changes as they happen. */
 export interface SyncedEvent {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "synced";
   /** The replica's revision. */
   readonly revision: bigint;
@@ -82,6 +87,7 @@ export interface SyncedEvent {
  * the difference between the old local copy and the content of the engine.
  */
 export interface ResyncedEvent {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "resynced";
   /** Why. */
   readonly reason: Reason;
@@ -503,6 +509,7 @@ export const decision = ([
 
 /** The stream was deleted. What follows belongs to the new stream of that name. */
 export interface Deleted {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "deleted";
 }
 
@@ -645,6 +652,7 @@ export const finding = ([server, subject, severity, message, remedy]: FindingFie
 
 /** Events that are not available any more. */
 export interface Gap {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "gap";
   /** The first of them. */
   readonly firstMissing: string;
@@ -2284,6 +2292,7 @@ export const written = <T>([revision, changed, previous]: WrittenFields, values:
 
 /** A message has arrived. */
 export interface ChannelMessage<T> {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "message";
   /** The id of the peer. */
   readonly peer: string;
@@ -2306,6 +2315,7 @@ export const channelMessage = <T>(
 
 /** Messages of a peer were lost at this place. */
 export interface ChannelGap {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "gap";
   /** The id of the peer. */
   readonly peer: string;
@@ -2321,6 +2331,7 @@ export const channelGap = ([kind, peer, count]: ChannelGapFields): ChannelGap =>
 
 /** A peer has announced a value, or changed it. */
 export interface ChannelAnnounced<T> {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "announced";
   /** The id of the peer. */
   readonly peer: string;
@@ -2345,6 +2356,7 @@ export const channelAnnounced = <T>(
 
 /** An announcement has ended. */
 export interface ChannelWithdrawn {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "withdrawn";
   /** The id of the peer. */
   readonly peer: string;
@@ -2361,6 +2373,7 @@ export const channelWithdrawn = ([kind, peer, name]: ChannelWithdrawnFields): Ch
 
 /** A peer is live, for the first time or again. */
 export interface ChannelUp {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "up";
   /** The id of the peer. */
   readonly peer: string;
@@ -2374,6 +2387,7 @@ export const channelUp = ([kind, peer]: ChannelUpFields): ChannelUp => data({ ki
 
 /** A peer has become silent. It may come back; if it has died, its last messages may be lost. */
 export interface ChannelDown {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "down";
   /** The id of the peer. */
   readonly peer: string;
@@ -2387,6 +2401,7 @@ export const channelDown = ([kind, peer]: ChannelDownFields): ChannelDown => dat
 
 /** A peer is gone for good, with its announcements. */
 export interface ChannelLeft {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "left";
   /** The id of the peer. */
   readonly peer: string;
@@ -2400,6 +2415,7 @@ export const channelLeft = ([kind, peer]: ChannelLeftFields): ChannelLeft => dat
 
 /** Events were lost. Forget all peers and announcements: the current ones follow. */
 export interface ChannelReset {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "reset";
 }
 
@@ -2455,6 +2471,7 @@ export function channelEvent<T>(fields: ChannelEventFields, values: Values<T>): 
 
 /** A published message. */
 export interface TopicMessage<T> {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "message";
   /** The topic of the message. */
   readonly topic: string;
@@ -2477,6 +2494,7 @@ export const topicMessage = <T>(
 
 /** Messages were lost at this place, or may have been. */
 export interface TopicGap {
+  /** The word that tells it from the other items of a loop. */
   readonly kind: "gap";
   /** How many messages were lost; nothing if that is unknown. */
   readonly count: number | undefined;

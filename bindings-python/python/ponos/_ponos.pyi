@@ -55,7 +55,8 @@ class Handle(Generic[_V]):
     def get(self, key: str, default: None = None, /) -> _V | None:
         """The value of `key` in the local copy, or `default`; of a list a list of its items, of a set a frozen set."""
     @overload
-    def get(self, key: str, default: _V | _T, /) -> _V | _T: ...
+    def get(self, key: str, default: _V | _T, /) -> _V | _T:
+        """The value of `key` in the local copy, or `default`; of a list a list of its items, of a set a frozen set."""
     def __getitem__(self, key: str, /) -> _V:
         """As `get`; a `KeyError` if the key is absent."""
     def __len__(self) -> int: ...

@@ -225,8 +225,11 @@ def _read(data: bytes) -> Any:
 
 
 raw: Codec[bytes] = _Raw("bytes", bytes, bytes, bytes)
+"""The codec of values that are bytes and stay so. It is the default, and the same as `ponos.bytes`."""
 text: Codec[str] = Checked("text", str.encode, bytes.decode, str)
+"""The codec of values that are `str`, stored as UTF-8."""
 json = _Json("json", _write, _read, object)
+"""The codec of values that are stored as JSON. `ponos.json(Order)` is one for a dataclass, a pydantic model or a msgspec struct."""
 _task_json = Checked("json", _write_for_task, _read, object)
 _task_json.is_json = True
 

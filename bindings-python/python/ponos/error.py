@@ -7,18 +7,29 @@ from typing import Any, ClassVar
 
 
 class PonosError(Exception):
-    """An error of any Ponos call.
-
-    `kind` is its kind in lower case, the same in every language; `operation` the call that failed, such as
-    `map.set`; `object` the name of the map it failed on; `message` what happened. `maybe_applied` says whether the
-    write may have taken effect in spite of the error: `False` means that it surely did not.
-    """
+    """An error of any Ponos call. Its class says what the caller can do next."""
 
     kind: ClassVar[str] = "internal"
+    """Its kind in lower case, the same in every language."""
+    message: str
+    """The text that says what happened."""
+    operation: str
+    """The call that failed, such as `map.set`."""
+    object: str
+    """The name of the map, stream or pool that it failed on."""
+    maybe_applied: bool
+    """Whether the write may have taken effect in spite of the error. `False` means that it surely did not."""
 
     def __init__(
         self, message: str, *, operation: str = "", object: str = "", maybe_applied: bool = False
     ) -> None:
+        """Makes an error, for a test or a codec of the program.
+
+        Args:
+            operation: The call that failed. Default: none.
+            object: The name of what it failed on. Default: none.
+            maybe_applied: Whether the write may have taken effect. Default: no.
+        """
         super().__init__(message)
         self.message, self.operation, self.object = message, operation, object
         self.maybe_applied = maybe_applied
@@ -28,7 +39,7 @@ class PonosError(Exception):
         doubt = " (the write may have been applied)" if self.maybe_applied else ""
         return f"{place}: {self.message}{doubt}" if place else f"{self.message}{doubt}"
 
-    def __reduce__(self) -> tuple[object, ...]:
+    def __reduce__(self) -> tuple[Any, ...]:
         return make, (self.kind, self.message, self.operation, self.object, self.maybe_applied)
 
 

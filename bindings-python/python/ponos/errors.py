@@ -11,30 +11,35 @@ class InvalidError(PonosError, ValueError):
     """The call itself is wrong: a bad name, size, option or URL, or a value of another type. Correct the call."""
 
     kind = "invalid"
+    """Its kind in lower case, the same in every language."""
 
 
 class NotFoundError(PonosError):
     """What was asked for does not exist."""
 
     kind = "not_found"
+    """Its kind in lower case, the same in every language."""
 
 
 class ConflictError(PonosError):
     """A condition of the write did not hold; nothing has changed. Read again and decide again."""
 
     kind = "conflict"
+    """Its kind in lower case, the same in every language."""
 
 
 class ClosedError(PonosError):
     """The client, the map or the stream is closed. Open it again."""
 
     kind = "closed"
+    """Its kind in lower case, the same in every language."""
 
 
 class TimeoutError(PonosError, builtins.TimeoutError):
     """The call took too long. If `maybe_applied` is true, read before you repeat a write that is not idempotent."""
 
     kind = "timeout"
+    """Its kind in lower case, the same in every language."""
 
 
 class UnavailableError(PonosError, ConnectionError):
@@ -43,6 +48,7 @@ class UnavailableError(PonosError, ConnectionError):
     """
 
     kind = "unavailable"
+    """Its kind in lower case, the same in every language."""
 
 
 class QuorumError(PonosError):
@@ -51,24 +57,28 @@ class QuorumError(PonosError):
     """
 
     kind = "quorum"
+    """Its kind in lower case, the same in every language."""
 
 
 class LimitedError(PonosError):
     """A limit was reached. Wait, or ask for less."""
 
     kind = "limited"
+    """Its kind in lower case, the same in every language."""
 
 
 class FencedError(PonosError):
     """Another consumer or worker owns the event or the task now. Stop working on it."""
 
     kind = "fenced"
+    """Its kind in lower case, the same in every language."""
 
 
 class InternalError(PonosError):
     """A bug in Ponos or in the engine. Please report it."""
 
     kind = "internal"
+    """Its kind in lower case, the same in every language."""
 
 
 class SuspendedError(Interruption):
@@ -77,6 +87,7 @@ class SuspendedError(Interruption):
     """
 
     kind = "suspended"
+    """Its kind in lower case, the same in every language."""
 
 
 __all__ = [

@@ -47,55 +47,85 @@ class _SetEvent(Event[_V]):
     """A key has a new value."""
 
     kind: Literal["set"]
+    """A key has a new value."""
     key: str
+    """The key; nothing for events about the whole map."""
     value: _V
+    """The new value of a `set`."""
     shape: Literal["plain", "list", "set"]
+    """Whether the new value is plain, a list or a set."""
     old: _V | None
+    """The value before the change, if it is known."""
     reason: None
+    """Why the map was `resynced`."""
 
 @final
 class _DeleteEvent(Event[_V]):
     """A key was deleted."""
 
     kind: Literal["delete"]
+    """A key was deleted."""
     key: str
+    """The key; nothing for events about the whole map."""
     value: None
+    """The new value of a `set`."""
     shape: None
+    """Whether the new value is plain, a list or a set."""
     old: _V | None
+    """The value before the change, if it is known."""
     reason: None
+    """Why the map was `resynced`."""
 
 @final
 class _ExpireEvent(Event[_V]):
     """A key's time to live ended."""
 
     kind: Literal["expire"]
+    """A key's time to live ended."""
     key: str
+    """The key; nothing for events about the whole map."""
     value: None
+    """The new value of a `set`."""
     shape: None
+    """Whether the new value is plain, a list or a set."""
     old: _V | None
+    """The value before the change, if it is known."""
     reason: None
+    """Why the map was `resynced`."""
 
 @final
 class _ClearEvent(Event[_V]):
     """Every key was removed."""
 
     kind: Literal["clear"]
+    """Every key was removed."""
     key: None
+    """The key; nothing for events about the whole map."""
     value: None
+    """The new value of a `set`."""
     shape: None
+    """Whether the new value is plain, a list or a set."""
     old: None
+    """The value before the change, if it is known."""
     reason: None
+    """Why the map was `resynced`."""
 
 @final
 class _SyncedEvent(Event[_V]):
     """The watcher has received everything up to this revision. From now on it gets changes as they happen."""
 
     kind: Literal["synced"]
+    """The watcher has received everything up to this revision. From now on it gets changes as they happen."""
     key: None
+    """The key; nothing for events about the whole map."""
     value: None
+    """The new value of a `set`."""
     shape: None
+    """Whether the new value is plain, a list or a set."""
     old: None
+    """The value before the change, if it is known."""
     reason: None
+    """Why the map was `resynced`."""
 
 @final
 class _ResyncedEvent(Event[_V]):
@@ -104,11 +134,19 @@ class _ResyncedEvent(Event[_V]):
     """
 
     kind: Literal["resynced"]
+    """Changes were missed and are not available one by one. The events that follow, up to the next change, are the
+    difference between the old local copy and the content of the engine.
+    """
     key: None
+    """The key; nothing for events about the whole map."""
     value: None
+    """The new value of a `set`."""
     shape: None
+    """Whether the new value is plain, a list or a set."""
     old: None
+    """The value before the change, if it is known."""
     reason: Literal["trimmed", "forked", "new_generation"]
+    """Why the map was `resynced`."""
 
 _MapEvent: TypeAlias = (  # noqa: PYI047 (`calls` uses it)
     _SetEvent[_V]
@@ -118,6 +156,7 @@ _MapEvent: TypeAlias = (  # noqa: PYI047 (`calls` uses it)
     | _SyncedEvent[_V]
     | _ResyncedEvent[_V]
 )
+"""A change of a map: an `Event`. After a test of its `kind`, a type checker knows which fields it has."""
 
 @disjoint_base
 class StreamEvent(Data, Generic[_V]):
@@ -126,6 +165,7 @@ class StreamEvent(Data, Generic[_V]):
     def __class_getitem__(cls, key: Any) -> GenericAlias: ...
     __match_args__ = ("topic", "value")
     kind: Literal["event"]
+    """The word that tells it from the other items of a loop."""
     id: str
     """Its id: a generation of the stream and a number, such as "1700000000000-7". It is never used for another
     event.
@@ -152,8 +192,11 @@ class Merged(Data, Generic[_V]):
     """An item of one of several streams."""
     def __class_getitem__(cls, key: Any) -> GenericAlias: ...
     stream: int
+    """The number of its stream, in the order in which the streams were given, from 0."""
     late: bool
+    """Whether it came too late: an event that belongs after it was already returned."""
     item: StreamEvent[_V] | Gap | Deleted
+    """The item."""
     __match_args__ = ("stream", "item")
     _names: ClassVar[str]
     def __new__(cls, stream: int, late: bool, item: StreamEvent[_V] | Gap | Deleted) -> Self: ...
@@ -168,7 +211,10 @@ class Delivery(DeliveryCalls, StreamEvent[_V]):
     def _ask(self, op: str, *args: object) -> _V:
         """Asks its sink about it."""
     _waits: bool
+    """Whether that waits for the answer, as all of `ponos.sync` does."""
     _group: str
+    """The name of its group, for traces."""
     count: int
+    """How often it has been delivered, this time included."""
 
 __all__ = ["Delivery", "Event", "Merged", "StreamEvent"]

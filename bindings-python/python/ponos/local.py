@@ -116,8 +116,8 @@ class Command(Held[V]):
     def keep(self, state: V, *, ttl: float | timedelta | None = None) -> None:
         """Replaces the state of the key.
 
-        - `ttl`, in seconds: How long the key lives from now. Default: it keeps the time that it has, and a new key
-          does not expire.
+        Args:
+            ttl: How long the key lives from now. Default: it keeps the time that it has, and a new key does not expire. In seconds.
         """
         self._ask("command.keep", self._encode(state), [ttl])
 

@@ -13,92 +13,248 @@ class KindOptions(TypedDict, total=False):
     """Defaults for the tasks of a kind, whichever program adds them. The options of a task come first."""
 
     retries: int | None
+    """How often a task is retried after a failure. Default: 5."""
     retry_after: float | timedelta | None
+    """The pause after the first failure. Default: 1 s. In seconds."""
     time_limit: float | timedelta | None
+    """How long one attempt may run. Default: no limit. In seconds."""
     keep_result: bool | None
+    """Whether results are kept. Default: yes."""
     keep_checkpoints: bool
+    """The checkpoints of a task stay when it is done or cancelled, for as long as the task is kept."""
 
 
 class ScheduleOptions(TypedDict, total=False):
     """The options of `Pool.schedule`."""
 
     task_id: str | None
+    """Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a
+    random id.
+    """
     key: str | None
+    """Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+    key's worker. Default: none.
+    """
     at_once: int | None
+    """How many tasks of its key may run at the same time. Default: 1."""
     tenant: str | None
+    """The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none."""
     priority: int | None
+    """The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+    waiting. Default: 0.
+    """
     delay: float | timedelta | None
+    """How long to wait before it may start. Default: no delay. In seconds."""
     not_before: float | datetime | None
+    """The earliest time at which it may start. With a `delay`, the later of both counts. Default: now."""
     expires: float | timedelta | None
+    """After this time the task is given up if it still waits, and is not retried. It does not stop a running
+    handler: see `time_limit`. Default: no limit. In seconds.
+    """
     time_limit: float | timedelta | None
+    """How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler
+    returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+    """
     retries: int | None
+    """How often it is retried after a failure. Default: as its kind says, or 5."""
     retry_after: float | timedelta | None
+    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+    Default: as its kind says, or 1 s. In seconds.
+    """
     unique: str | None
+    """A unique name: until this task has ended, another task of its tenant with the same name is refused. Default:
+    none.
+    """
     unique_until_start: bool
+    """Its `unique` name is free again as soon as it starts. Default: when it has ended."""
     unique_for: float | timedelta | None
+    """How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has
+    ended. In seconds.
+    """
     debounce: float | timedelta | None
+    """How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces
+    the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+    """
     debounce_max: float | timedelta | None
+    """How long `debounce` may delay it in all. Default: no limit. In seconds."""
     park: bool
+    """It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+    Default: it is given up, and they continue.
+    """
     version: int | None
+    """The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0."""
     wait_for_room: float | timedelta | None
+    """How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not
+    served in order. Default: it fails at once. In seconds.
+    """
     after: Topics
+    """The ids of tasks that have to be done first. Its handler gets their `results`. Default: none."""
     moves: Literal["always", "idle", "never"] | None
+    """It matters only for residents: a running task never moves because workers join or leave."""
     any_worker: bool
+    """Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker."""
     headers: Headers | None
+    """Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+    Default: none.
+    """
     keep_result: bool | None
+    """Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says,
+    or yes.
+    """
     cron: str | None
+    """A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for
+    seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or
+    "@every 90s".
+    """
     zone: str | None
+    """The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC."""
     skip_missing_hour: bool
+    """A time that the clocks of `zone` jump over has no task. Default: its task is added at the moment of the
+    change.
+    """
     repeat_double_hour: bool
+    """A time that the clocks of `zone` show twice has two tasks. Default: only the first time has one."""
     every: float | timedelta | None
+    """The time between two tasks, instead of `cron`. In seconds."""
     catch_up: Literal["skip", "once", "all"] | None
+    """What to do about tasks that were missed while no worker ran: add none of them (`skip`, the default), one
+    (`once`), or all (`all`).
+    """
     overlap: Literal["skip", "queue", "cancel", "allow"] | None
+    """What to do if the previous task has not ended: skip the next one (`skip`, the default), let it wait (`queue`),
+    cancel the previous one (`cancel`), or run both (`allow`).
+    """
     schedule_version: int | None
+    """The version of the schedule. A lower one cannot replace it, so old programs do not undo a change during a
+    rolling deploy. Default: 0.
+    """
     paused: bool
+    """It is paused."""
     declared_by: str | None
+    """The application that declares it at each start. By this name in `schedules`, a later release of that
+    application finds those that it no longer declares.
+    """
 
 
 class TaskOptions(TypedDict, total=False):
     """The options of `Pool.enqueue`."""
 
     task_id: str | None
+    """Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a
+    random id.
+    """
     key: str | None
+    """Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+    key's worker. Default: none.
+    """
     at_once: int | None
+    """How many tasks of its key may run at the same time. Default: 1."""
     tenant: str | None
+    """The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none."""
     priority: int | None
+    """The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+    waiting. Default: 0.
+    """
     delay: float | timedelta | None
+    """How long to wait before it may start. Default: no delay. In seconds."""
     not_before: float | datetime | None
+    """The earliest time at which it may start. With a `delay`, the later of both counts. Default: now."""
     expires: float | timedelta | None
+    """After this time the task is given up if it still waits, and is not retried. It does not stop a running
+    handler: see `time_limit`. Default: no limit. In seconds.
+    """
     time_limit: float | timedelta | None
+    """How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler
+    returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+    """
     retries: int | None
+    """How often it is retried after a failure. Default: as its kind says, or 5."""
     retry_after: float | timedelta | None
+    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
+    Default: as its kind says, or 1 s. In seconds.
+    """
     unique: str | None
+    """A unique name: until this task has ended, another task of its tenant with the same name is refused. Default:
+    none.
+    """
     unique_until_start: bool
+    """Its `unique` name is free again as soon as it starts. Default: when it has ended."""
     unique_for: float | timedelta | None
+    """How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has
+    ended. In seconds.
+    """
     debounce: float | timedelta | None
+    """How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces
+    the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+    """
     debounce_max: float | timedelta | None
+    """How long `debounce` may delay it in all. Default: no limit. In seconds."""
     park: bool
+    """It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+    Default: it is given up, and they continue.
+    """
     version: int | None
+    """The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0."""
     wait_for_room: float | timedelta | None
+    """How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not
+    served in order. Default: it fails at once. In seconds.
+    """
     after: Topics
+    """The ids of tasks that have to be done first. Its handler gets their `results`. Default: none."""
     moves: Literal["always", "idle", "never"] | None
+    """It matters only for residents: a running task never moves because workers join or leave."""
     any_worker: bool
+    """Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker."""
     headers: Headers | None
+    """Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+    Default: none.
+    """
     keep_result: bool | None
+    """Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says,
+    or yes.
+    """
 
 
 class WorkOptions(TypedDict, total=False):
     """The options of `Pool.work`."""
 
     concurrency: int | None
+    """How many tasks it runs at the same time. Default: 64."""
     grace: float | timedelta | None
+    """How long running handlers may continue when the worker closes, or a resident has to move or stop, before they
+    are cancelled. Default: 30 s. In seconds.
+    """
     weight: int | None
+    """Its share of the keys, and of the tasks while several workers have room. Default: 1."""
     group: str | None
+    """The group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see
+    `assign_tenant`. Default: "default".
+    """
     versions: Topics
+    """The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other versions
+    wait for another worker. Default: all.
+    """
     keep_done: int | None
+    """How many tasks that are done or cancelled are kept, with their results: the newest ones of each of its kinds
+    and each tenant, this number times the pool's `slots`. Default: 100.
+    """
     keep_done_for: float | timedelta | None
+    """How long it keeps tasks that are done or cancelled. Default: one day. In seconds."""
     keep_dead: int | None
+    """How many dead letters are kept of each kind and tenant: the newest ones, this number times `slots`. Default:
+    1,000.
+    """
     keep_dead_for: float | timedelta | None
+    """How long it keeps dead letters. Default: 14 days. In seconds."""
     max_blocked: float | timedelta | None
+    """How long a handler may block the thread that calls all handlers, before other workers take over. This worker
+    joins again when it is free. Default: 10 min. In seconds.
+    """
     defaults: Mapping[str, KindOptions] | None
+    """Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`, `keep_result` and
+    `keep_checkpoints`. They apply whichever program adds a task, unless it gives its own.
+    """
     keep_ids_for: float | timedelta | None
+    """How long after its end a task with a `task_id` is kept however many others end, so that the id protects
+    against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. Default: 10 min. In seconds.
+    """

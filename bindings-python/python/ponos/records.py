@@ -24,6 +24,10 @@ SCHEMA = "bc6730581f33c6a1"
 class Announcement(Data, Generic[V]):
     """A value that a peer has announced."""
 
+    peer: str
+    """The id of the peer."""
+    name: str
+    """The name of the announcement."""
     __slots__ = {
         "_value": "",
         "name": """The name of the announcement.""",
@@ -244,6 +248,7 @@ class Deleted(Data):
     """The stream was deleted. What follows belongs to the new stream of that name."""
 
     kind: ClassVar[Literal["deleted"]] = "deleted"
+    """The word that tells it from the other items of a loop."""
 
 
 @dataclass(frozen=True)
@@ -277,6 +282,12 @@ class Edited(Data):
 class Entry(Data, Generic[V]):
     """One key's value, with the revision that last changed it."""
 
+    revision: int
+    """The revision of the last change of this entry."""
+    expires: float | None
+    """When its time to live ends, by the engine's clock."""
+    shape: Literal["plain", "list", "set"]
+    """Whether the value is plain, a list or a set."""
     __slots__ = {
         "_value": "",
         "expires": """When its time to live ends, by the engine's clock.""",
@@ -339,6 +350,7 @@ class Gap(Data):
     """Events that are not available any more."""
 
     kind: ClassVar[Literal["gap"]] = "gap"
+    """The word that tells it from the other items of a loop."""
     first_missing: str
     """The first of them."""
     next: str
@@ -1073,6 +1085,14 @@ class Status(Data, Unpackable):
 class StoreEntry(Data, Generic[V]):
     """The value of a key, and what it takes to change it only if nobody else has."""
 
+    key: str
+    """The key."""
+    shape: Literal["plain", "list", "set"]
+    """How the value is read."""
+    version: str
+    """The version of the key: another one after each write. Give it as `if_version`."""
+    expires: float | None
+    """When the value expires."""
     __slots__ = {
         "_value": "",
         "expires": """When the value expires.""",
@@ -1372,6 +1392,10 @@ class WorkerInfo(Data):
 class Written(Data, Generic[V]):
     """The result of a write."""
 
+    revision: int
+    """The revision of this write. If nothing changed, the revision of the local copy."""
+    changed: bool
+    """Whether anything changed."""
     __slots__ = {
         "_previous": "",
         "changed": """Whether anything changed.""",
@@ -1395,10 +1419,13 @@ class ChannelMessage(Data, Generic[V]):
     """A message has arrived."""
 
     kind: ClassVar[Literal["message"]] = "message"
+    """The word that tells it from the other items of a loop."""
     __match_args__ = (
         "peer",
         "payload",
     )
+    peer: str
+    """The id of the peer."""
     __slots__ = {
         "_payload": "",
         "peer": """The id of the peer.""",
@@ -1419,6 +1446,7 @@ class ChannelGap(Data):
     """Messages of a peer were lost at this place."""
 
     kind: ClassVar[Literal["gap"]] = "gap"
+    """The word that tells it from the other items of a loop."""
     peer: str
     """The id of the peer."""
     count: int | None = None
@@ -1429,11 +1457,16 @@ class ChannelAnnounced(Data, Generic[V]):
     """A peer has announced a value, or changed it."""
 
     kind: ClassVar[Literal["announced"]] = "announced"
+    """The word that tells it from the other items of a loop."""
     __match_args__ = (
         "peer",
         "name",
         "value",
     )
+    peer: str
+    """The id of the peer."""
+    name: str
+    """The name of the announcement."""
     __slots__ = {
         "_value": "",
         "name": """The name of the announcement.""",
@@ -1455,6 +1488,7 @@ class ChannelWithdrawn(Data):
     """An announcement has ended."""
 
     kind: ClassVar[Literal["withdrawn"]] = "withdrawn"
+    """The word that tells it from the other items of a loop."""
     peer: str
     """The id of the peer."""
     name: str
@@ -1466,6 +1500,7 @@ class ChannelUp(Data):
     """A peer is live, for the first time or again."""
 
     kind: ClassVar[Literal["up"]] = "up"
+    """The word that tells it from the other items of a loop."""
     peer: str
     """The id of the peer."""
 
@@ -1475,6 +1510,7 @@ class ChannelDown(Data):
     """A peer has become silent. It may come back; if it has died, its last messages may be lost."""
 
     kind: ClassVar[Literal["down"]] = "down"
+    """The word that tells it from the other items of a loop."""
     peer: str
     """The id of the peer."""
 
@@ -1484,6 +1520,7 @@ class ChannelLeft(Data):
     """A peer is gone for good, with its announcements."""
 
     kind: ClassVar[Literal["left"]] = "left"
+    """The word that tells it from the other items of a loop."""
     peer: str
     """The id of the peer."""
 
@@ -1493,6 +1530,7 @@ class ChannelReset(Data):
     """Events were lost. Forget all peers and announcements: the current ones follow."""
 
     kind: ClassVar[Literal["reset"]] = "reset"
+    """The word that tells it from the other items of a loop."""
 
 
 ChannelEvent: TypeAlias = (
@@ -1528,10 +1566,13 @@ class TopicMessage(Data, Generic[V]):
     """A published message."""
 
     kind: ClassVar[Literal["message"]] = "message"
+    """The word that tells it from the other items of a loop."""
     __match_args__ = (
         "topic",
         "payload",
     )
+    topic: str
+    """The topic of the message."""
     __slots__ = {
         "_payload": "",
         "topic": """The topic of the message.""",
@@ -1552,6 +1593,7 @@ class TopicGap(Data):
     """Messages were lost at this place, or may have been."""
 
     kind: ClassVar[Literal["gap"]] = "gap"
+    """The word that tells it from the other items of a loop."""
     count: int | None = None
     """How many messages were lost; nothing if that is unknown."""
 
@@ -1575,9 +1617,13 @@ class Message(Generic[V]):
     """An event of a batch or of a step, with options as `Stream.publish` has them."""
 
     topic: str
+    """The topic that it is published to."""
     payload: V
+    """Its value, which the codec of the stream encodes."""
     key: str | None = None
-    """The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the other."""
+    """The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the other.
+    Default: none.
+    """
     headers: Headers | None = None
     """Names and values that are sent with the payload, up to 16 KiB."""
     dedup_id: str | None = None
@@ -1585,7 +1631,7 @@ class Message(Generic[V]):
     remembered for at least two minutes, unless a million newer ones come.
     """
     delay: float | timedelta | None = None
-    """How long to wait before the event is published, up to 365 days. In seconds."""
+    """How long to wait before the event is published, up to 365 days. Default: no delay. In seconds."""
 
     def _plain(self, encode: Callable[[V], bytes]) -> list[Any]:
         return [self.topic, encode(self.payload), [self.key, self.headers, self.dedup_id, self.delay]]

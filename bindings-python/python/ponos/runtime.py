@@ -97,12 +97,15 @@ class Opening(Coroutine[Any, Any, T_co]):
         return self._coroutine.__await__()
 
     def send(self, value: Any) -> Any:
+        """Resumes the coroutine. The event loop calls this."""
         return self._coroutine.send(value)
 
     def throw(self, *why: Any) -> Any:
+        """Raises an exception within the coroutine. The event loop calls this."""
         return self._coroutine.throw(*why)
 
     def close(self) -> None:
+        """Ends the coroutine, as `close` of any coroutine does. It does not close what was opened."""
         self._coroutine.close()
 
     async def __aenter__(self) -> T_co:

@@ -13,6 +13,7 @@ class Behind(TypedDict):
     """With the event after this one, or after the position of a reader. What is gone by then comes as a gap."""
 
     behind: ReadOnly[str]
+    """With the event after this one, or after the position of a reader. What is gone by then comes as a gap."""
 
 
 class Time(TypedDict):
@@ -21,13 +22,17 @@ class Time(TypedDict):
     """
 
     time: ReadOnly[float | datetime]
+    """With the first event that was published at this time (seconds since 1970, or a `datetime` with a time zone) or
+    later.
+    """
 
 
 class Last(TypedDict):
     """With the last events, this many."""
 
     last: ReadOnly[int]
+    """With the last events, this many."""
 
 
-#: Where a group or a reader starts. A `datetime` is one with a time zone.
 Start: TypeAlias = Literal["first", "end"] | datetime | Behind | Time | Last
+"""Where a group or a reader starts. A `datetime` is one with a time zone."""

@@ -62,6 +62,8 @@ impl std::fmt::Debug for Middleware {
 impl Pool {
     /// Enqueues a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
     ///
+    /// It has the default [`TaskOptions`]. [`Pool::enqueue_with`] takes others.
+    ///
     /// *Errors*: `Invalid` for an empty kind or a payload over the client's `max_value`; `Closed`, `Timeout`,
     /// `Unavailable`. *Consistency*: when this returns, the task is stored until it has ended. If the error
     /// says `maybe_applied`, call it again with the same [id](TaskOptions::id). *Cost*: one round trip, which

@@ -104,37 +104,37 @@ impl PoolOptions {
 pub struct TaskOptions {
     /// Its id. Enqueued again by its tenant with the same id, it is the same task. Default, also for an empty one: a random one.
     pub id: Option<String>,
-    /// Tasks with the same key run one after the other, in the order in which they were enqueued, whatever their priority.
+    /// Tasks with the same key run one after the other, in the order in which they were enqueued, whatever their priority. Default: none.
     pub key: Option<String>,
     /// Whether its key only orders it, so that any worker may run it. Default: it runs on the key's worker.
     pub any_worker: bool,
     /// How many tasks of its key may run at the same time. Default: 1.
     pub at_once: Option<u32>,
-    /// Its tenant. Tenants share the workers fairly.
+    /// Its tenant. Tenants share the workers fairly. Default: empty, which means none.
     pub tenant: String,
-    /// The version of its payload: the task waits for a worker that supports it.
+    /// The version of its payload: the task waits for a worker that supports it. Default: 0.
     pub version: u32,
-    /// Higher ones come first, within a tenant. One more is worth half a minute of waiting.
+    /// Higher ones come first, within a tenant. One more is worth half a minute of waiting. Default: 0.
     pub priority: u8,
-    /// How long to wait before it may start.
+    /// How long to wait before it may start. Default: no delay.
     pub delay: Duration,
-    /// The earliest time at which it may start, in milliseconds since 1970 by the clock of the engine.
+    /// The earliest time at which it may start, in milliseconds since 1970 by the clock of the engine. Default: now.
     pub not_before: Option<u64>,
-    /// After this time it is given up if it still waits, and is not retried. A running handler is not stopped.
+    /// After this time it is given up if it still waits, and is not retried. A running handler is not stopped. Default: no limit.
     pub expires: Option<Duration>,
     /// How long one attempt may run. Then its handler is stopped, and the attempt has failed. Default: no limit.
     pub time_limit: Option<Duration>,
-    /// How often and when it is retried.
+    /// How often and when it is retried. Default: as its kind says, or 5 times, with pauses from 1 s to 5 min.
     pub retry: Retry,
-    /// A name that only one task may have at a time.
+    /// A name that only one task may have at a time. Default: none.
     pub unique: Option<Unique>,
-    /// Ids of tasks that have to be done first. Its handler gets their [results](super::Job::results).
+    /// Ids of tasks that have to be done first. Its handler gets their [results](super::Job::results). Default: none.
     pub after: Vec<String>,
     /// When a running resident may move to another worker, because workers have come or gone. Default: always.
     pub moves: Moves,
     /// How long the call waits if too many tasks wait already, before it fails with `Limited`. Default: not at all.
     pub wait_for_room: Duration,
-    /// Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+    /// Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
     pub headers: Vec<(String, Bytes)>,
     /// Whether its result is kept for [`Task::result`](super::Task::result). Default: as its kind says, or yes.
     pub keep_result: Option<bool>,

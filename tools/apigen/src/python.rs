@@ -115,23 +115,40 @@ fn documentation(text: &str, options: &[&Field], indentation: &str) -> String {
     let is_part =
         |text: &String| ["Errors:", "Consistency:", "Cost:"].iter().any(|part| text.starts_with(part));
     let (parts, about): (Vec<_>, Vec<_>) = paragraphs(text, &Python).into_iter().partition(is_part);
-    let options = options.iter().map(|Field { name, kind, docs }| {
-        let unit = if kind.is_time() { ", in seconds" } else { "" };
-        let places = if kind.is_one("Start") { PLACES } else { "" };
-        spoken(&format!("- `{name}`{unit}: {docs}"), &Python) + places
-    });
     let lines = |paragraphs: Vec<String>| {
-        let lines = paragraphs.iter().flat_map(|text| {
-            let hanging = if text.starts_with("- ") { "  " } else { "" };
-            let first = wrapped(text, WIDTH - 2).into_iter().enumerate();
-            first.map(move |(at, line)| format!("{indentation}{}{line}", if at > 0 { hanging } else { "" }))
-        });
-        lines.collect::<Vec<_>>().join("\n")
+        let lines = paragraphs.iter().flat_map(|text| wrapped(text, WIDTH - 2));
+        lines.map(|line| format!("{indentation}{line}")).collect::<Vec<_>>().join("\n")
     };
     let mut texts: Vec<String> = about.into_iter().map(|paragraph| lines(vec![paragraph])).collect();
-    texts.extend([lines(options.collect()), lines(parts)]);
+    texts.extend([arguments(options, indentation), lines(parts)]);
     texts.retain(|text| !text.is_empty());
     texts.join("\n\n")
+}
+
+/// The section `Args`, which editors read. For a keyword, Pyright shows one line: the first that has its name before a colon or a
+/// bracket. So an option has one line however long, and `after` stands before `retry_after`.
+fn arguments(options: &[&Field], indentation: &str) -> String {
+    let mut lines: Vec<String> = Vec::new();
+    for option in options {
+        let name = spelled(&option.name);
+        let hides =
+            |line: &String| line.contains(&format!("{name}: ")) || line.contains(&format!("{name} ("));
+        let at = lines.iter().position(hides).unwrap_or(lines.len());
+        lines.insert(at, format!("{indentation}    {name}: {}", spoken(&meaning(option), &Python)));
+    }
+    if lines.is_empty() { String::new() } else { format!("{indentation}Args:\n{}", lines.join("\n")) }
+}
+
+/// The doc of an option, with its unit or its forms.
+fn meaning(Field { kind, docs, .. }: &Field) -> String {
+    let unit = if kind.is_time() { " In seconds." } else { "" };
+    let places = if kind.is_one("Start") { PLACES } else { "" };
+    format!("{docs}{unit}{places}")
+}
+
+/// An option that only Python has, for a docstring.
+fn own_option(name: &str, docs: &str) -> Field {
+    Field { name: name.to_owned(), kind: Type::One("String".to_owned()), docs: docs.to_owned() }
 }
 
 /// The words of a choice, as a type.

@@ -114,6 +114,18 @@ class App(Generic[V]):
         strict: bool = False,
         **options: Unpack[WorkOptions],
     ) -> None:
+        """Declares the app. It opens nothing yet.
+
+        Args:
+            codec: Encodes payloads and results. Default: `ponos.json` if the app has a task function, else bytes.
+            scope: The scope of the pool: see `Client.scope`. Default: none.
+            lease: How long a worker keeps its tasks without a heartbeat, in seconds. Default: 5 s.
+            processes: How many child processes run the handlers, one task each. Default: 0, so the worker runs them itself.
+            max_tasks: After how many tasks a child process is replaced. Default: no limit.
+            max_memory: A child process is replaced if it holds more bytes than this after a task. Default: no limit.
+            name: Tells its schedules from those of other apps on the pool. Default: it is known by its module and its kinds.
+            strict: Whether task functions refuse the arguments that they otherwise warn of. Default: no.
+        """
         _refuse_unknown(options, WorkOptions, "App")
         self.url, self.pool, self.codec, self.scope, self.lease = url, pool, codec, scope, lease
         self.processes, self.max_tasks, self.max_memory = processes, max_tasks, max_memory

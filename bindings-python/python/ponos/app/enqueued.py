@@ -40,7 +40,11 @@ class TypedTask(Generic[R]):
         return self._task.is_new
 
     async def result(self, *, timeout: float | timedelta | None = None) -> R:
-        """Waits until it has ended, and returns what its function returned: see `Task.result`."""
+        """Waits until it has ended, and returns what its function returned: see `Task.result`.
+
+        Args:
+            timeout: How long the call waits at most, in seconds. The task goes on after that. Default: no limit.
+        """
         return self._restore(await self._task.result(timeout=timeout))
 
     async def info(self) -> TaskInfo:
@@ -90,7 +94,11 @@ class Enqueued(Generic[R]):
         return self.task.is_new
 
     def result(self, *, timeout: float | timedelta | None = None) -> R:
-        """Waits until it has ended, and returns what its function returned: see `Task.result`."""
+        """Waits until it has ended, and returns what its function returned: see `Task.result`.
+
+        Args:
+            timeout: How long the call waits at most, in seconds. The task goes on after that. Default: no limit.
+        """
         return self._restore(self.task.result(timeout=timeout))
 
     def info(self) -> TaskInfo:

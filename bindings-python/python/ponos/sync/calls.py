@@ -140,12 +140,10 @@ class ScopeCalls(Held[Any]):
         write creates it. If this client opens the same name again, it gets the same local copy. Use it with `with`,
         or by itself.
 
-        `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
-
-        - `ordered`: Keeps the keys sorted in a second index. Then `prefix` and `range` do not have to search all
-          keys, but each change takes about 3 µs longer.
-        - `watch_queue`: How many events may wait for a slow watcher. After that, waiting events of the same key are
-          merged. Default: 4,096.
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            ordered: Keeps the keys sorted in a second index. Then `prefix` and `range` do not have to search all keys, but each change takes about 3 µs longer.
+            watch_queue: How many events may wait for a slow watcher. After that, waiting events of the same key are merged. Default: 4,096.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the map
         has another codec, or if this client has it open with other options; `ClosedError`, `TimeoutError`,
@@ -202,18 +200,13 @@ class ScopeCalls(Held[Any]):
         """Opens a stream. The first publish or the first sink creates it. If this client opens the same name again, it
         gets the same stream. Use it with `with`, or by itself.
 
-        `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
-
-        - `max_len`: How many events the stream keeps: when this client publishes, it trims older ones. Default:
-          1,000,000.
-        - `max_bytes`: How many bytes of events the stream keeps. Default: 256 MiB.
-        - `max_age`, in seconds: How long events are kept. Older ones are removed at the next publish. Default: for
-          ever.
-        - `when_behind`: What happens if the stream is full and a group has not acknowledged the oldest events. `keep`
-          (the default) keeps them, up to four times the limits; then a publish fails with `LimitedError`. `skip`
-          removes them, and the group gets a gap. `reject` keeps them, and a publish fails with `LimitedError` at once.
-        - `inspect`: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it
-          has, and also by a user who may only read.
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            max_len: How many events the stream keeps: when this client publishes, it trims older ones. Default: 1,000,000.
+            max_bytes: How many bytes of events the stream keeps. Default: 256 MiB.
+            max_age: How long events are kept. Older ones are removed at the next publish. Default: for ever. In seconds.
+            when_behind: What happens if the stream is full and a group has not acknowledged the oldest events. `keep` (the default) keeps them, up to four times the limits; then a publish fails with `LimitedError`. `skip` removes them, and the group gets a gap. `reject` keeps them, and a publish fails with `LimitedError` at once.
+            inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the
         stream has another codec, or if this client has it open with other options; `ClosedError`, `TimeoutError`,
@@ -264,13 +257,11 @@ class ScopeCalls(Held[Any]):
         """Opens a worker pool, and creates it if it does not exist. If one client opens a name twice, it gets the same
         pool. Use it with `with`, or by itself.
 
-        `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
-
-        - `slots`: Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind.
-          Default: 1,024.
-        - `lease`, in seconds: How long a worker keeps its tasks without a heartbeat. Default: 5 s.
-        - `inspect`: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it
-          has, and also by a user who may only read.
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            slots: Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: 1,024.
+            lease: How long a worker keeps its tasks without a heartbeat. Default: 5 s. In seconds.
+            inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
 
         Errors: `InvalidError` for a bad name (as for streams), another codec than the pool has, or other options than
         it was created with; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -347,16 +338,14 @@ class ClientCalls:
         """Serves the dashboard of all maps, streams and pools of the engine, and returns its URL. It runs in the
         background until the client is closed, and does not keep the program from ending.
 
-        - `listen`: The address, as "host:port"; port 0 is any free one. Default: "127.0.0.1:7667".
-        - `user`: The user of the login. Default: any.
-        - `password`: The password of the login, of at least 8 characters. It is needed unless the address is a
-          loopback address.
-        - `read_only`: Whether it refuses all changes.
-        - `hide_payloads`: Whether payloads, results, progress, headers and values are neither shown nor searched.
-          Errors, ids and keys still are.
-        - `path_prefix`: The path under which a proxy passes requests on, such as "/ops/ponos".
-        - `proxy_host`: The host name of a proxy on this machine that has a login of its own. Without a password, only
-          requests for this name and for loopback names are answered.
+        Args:
+            listen: The address, as "host:port"; port 0 is any free one. Default: "127.0.0.1:7667".
+            user: The user of the login. Default: any.
+            password: The password of the login, of at least 8 characters. It is needed unless the address is a loopback address.
+            read_only: Whether it refuses all changes.
+            hide_payloads: Whether payloads, results, progress, headers and values are neither shown nor searched. Errors, ids and keys still are.
+            path_prefix: The path under which a proxy passes requests on, such as "/ops/ponos".
+            proxy_host: The host name of a proxy on this machine that has a login of its own. Without a password, only requests for this name and for loopback names are answered.
 
         Errors: `InvalidError` if the address is in use, if other machines could reach it without a password, or for a
         bad option; `ClosedError`.
@@ -399,7 +388,8 @@ class ClientCalls:
     def destroy_map(self, name: str, *, in_scope: str | None = None) -> bool:
         """Deletes a map without opening it, whatever its codec or format; returns whether it existed.
 
-        - `in_scope`: The scope that it was opened in. Default: it was opened by the client itself.
+        Args:
+            in_scope: The scope that it was opened in. Default: it was opened by the client itself.
 
         Errors: `InvalidError` for a bad name; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: three round trips.
@@ -409,7 +399,8 @@ class ClientCalls:
     def destroy_stream(self, name: str, *, in_scope: str | None = None) -> bool:
         """Deletes a stream with its groups without opening it, whatever its codec or format; returns whether it existed.
 
-        - `in_scope`: The scope that it was opened in. Default: it was opened by the client itself.
+        Args:
+            in_scope: The scope that it was opened in. Default: it was opened by the client itself.
 
         Errors: `InvalidError` for a bad name; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: three round trips.
@@ -421,7 +412,8 @@ class ClientCalls:
         returns whether it existed. It closes the pool in this client. Stop its other workers first: a worker creates
         the pool again.
 
-        - `in_scope`: The scope that it was opened in. Default: it was opened by the client itself.
+        Args:
+            in_scope: The scope that it was opened in. Default: it was opened by the client itself.
 
         Errors: `InvalidError` for a bad name; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: two round trips.
@@ -471,10 +463,10 @@ class ClientCalls:
     ) -> MapPage:
         """Reads a page of the entries of a map, without opening it.
 
-        - `pattern`: A pattern of keys: "*" stands for any characters, "?" for one. A key without these is read
-          without a scan. Default: all.
-        - `cursor`: The cursor of the page before. Default: the first page.
-        - `max`: About how many entries a page has. Default: 100.
+        Args:
+            pattern: A pattern of keys: "*" stands for any characters, "?" for one. A key without these is read without a scan. Default: all.
+            cursor: The cursor of the page before. Default: the first page.
+            max: About how many entries a page has. Default: 100.
 
         Errors: as `map_info`; `InvalidError` for a bad option.
         Consistency: a key that exists from the first page to the last is on at least one.
@@ -497,7 +489,8 @@ class ClientCalls:
     ) -> None:
         """Sets a key of a map without opening it. The codec of the map has to be able to read the bytes.
 
-        - `ttl`, in seconds: How long the entry lives. Default: for ever.
+        Args:
+            ttl: How long the entry lives. Default: for ever. In seconds.
 
         Errors: as `map_info`; `InvalidError` for a bad key or size.
         Cost: three round trips.
@@ -515,7 +508,8 @@ class ClientCalls:
     def import_scope(self, scope: str, path: str | PathLike[str], *, force: bool = False) -> Transfer:
         """Fills an empty scope from an export, which may be of another scope or prefix.
 
-        - `force`: Imports also if objects changed during the export. Default: such an export is refused.
+        Args:
+            force: Imports also if objects changed during the export. Default: such an export is refused.
 
         Errors: `ConflictError` if the scope is not empty; `InvalidError` for a file that is no export, is truncated
         or damaged, or whose objects changed during the export; `LimitedError`, `ClosedError`, `TimeoutError`,
@@ -528,9 +522,9 @@ class ClientCalls:
     def metrics(self, *, server: bool = False, tenants: bool = False) -> str:
         """Returns the counters and histograms of this client as text for Prometheus.
 
-        - `server`: Those of all pools, streams and maps of the server. They are the same in every process, so let
-          only one export them.
-        - `tenants`: The same, and the tasks of each tenant.
+        Args:
+            server: Those of all pools, streams and maps of the server. They are the same in every process, so let only one export them.
+            tenants: The same, and the tasks of each tenant.
 
         Errors: only with those of the server: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: none; with those of the server a scan of its keys, and some round trips for each object.
@@ -541,9 +535,9 @@ class ClientCalls:
         """Serves the metrics at "host:port", without a login, and returns their URL. This runs in the background until
         the client is closed, also while handlers keep the program busy.
 
-        - `server`: Those of all pools, streams and maps of the server. They are the same in every process, so let
-          only one export them.
-        - `tenants`: The same, and the tasks of each tenant.
+        Args:
+            server: Those of all pools, streams and maps of the server. They are the same in every process, so let only one export them.
+            tenants: The same, and the tasks of each tenant.
 
         Errors: `InvalidError` if the address is wrong or in use; `ClosedError`.
         """
@@ -589,12 +583,12 @@ class MapCalls(Generic[V]):
     ) -> Written[V]:
         """Sets a key. An earlier time to live of the key ends, unless a new one is given.
 
-        - `if_present`: Only if the key is present.
-        - `if_revision`: Only if this revision was the last to change the key.
-        - `if_value`: Only if the key has exactly this value.
-        - `if_absent`: Only if the key is absent.
-        - `ttl`, in seconds: How long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for
-          ever.
+        Args:
+            if_present: Only if the key is present.
+            if_revision: Only if this revision was the last to change the key.
+            if_value: Only if the key has exactly this value.
+            if_absent: Only if the key is absent.
+            ttl: How long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for ever. In seconds.
 
         Errors: `ConflictError` if the condition does not hold; then nothing has changed.
 
@@ -627,9 +621,10 @@ class MapCalls(Generic[V]):
     ) -> Written[V]:
         """Removes a key. If it is absent, nothing changes.
 
-        - `if_present`: Only if the key is present.
-        - `if_revision`: Only if this revision was the last to change the key.
-        - `if_value`: Only if the key has exactly this value.
+        Args:
+            if_present: Only if the key is present.
+            if_revision: Only if this revision was the last to change the key.
+            if_value: Only if the key has exactly this value.
 
         Errors: `ConflictError` if the condition does not hold; then nothing has changed.
         """
@@ -641,8 +636,9 @@ class MapCalls(Generic[V]):
         """Adds to an integer counter, which is stored as decimal text. An absent key counts as 0. The time to live stays
         as it is.
 
-        - `min`: The smallest result that is allowed.
-        - `max`: The largest result that is allowed.
+        Args:
+            min: The smallest result that is allowed. Default: no limit.
+            max: The largest result that is allowed. Default: no limit.
 
         Errors: `ConflictError` if the result would exceed a limit or 64 bits; then nothing has changed;
         `InvalidError` if the value is not an integer.
@@ -660,8 +656,9 @@ class MapCalls(Generic[V]):
         """Adds to a floating-point counter, which is stored as decimal text. An absent key counts as 0. The time to live
         stays as it is.
 
-        - `min`: The smallest result that is allowed.
-        - `max`: The largest result that is allowed.
+        Args:
+            min: The smallest result that is allowed. Default: no limit.
+            max: The largest result that is allowed. Default: no limit.
 
         Errors: `ConflictError` if the result would exceed a limit or not be finite; `InvalidError` if the given
         number is not finite or the value is not a number.
@@ -812,10 +809,10 @@ class Multistore(Held[V]):
     ) -> list[V]:
         """Returns the values of a key, each once; none if it is absent.
 
-        - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
-          Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
         `ClosedError`.
@@ -835,10 +832,10 @@ class Multistore(Held[V]):
         """Returns the values of a key with their versions. If several programs have written one value, it is there
         several times.
 
-        - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
-          Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: as `get`.
         Consistency: as `get`.
@@ -858,10 +855,10 @@ class Multistore(Held[V]):
     ) -> int:
         """Returns the sum of a counter; 0 if the key is absent.
 
-        - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
-          Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: as `get`; `InvalidError` if a value of the key is no whole number.
         Consistency: as `get`.
@@ -895,14 +892,13 @@ class Multistore(Held[V]):
     ) -> Kept:
         """Sets a key: this value takes the place of those that you have `seen`, by default of all that the key has now.
 
-        - `ttl`, in seconds: The time to live. Default: for ever.
-        - `seen`: The versions of the values that you have seen: exactly these are replaced. Default: all that the key
-          has now, which costs a read.
-        - `answers`: How many peers have to have it. Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            ttl: The time to live. Default: for ever. In seconds.
+            seen: The versions of the values that you have seen: exactly these are replaced. Default: all that the key has now, which costs a read.
+            answers: How many peers have to have it. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: `InvalidError` for a bad key or a value over "max_value"; `LimitedError` if the key has 1,000 values,
         or 64 MiB of them, and would get one more, or if a peer that keeps it has reached its "max_memory";
@@ -932,13 +928,12 @@ class Multistore(Held[V]):
     ) -> Kept:
         """Removes the values that you have `seen`, by default all that the key has now.
 
-        - `seen`: The versions of the values that you have seen: exactly these are replaced. Default: all that the key
-          has now, which costs a read.
-        - `answers`: How many peers have to have it. Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            seen: The versions of the values that you have seen: exactly these are replaced. Default: all that the key has now, which costs a read.
+            answers: How many peers have to have it. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: as `set`.
         Consistency: as `set`.
@@ -958,11 +953,11 @@ class Multistore(Held[V]):
     ) -> Kept:
         """Adds a value to those of a key, unless it is among them.
 
-        - `answers`: How many peers have to have it. Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            answers: How many peers have to have it. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: as `set`.
         Consistency: if somebody removes the same value at the same time, it stays.
@@ -988,11 +983,11 @@ class Multistore(Held[V]):
         them, or some if it counts several times at once; they stay when it has ended. Do not set such a key; `delete`
         sets it back to 0.
 
-        - `answers`: How many peers have to have it. Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            answers: How many peers have to have it. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: as `set`; `InvalidError` if a value of the key is no whole number; `ConflictError` if the sum would
         have more than 64 bits.
@@ -1014,11 +1009,11 @@ class Multistore(Held[V]):
     ) -> Kept:
         """Removes a value from those of a key. If it is not among them, nothing changes.
 
-        - `answers`: How many peers have to have it. Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            answers: How many peers have to have it. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: as `set`.
         Consistency: as `add`.
@@ -1098,46 +1093,31 @@ class Pool(Held[V]):
     ) -> Task[V]:
         """Adds a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
 
-        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
-          empty one: a random id.
-        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
-          on the key's worker.
-        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
-        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
-        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
-          minute of waiting.
-        - `delay`, in seconds: How long to wait before it may start.
-        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
-          not stop a running handler: see `time_limit`. Default: no limit.
-        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
-          or no limit.
-        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
-        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
-          failure, up to 5 minutes. Default: as its kind says, or 1 s.
-        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
-          refused.
-        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
-        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
-          not.
-        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
-          not refused: it replaces the payload and the options, and the wait begins again.
-        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
-        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
-          cancelled. Default: it is given up, and they continue.
-        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
-          Default: 0.
-        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
-          fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
-        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
-        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
-          worker.
-        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
-          most 16 KiB.
-        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
-          as its kind says, or yes.
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. Default: no delay. In seconds.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
 
         Errors: `ConflictError` if its `unique` name is taken, or a task of another kind has its `task_id`;
         `LimitedError` if too many wait; `NotFoundError` if a task in `after` is not kept any more.
@@ -1220,46 +1200,31 @@ class Pool(Held[V]):
         """Adds 1 to 1,000 tasks of a kind in one atomic step: all or none. The `task_id` is the id of them together;
         `unique` and `after` do not apply.
 
-        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
-          empty one: a random id.
-        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
-          on the key's worker.
-        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
-        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
-        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
-          minute of waiting.
-        - `delay`, in seconds: How long to wait before it may start.
-        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
-          not stop a running handler: see `time_limit`. Default: no limit.
-        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
-          or no limit.
-        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
-        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
-          failure, up to 5 minutes. Default: as its kind says, or 1 s.
-        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
-          refused.
-        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
-        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
-          not.
-        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
-          not refused: it replaces the payload and the options, and the wait begins again.
-        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
-        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
-          cancelled. Default: it is given up, and they continue.
-        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
-          Default: 0.
-        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
-          fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
-        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
-        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
-          worker.
-        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
-          most 16 KiB.
-        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
-          as its kind says, or yes.
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. Default: no delay. In seconds.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
 
         Errors: as `enqueue`. `InvalidError` also for another number of tasks, or more than 8 MiB; `LimitedError` if a
         tenant or a kind may not have so many more waiting tasks.
@@ -1337,46 +1302,31 @@ class Pool(Held[V]):
         `batch_succeeded` and `batch_failed` tell its handler how they ended, and `results` what they returned. It has
         their tenant, headers, priority and version.
 
-        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
-          empty one: a random id.
-        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
-          on the key's worker.
-        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
-        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
-        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
-          minute of waiting.
-        - `delay`, in seconds: How long to wait before it may start.
-        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
-          not stop a running handler: see `time_limit`. Default: no limit.
-        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
-          or no limit.
-        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
-        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
-          failure, up to 5 minutes. Default: as its kind says, or 1 s.
-        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
-          refused.
-        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
-        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
-          not.
-        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
-          not refused: it replaces the payload and the options, and the wait begins again.
-        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
-        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
-          cancelled. Default: it is given up, and they continue.
-        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
-          Default: 0.
-        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
-          fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
-        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
-        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
-          worker.
-        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
-          most 16 KiB.
-        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
-          as its kind says, or yes.
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. Default: no delay. In seconds.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
 
         Errors: as `enqueue_many`.
         Cost: one round trip for all.
@@ -1458,52 +1408,37 @@ class Pool(Held[V]):
     ) -> Batch:
         """Adds tasks as `enqueue_batch` does, with options of its own for the last one.
 
-        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
-          empty one: a random id.
-        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
-          on the key's worker.
-        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
-        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
-        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
-          minute of waiting.
-        - `delay`, in seconds: How long to wait before it may start.
-        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
-          not stop a running handler: see `time_limit`. Default: no limit.
-        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
-          or no limit.
-        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
-        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
-          failure, up to 5 minutes. Default: as its kind says, or 1 s.
-        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
-          refused.
-        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
-        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
-          not.
-        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
-          not refused: it replaces the payload and the options, and the wait begins again.
-        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
-        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
-          cancelled. Default: it is given up, and they continue.
-        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
-          Default: 0.
-        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
-          fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
-        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
-        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
-          worker.
-        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
-          most 16 KiB.
-        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
-          as its kind says, or yes.
-        - `then_priority`: The `priority` of the last task. Default: that of the batch.
-        - `then_version`: The `version` of the last task. Default: that of the batch.
-        - `then_key`: The `key` of the last task.
-        - `then_delay`, in seconds: The `delay` of the last task, from now on.
-        - `then_expires`, in seconds: The `expires` of the last task, from now on.
-        - `then_park`: The last task is parked when its retries are used up.
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. Default: no delay. In seconds.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            then_priority: The `priority` of the last task. Default: that of the batch.
+            then_version: The `version` of the last task. Default: that of the batch.
+            then_key: The `key` of the last task. Default: none.
+            then_delay: The `delay` of the last task, from now on. Default: no delay. In seconds.
+            then_expires: The `expires` of the last task, from now on. Default: no limit. In seconds.
+            then_park: The last task is parked when its retries are used up.
         """
         return Batch(
             *do(
@@ -1583,19 +1518,14 @@ class Pool(Held[V]):
         stopped, or its handler returns. If its worker dies, it continues on another one, with the state that it has
         kept.
 
-        - `task_id`: Its id. If it is started again with the same id, it is the same resident. Default: a random id.
-        - `tenant`: The tenant, such as a customer, that it belongs to.
-        - `retry_after`, in seconds: The pause before its handler starts again after its first failure. It doubles
-          with each failure, up to 5 minutes. Default: 1 s.
-        - `moves`: When it may move to another worker because workers have joined: always (`always`, the default: its
-          handler gets no more messages), while it waits for a message (`idle`), or never (`never`). When its worker
-          closes, it moves in any case.
-        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
-          Default: 0.
-        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
-          fails. Callers that wait are not served in order. Default: it fails at once.
-        - `wait_for_start`, in seconds: How long the call waits for a worker to start it. After a timeout it is still
-          stored, and starts later. Default: the call returns as soon as it is stored.
+        Args:
+            task_id: Its id. If it is started again with the same id, it is the same resident. Default: a random id.
+            tenant: The tenant, such as a customer, that it belongs to. Default: none.
+            retry_after: The pause before its handler starts again after its first failure. It doubles with each failure, up to 5 minutes. Default: 1 s. In seconds.
+            moves: When it may move to another worker because workers have joined: always (`always`, the default: its handler gets no more messages), while it waits for a message (`idle`), or never (`never`). When its worker closes, it moves in any case.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            wait_for_start: How long the call waits for a worker to start it. After a timeout it is still stored, and starts later. Default: the call returns as soon as it is stored. In seconds.
 
         Errors: `ConflictError` if the key has a resident.
         Consistency: as `enqueue`.
@@ -1638,8 +1568,8 @@ class Pool(Held[V]):
         Call it from the handler of a schedule to follow a list that changes. A key is skipped while its resident is
         still stopping, or is of another kind.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Consistency: not atomic; after an error, call it again.
         Cost: it reads all residents of the pool; then a `stop` or a `dispatch` for each difference.
@@ -1649,8 +1579,8 @@ class Pool(Held[V]):
     def notify(self, key: str, payload: V, *, tenant: str | None = None) -> None:
         """Sends a message to the resident of a key. It gets all messages in order, each once.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none; `ConflictError` if it was stopped; `LimitedError` if too many
         messages wait for it.
@@ -1662,8 +1592,8 @@ class Pool(Held[V]):
     def ask(self, key: str, payload: V, within: float | timedelta, *, tenant: str | None = None) -> V:
         """Sends a request to the resident of a key, and returns its answer.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: as `notify`; `NotFoundError` also if it gives no answer; `TimeoutError` if no answer came in this
         time.
@@ -1675,8 +1605,8 @@ class Pool(Held[V]):
         """Stops the resident of a key, after it has processed all earlier messages. A handler that does not ask for
         messages is cancelled after the `grace` of its worker.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none.
         Cost: as `notify`.
@@ -1728,65 +1658,41 @@ class Pool(Held[V]):
         replaces its tenant's schedule of the same name. The same call again changes nothing, so a program can make it
         at each start.
 
-        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
-          empty one: a random id.
-        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
-          on the key's worker.
-        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
-        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
-        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
-          minute of waiting.
-        - `delay`, in seconds: How long to wait before it may start.
-        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
-          not stop a running handler: see `time_limit`. Default: no limit.
-        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
-          or no limit.
-        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
-        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
-          failure, up to 5 minutes. Default: as its kind says, or 1 s.
-        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
-          refused.
-        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
-        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
-          not.
-        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
-          not refused: it replaces the payload and the options, and the wait begins again.
-        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
-        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
-          cancelled. Default: it is given up, and they continue.
-        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
-          Default: 0.
-        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
-          fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
-        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
-        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
-          worker.
-        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
-          most 16 KiB.
-        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
-          as its kind says, or yes.
-        - `cron`: A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the
-          first is for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be
-          "@daily" or "@every 90s".
-        - `zone`: The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default:
-          UTC.
-        - `skip_missing_hour`: A time that the clocks of `zone` jump over has no task. Default: its task is added at
-          the moment of the change.
-        - `repeat_double_hour`: A time that the clocks of `zone` show twice has two tasks. Default: only the first
-          time has one.
-        - `every`, in seconds: The time between two tasks, instead of `cron`.
-        - `catch_up`: What to do about tasks that were missed while no worker ran: add none of them (`skip`, the
-          default), one (`once`), or all (`all`).
-        - `overlap`: What to do if the previous task has not ended: skip the next one (`skip`, the default), let it
-          wait (`queue`), cancel the previous one (`cancel`), or run both (`allow`).
-        - `schedule_version`: The version of the schedule. A lower one cannot replace it, so old programs do not undo
-          a change during a rolling deploy. Default: 0.
-        - `paused`: It is paused.
-        - `declared_by`: The application that declares it at each start. By this name in `schedules`, a later release
-          of that application finds those that it no longer declares.
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. Default: no delay. In seconds.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            cron: A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every 90s".
+            zone: The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC.
+            skip_missing_hour: A time that the clocks of `zone` jump over has no task. Default: its task is added at the moment of the change.
+            repeat_double_hour: A time that the clocks of `zone` show twice has two tasks. Default: only the first time has one.
+            every: The time between two tasks, instead of `cron`. In seconds.
+            catch_up: What to do about tasks that were missed while no worker ran: add none of them (`skip`, the default), one (`once`), or all (`all`).
+            overlap: What to do if the previous task has not ended: skip the next one (`skip`, the default), let it wait (`queue`), cancel the previous one (`cancel`), or run both (`allow`).
+            schedule_version: The version of the schedule. A lower one cannot replace it, so old programs do not undo a change during a rolling deploy. Default: 0.
+            paused: It is paused.
+            declared_by: The application that declares it at each start. By this name in `schedules`, a later release of that application finds those that it no longer declares.
 
         Errors: `InvalidError` without `cron` and `every`, for an invalid expression, or for an unknown `zone`;
         `ConflictError` if it has a higher `schedule_version`.
@@ -1844,8 +1750,8 @@ class Pool(Held[V]):
         and its time in milliseconds since 1970. They run one after the other, unless the schedule allows overlap. A
         schedule with `every` has no times before it was set.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none; `InvalidError` for more than 1,000 times.
         Consistency: not atomic; a time whose task is still kept gets no second one; see `keep_done` of the workers.
@@ -1856,8 +1762,8 @@ class Pool(Held[V]):
     def unschedule(self, name: str, *, tenant: str | None = None) -> None:
         """Removes a schedule, and its task if that has not started.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none.
         Cost: one round trip.
@@ -1879,14 +1785,14 @@ class Pool(Held[V]):
         """Limits the tasks of a tenant. This replaces all earlier limits of the tenant. A task that waits for a limit
         does not fail.
 
-        - `running`: How many may run at the same time. Default: no limit.
-        - `waiting`: How many may wait; further tasks are refused. Default: no limit.
-        - `rate`: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default:
-          no limit.
-        - `period`, in seconds: The period of `rate`. Default: 1 s.
-        - `share`: The share of a tenant, relative to the other tenants. Default: 1.
-        - `paused`: It is paused.
-        - `burst`: How many may start at once under a `rate`, after a quiet time. Default: 1.
+        Args:
+            running: How many may run at the same time. Default: no limit.
+            waiting: How many may wait; further tasks are refused. Default: no limit.
+            rate: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default: no limit.
+            period: The period of `rate`. Default: 1 s. In seconds.
+            share: The share of a tenant, relative to the other tenants. Default: 1.
+            paused: It is paused.
+            burst: How many may start at once under a `rate`, after a quiet time. Default: 1.
 
         Consistency: when this returns, no worker starts anything that exceeds it; running tasks continue. The same
         limits again change nothing.
@@ -1908,14 +1814,14 @@ class Pool(Held[V]):
     ) -> None:
         """Limits the tasks of a kind, as `limit_tenant` does.
 
-        - `running`: How many may run at the same time. Default: no limit.
-        - `waiting`: How many may wait; further tasks are refused. Default: no limit.
-        - `rate`: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default:
-          no limit.
-        - `period`, in seconds: The period of `rate`. Default: 1 s.
-        - `share`: The share of a tenant, relative to the other tenants. Default: 1.
-        - `paused`: It is paused.
-        - `burst`: How many may start at once under a `rate`, after a quiet time. Default: 1.
+        Args:
+            running: How many may run at the same time. Default: no limit.
+            waiting: How many may wait; further tasks are refused. Default: no limit.
+            rate: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default: no limit.
+            period: The period of `rate`. Default: 1 s. In seconds.
+            share: The share of a tenant, relative to the other tenants. Default: 1.
+            paused: It is paused.
+            burst: How many may start at once under a `rate`, after a quiet time. Default: 1.
         """
         do(self._ask, "pool.limit_kind", kind, [running, waiting, rate, period, share, paused, burst])
 
@@ -1934,14 +1840,14 @@ class Pool(Held[V]):
         """Limits the tasks of a key, of all tenants together, as `limit_tenant` does. It applies to tasks that are added
         while the key has a limit. Without options it removes the limit.
 
-        - `running`: How many may run at the same time. Default: no limit.
-        - `waiting`: How many may wait; further tasks are refused. Default: no limit.
-        - `rate`: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default:
-          no limit.
-        - `period`, in seconds: The period of `rate`. Default: 1 s.
-        - `share`: The share of a tenant, relative to the other tenants. Default: 1.
-        - `paused`: It is paused.
-        - `burst`: How many may start at once under a `rate`, after a quiet time. Default: 1.
+        Args:
+            running: How many may run at the same time. Default: no limit.
+            waiting: How many may wait; further tasks are refused. Default: no limit.
+            rate: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default: no limit.
+            period: The period of `rate`. Default: 1 s. In seconds.
+            share: The share of a tenant, relative to the other tenants. Default: 1.
+            paused: It is paused.
+            burst: How many may start at once under a `rate`, after a quiet time. Default: 1.
         """
         do(self._ask, "pool.limit_key", key, [running, waiting, rate, period, share, paused, burst])
 
@@ -1960,14 +1866,14 @@ class Pool(Held[V]):
     ) -> None:
         """Limits the tasks of one tenant's key, as `limit_key` does and in the place of that limit.
 
-        - `running`: How many may run at the same time. Default: no limit.
-        - `waiting`: How many may wait; further tasks are refused. Default: no limit.
-        - `rate`: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default:
-          no limit.
-        - `period`, in seconds: The period of `rate`. Default: 1 s.
-        - `share`: The share of a tenant, relative to the other tenants. Default: 1.
-        - `paused`: It is paused.
-        - `burst`: How many may start at once under a `rate`, after a quiet time. Default: 1.
+        Args:
+            running: How many may run at the same time. Default: no limit.
+            waiting: How many may wait; further tasks are refused. Default: no limit.
+            rate: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default: no limit.
+            period: The period of `rate`. Default: 1 s. In seconds.
+            share: The share of a tenant, relative to the other tenants. Default: 1.
+            paused: It is paused.
+            burst: How many may start at once under a `rate`, after a quiet time. Default: 1.
 
         Errors: `ConflictError` while programs of 0.2.0 use the pool.
         """
@@ -1983,7 +1889,8 @@ class Pool(Held[V]):
         """Limits how many tasks and residents may wait in the whole pool. It counts those that are added while the pool
         has a limit. Without options it removes the limit.
 
-        - `waiting`: How many may wait; further tasks are refused. Default: no limit.
+        Args:
+            waiting: How many may wait; further tasks are refused. Default: no limit.
 
         Consistency: when this returns, it holds for all programs; only schedules and retries may exceed it.
         Cost: one round trip.
@@ -2034,8 +1941,8 @@ class Pool(Held[V]):
     def resident(self, key: str, *, tenant: str | None = None) -> Task[V]:
         """Returns the resident of a key, whether it runs or waits for a worker.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
@@ -2060,8 +1967,8 @@ class Pool(Held[V]):
     def schedule_info(self, name: str, *, tenant: str | None = None) -> ScheduleInfo:
         """Returns the state of a schedule.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
@@ -2129,27 +2036,19 @@ class Pool(Held[V]):
         Handlers run in threads, which cannot be interrupted: `ponos.cancellation` tells a handler that it is
         cancelled.
 
-        - `concurrency`: How many tasks it runs at the same time. Default: 64.
-        - `grace`, in seconds: How long running handlers may continue when the worker closes, or a resident has to
-          move or stop, before they are cancelled. Default: 30 s.
-        - `weight`: Its share of the keys, and of the tasks while several workers have room. Default: 1.
-        - `group`: The group of workers that it belongs to. It runs only tasks of the tenants that this group serves:
-          see `assign_tenant`. Default: "default".
-        - `versions`: The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3".
-          Other versions wait for another worker. Default: all.
-        - `keep_done`: How many tasks that are done or cancelled are kept, with their results: the newest ones of each
-          of its kinds and each tenant, this number times the pool's `slots`. Default: 100.
-        - `keep_done_for`, in seconds: How long it keeps tasks that are done or cancelled. Default: one day.
-        - `keep_dead`: How many dead letters are kept of each kind and tenant: the newest ones, this number times
-          `slots`. Default: 1,000.
-        - `keep_dead_for`, in seconds: How long it keeps dead letters. Default: 14 days.
-        - `max_blocked`, in seconds: How long a handler may block the thread that calls all handlers, before other
-          workers take over. This worker joins again when it is free. Default: 10 min.
-        - `defaults`: Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`,
-          `keep_result` and `keep_checkpoints`. They apply whichever program adds a task, unless it gives its own.
-        - `keep_ids_for`, in seconds: How long after its end a task with a `task_id` is kept however many others end,
-          so that the id protects against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. Default: 10
-          min.
+        Args:
+            concurrency: How many tasks it runs at the same time. Default: 64.
+            grace: How long running handlers may continue when the worker closes, or a resident has to move or stop, before they are cancelled. Default: 30 s. In seconds.
+            weight: Its share of the keys, and of the tasks while several workers have room. Default: 1.
+            group: The group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see `assign_tenant`. Default: "default".
+            versions: The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other versions wait for another worker. Default: all.
+            keep_done: How many tasks that are done or cancelled are kept, with their results: the newest ones of each of its kinds and each tenant, this number times the pool's `slots`. Default: 100.
+            keep_done_for: How long it keeps tasks that are done or cancelled. Default: one day. In seconds.
+            keep_dead: How many dead letters are kept of each kind and tenant: the newest ones, this number times `slots`. Default: 1,000.
+            keep_dead_for: How long it keeps dead letters. Default: 14 days. In seconds.
+            max_blocked: How long a handler may block the thread that calls all handlers, before other workers take over. This worker joins again when it is free. Default: 10 min. In seconds.
+            defaults: Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`, `keep_result` and `keep_checkpoints`. They apply whichever program adds a task, unless it gives its own.
+            keep_ids_for: How long after its end a task with a `task_id` is kept however many others end, so that the id protects against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. Default: 10 min. In seconds.
 
         Errors: `InvalidError` without handlers; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: at least once: the tasks of a killed program run elsewhere after the lease.
@@ -2223,22 +2122,21 @@ class Pool(Held[V]):
         """Returns a page of the tasks that match a filter. They come state by state; those that have ended come newest
         first.
 
-        - `state`: Their state.
-        - `kind`: Their kind.
-        - `tenant`: Their tenant.
-        - `key`: Their key.
-        - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
-          searched.
-        - `payload`: A part of their payload as it is stored. A task that is done has none.
-        - `worker`: The id of the worker that runs them, or has done them.
-        - `since`: The earliest time at which they have ended or were parked, or else were enqueued.
-        - `until`: The latest such time.
-        - `cursor`: Where an earlier call with the same filter has stopped.
-        - `scan`: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can
-          show progress and stop. Default: no limit.
-        - `max`: How many tasks a page has at most. Default: 100.
-        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
+        Args:
+            state: Their state.
+            kind: Their kind.
+            tenant: Their tenant.
+            key: Their key.
+            task_id: The id of a task, or the own id that it was enqueued with.
+            error: A part of a line of their last error, in upper or lower case. The frames of a stack are not searched.
+            payload: A part of their payload as it is stored. A task that is done has none.
+            worker: The id of the worker that runs them, or has done them.
+            since: The earliest time at which they have ended or were parked, or else were enqueued.
+            until: The latest such time.
+            cursor: Where an earlier call with the same filter has stopped.
+            scan: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can show progress and stop. Default: no limit.
+            max: How many tasks a page has at most. Default: 100.
+            error_pattern: The pattern of their last error, as `error_groups` gives it.
 
         Errors: `InvalidError` for a wrong cursor; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: a task that changes its state meanwhile may come twice or not at all.
@@ -2281,9 +2179,10 @@ class Pool(Held[V]):
         """Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group is
         first.
 
-        - `state`: Their state. Default: "dead", "parked" and "retrying".
-        - `kind`: Their kind.
-        - `tenant`: Their tenant.
+        Args:
+            state: Their state. Default: "dead", "parked" and "retrying".
+            kind: Their kind.
+            tenant: Their tenant.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: it reads all these tasks with their errors: four round trips for each 250.
@@ -2304,8 +2203,9 @@ class Pool(Held[V]):
         """Returns the next page of the pool's feed: the tasks that became done, dead, parked or cancelled, in the order
         of time.
 
-        - `cursor`: The cursor of the page before. Default: the feed begins now.
-        - `wait`, in seconds: How long to wait if no task has ended. Default: not at all.
+        Args:
+            cursor: The cursor of the page before. Default: the feed begins now.
+            wait: How long to wait if no task has ended. Default: not at all. In seconds.
 
         Errors: as `find`.
         Consistency: a cursor stays valid across restarts. A task is left out if it was resumed, or is no longer kept.
@@ -2316,8 +2216,8 @@ class Pool(Held[V]):
     def why_key(self, key: str, *, tenant: str | None = None) -> Why:
         """Says what keeps the tasks of a key waiting: why the task that holds the key has not ended, or its resident.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: about ten round trips; if no task of this tenant holds the key, a scan of the tasks that have not ended.
@@ -2338,16 +2238,16 @@ class Pool(Held[V]):
 
         Errors*, *cost: as `schedule_info`.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
         """
         return [ScheduleRun(*each) for each in do(self._ask, "pool.schedule_runs", name, [tenant])]
 
     def schedule_payload(self, name: str, *, tenant: str | None = None) -> V:
         """Returns the payload of a schedule's tasks.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is no such schedule; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip.
@@ -2380,25 +2280,23 @@ class Pool(Held[V]):
         """Retries the dead and parked tasks that match, oldest first, or with that state the cancelled ones. With the
         state "retrying" or "delayed", it runs those now.
 
-        - `state`: Their state.
-        - `kind`: Their kind.
-        - `tenant`: Their tenant.
-        - `key`: Their key.
-        - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
-          searched.
-        - `payload`: A part of their payload as it is stored. A task that is done has none.
-        - `worker`: The id of the worker that runs them, or has done them.
-        - `since`: The earliest time at which they have ended or were parked, or else were enqueued.
-        - `until`: The latest such time.
-        - `cursor`: Where an earlier call with the same filter has stopped.
-        - `scan`: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can
-          show progress and stop. Default: no limit.
-        - `dry_run`: The tasks are only counted.
-        - `all`: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
-        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
-        - `at_most`: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and
-          changes nothing. So a value that is missing by mistake does little harm.
+        Args:
+            state: Their state.
+            kind: Their kind.
+            tenant: Their tenant.
+            key: Their key.
+            task_id: The id of a task, or the own id that it was enqueued with.
+            error: A part of a line of their last error, in upper or lower case. The frames of a stack are not searched.
+            payload: A part of their payload as it is stored. A task that is done has none.
+            worker: The id of the worker that runs them, or has done them.
+            since: The earliest time at which they have ended or were parked, or else were enqueued.
+            until: The latest such time.
+            cursor: Where an earlier call with the same filter has stopped.
+            scan: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can show progress and stop. Default: no limit.
+            dry_run: The tasks are only counted.
+            all: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
+            error_pattern: The pattern of their last error, as `error_groups` gives it.
+            at_most: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and changes nothing. So a value that is missing by mistake does little harm. Default: no limit.
 
         Consistency: not atomic. Tasks that are enqueued or fail again meanwhile are left alone.
         Cost: that of `find`, and a round trip for about 20 changes.
@@ -2453,25 +2351,23 @@ class Pool(Held[V]):
     ) -> BulkResult:
         """Cancels the tasks that match and have not ended.
 
-        - `state`: Their state.
-        - `kind`: Their kind.
-        - `tenant`: Their tenant.
-        - `key`: Their key.
-        - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
-          searched.
-        - `payload`: A part of their payload as it is stored. A task that is done has none.
-        - `worker`: The id of the worker that runs them, or has done them.
-        - `since`: The earliest time at which they have ended or were parked, or else were enqueued.
-        - `until`: The latest such time.
-        - `cursor`: Where an earlier call with the same filter has stopped.
-        - `scan`: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can
-          show progress and stop. Default: no limit.
-        - `dry_run`: The tasks are only counted.
-        - `all`: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
-        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
-        - `at_most`: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and
-          changes nothing. So a value that is missing by mistake does little harm.
+        Args:
+            state: Their state.
+            kind: Their kind.
+            tenant: Their tenant.
+            key: Their key.
+            task_id: The id of a task, or the own id that it was enqueued with.
+            error: A part of a line of their last error, in upper or lower case. The frames of a stack are not searched.
+            payload: A part of their payload as it is stored. A task that is done has none.
+            worker: The id of the worker that runs them, or has done them.
+            since: The earliest time at which they have ended or were parked, or else were enqueued.
+            until: The latest such time.
+            cursor: Where an earlier call with the same filter has stopped.
+            scan: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can show progress and stop. Default: no limit.
+            dry_run: The tasks are only counted.
+            all: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
+            error_pattern: The pattern of their last error, as `error_groups` gives it.
+            at_most: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and changes nothing. So a value that is missing by mistake does little harm. Default: no limit.
 
         Consistency: as `resume_where`.
         """
@@ -2525,25 +2421,23 @@ class Pool(Held[V]):
     ) -> BulkResult:
         """Deletes the tasks that match. The filter needs an id, or a state other than "running".
 
-        - `state`: Their state.
-        - `kind`: Their kind.
-        - `tenant`: Their tenant.
-        - `key`: Their key.
-        - `task_id`: The id of a task, or the own id that it was enqueued with.
-        - `error`: A part of a line of their last error, in upper or lower case. The frames of a stack are not
-          searched.
-        - `payload`: A part of their payload as it is stored. A task that is done has none.
-        - `worker`: The id of the worker that runs them, or has done them.
-        - `since`: The earliest time at which they have ended or were parked, or else were enqueued.
-        - `until`: The latest such time.
-        - `cursor`: Where an earlier call with the same filter has stopped.
-        - `scan`: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can
-          show progress and stop. Default: no limit.
-        - `dry_run`: The tasks are only counted.
-        - `all`: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
-        - `error_pattern`: The pattern of their last error, as `error_groups` gives it.
-        - `at_most`: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and
-          changes nothing. So a value that is missing by mistake does little harm.
+        Args:
+            state: Their state.
+            kind: Their kind.
+            tenant: Their tenant.
+            key: Their key.
+            task_id: The id of a task, or the own id that it was enqueued with.
+            error: A part of a line of their last error, in upper or lower case. The frames of a stack are not searched.
+            payload: A part of their payload as it is stored. A task that is done has none.
+            worker: The id of the worker that runs them, or has done them.
+            since: The earliest time at which they have ended or were parked, or else were enqueued.
+            until: The latest such time.
+            cursor: Where an earlier call with the same filter has stopped.
+            scan: After about how many tasks the call returns with a cursor, also if none has matched. So a caller can show progress and stop. Default: no limit.
+            dry_run: The tasks are only counted.
+            all: The filter may be empty. So a value that is missing by mistake does not change the whole pool.
+            error_pattern: The pattern of their last error, as `error_groups` gives it.
+            at_most: If more tasks match or would be cancelled with them, the call fails with `LimitedError` and changes nothing. So a value that is missing by mistake does little harm. Default: no limit.
 
         Consistency: as `resume_where`.
         """
@@ -2575,8 +2469,9 @@ class Pool(Held[V]):
     def pause(self, *, kind: str | None = LEFT_OUT, tenant: str | None = LEFT_OUT) -> None:
         """Pauses the pool, a kind or a tenant. Its limits stay as they are, and setting them does not end the pause.
 
-        - `kind`: The kind.
-        - `tenant`: The tenant.
+        Args:
+            kind: The kind.
+            tenant: The tenant.
 
         Consistency: when this returns, no worker claims such a task; running tasks continue.
         Cost: one round trip.
@@ -2587,16 +2482,17 @@ class Pool(Held[V]):
         """Ends a pause, also one that was set with a limit. The other limits stay, and so do pauses of other kinds and
         tenants.
 
-        - `kind`: The kind.
-        - `tenant`: The tenant.
+        Args:
+            kind: The kind.
+            tenant: The tenant.
         """
         do(self._ask, "pool.resume", by_name(kind=kind, tenant=tenant))
 
     def pause_schedule(self, name: str, *, tenant: str | None = None) -> None:
         """Pauses a schedule, also if a program declares it again. Runs in between are not made up for.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none.
         """
@@ -2605,8 +2501,8 @@ class Pool(Held[V]):
     def resume_schedule(self, name: str, *, tenant: str | None = None) -> None:
         """Ends the pause of a schedule, also one that it was declared with.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none.
         """
@@ -2615,8 +2511,8 @@ class Pool(Held[V]):
     def trigger(self, name: str, *, tenant: str | None = None) -> Task[V]:
         """Adds a task of a schedule now, also if the schedule is paused. Its next run stays as it is.
 
-        - `tenant`: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a
-          tenant, or else that of the only tenant that has this key or name.
+        Args:
+            tenant: The tenant that it belongs to. Each tenant has its own keys and names. Default: the one without a tenant, or else that of the only tenant that has this key or name.
 
         Errors: `NotFoundError` if there is none.
         """
@@ -2702,7 +2598,8 @@ class Task(Held[V]):
     def result(self, *, timeout: float | timedelta | None = None) -> V | None:
         """Waits until it has ended, and returns what its handler returned.
 
-        - `timeout`, in seconds: How long the call waits at most. The task goes on after that. Default: no limit.
+        Args:
+            timeout: How long the call waits at most. The task goes on after that. Default: no limit. In seconds.
 
         Errors: `ConflictError` if it was given up or cancelled, with the reason; `TimeoutError` if the time to wait
         is over: the task goes on.
@@ -2730,10 +2627,11 @@ class Task(Held[V]):
         """Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget
         checkpoints, it may also be "waiting". A cancelled task has lost its checkpoints, and begins anew.
 
-        - `forget`: It forgets these.
-        - `forget_from`: It forgets this one, and all that were stored after it.
-        - `forget_all`: It forgets all.
-        - `keep`: It forgets all but these.
+        Args:
+            forget: It forgets these.
+            forget_from: It forgets this one, and all that were stored after it.
+            forget_all: It forgets all.
+            keep: It forgets all but these.
 
         Errors: `ConflictError` in another state, and for a cancelled task that is a resident, followed others or
         keeps its checkpoints; `InvalidError` for the name of a checkpoint that it does not have.
@@ -2752,10 +2650,11 @@ class Task(Held[V]):
         """Starts it again as `resume` does, with another payload. If the options do not say which checkpoints it keeps,
         a warning names them.
 
-        - `forget`: It forgets these.
-        - `forget_from`: It forgets this one, and all that were stored after it.
-        - `forget_all`: It forgets all.
-        - `keep`: It forgets all but these.
+        Args:
+            forget: It forgets these.
+            forget_from: It forgets this one, and all that were stored after it.
+            forget_all: It forgets all.
+            keep: It forgets all but these.
         """
         do(
             self._ask,
@@ -2887,13 +2786,11 @@ class Ring(Held[Any]):
     ) -> Store[Any]:
         """Opens a store of this name: a part of the ring's keys with names of its own.
 
-        `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
-
-        - `answers`: How many peers have to answer each call that says nothing else. Default: most of those that keep
-          the key.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `copies`: On how many peers each key of a store is kept, up to the "copies" of the ring, which is the
-          default. Stores of one name with different numbers have no keys in common.
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            answers: How many peers have to answer each call that says nothing else. Default: most of those that keep the key.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            copies: On how many peers each key of a store is kept, up to the "copies" of the ring, which is the default. Stores of one name with different numbers have no keys in common.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces).
         Cost: none.
@@ -2916,16 +2813,14 @@ class Ring(Held[Any]):
         """Serves the dashboard of the ring, and returns its URL. It shows members, partitions and hand-overs, until this
         peer has ended.
 
-        - `listen`: The address, as "host:port"; port 0 is any free one. Default: "127.0.0.1:7667".
-        - `user`: The user of the login. Default: any.
-        - `password`: The password of the login, of at least 8 characters. It is needed unless the address is a
-          loopback address.
-        - `read_only`: Whether it refuses all changes.
-        - `hide_payloads`: Whether payloads, results, progress, headers and values are neither shown nor searched.
-          Errors, ids and keys still are.
-        - `path_prefix`: The path under which a proxy passes requests on, such as "/ops/ponos".
-        - `proxy_host`: The host name of a proxy on this machine that has a login of its own. Without a password, only
-          requests for this name and for loopback names are answered.
+        Args:
+            listen: The address, as "host:port"; port 0 is any free one. Default: "127.0.0.1:7667".
+            user: The user of the login. Default: any.
+            password: The password of the login, of at least 8 characters. It is needed unless the address is a loopback address.
+            read_only: Whether it refuses all changes.
+            hide_payloads: Whether payloads, results, progress, headers and values are neither shown nor searched. Errors, ids and keys still are.
+            path_prefix: The path under which a proxy passes requests on, such as "/ops/ponos".
+            proxy_host: The host name of a proxy on this machine that has a login of its own. Without a password, only requests for this name and for loopback names are answered.
 
         Errors: `InvalidError` if the address is in use, if other machines could reach it without a password, or for a
         bad option; `ClosedError`.
@@ -2971,13 +2866,11 @@ class Ring(Held[Any]):
         """Opens a store of this name whose keys can have several values. It has nothing in common with a `store` of the
         same name.
 
-        `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
-
-        - `answers`: How many peers have to answer each call that says nothing else. Default: most of those that keep
-          the key.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `copies`: On how many peers each key of a store is kept, up to the "copies" of the ring, which is the
-          default. Stores of one name with different numbers have no keys in common.
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            answers: How many peers have to answer each call that says nothing else. Default: most of those that keep the key.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            copies: On how many peers each key of a store is kept, up to the "copies" of the ring, which is the default. Stores of one name with different numbers have no keys in common.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces).
         Cost: none.
@@ -3078,7 +2971,8 @@ class Ring(Held[Any]):
         """Opens the channel of this name, for messages between peers and for their announcements. All handles of a peer
         share one inbox.
 
-        `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces);
         `LimitedError` for more than 1,024 channels; `ClosedError`.
@@ -3103,13 +2997,12 @@ class Ring(Held[Any]):
         """Opens a rate limiter that gives each key a count of tokens per period. Peers and clients that open the same
         name share the tokens.
 
-        - `burst`: How many tokens a key can take at once, after a quiet time. Default: the count.
-        - `mode`: When the state of a key is copied. Use "exact" for quotas. Default: "fast".
-        - `lease`: This peer takes tokens of busy keys in advance, and hands them out without a round trip. The total
-          is never exceeded, but a short window may be, by the leased tokens.
-        - `when_down`: The answer during an outage. Default: "fail".
-        - `timeout`, in seconds: How long a decision may take before it counts as an outage. Default: the "timeout" of
-          the ring, 5 s.
+        Args:
+            burst: How many tokens a key can take at once, after a quiet time. Default: the count.
+            mode: When the state of a key is copied. Use "exact" for quotas. Default: "fast".
+            lease: This peer takes tokens of busy keys in advance, and hands them out without a round trip. The total is never exceeded, but a short window may be, by the leased tokens.
+            when_down: The answer during an outage. Default: "fail".
+            timeout: How long a decision may take before it counts as an outage. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: `InvalidError` for a bad name, or if the count, the period or the burst is zero.
         Cost: none.
@@ -3144,7 +3037,8 @@ class Ring(Held[Any]):
     def pubsub(self, name: str, *, codec: Codec[Any] | None = None) -> PubSub[Any]:
         """Opens publish and subscribe under this name, which is a namespace of topics.
 
-        `codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
 
         Errors: `InvalidError` for a bad name; `TimeoutError` if a new peer does not learn the subscriptions in time;
         `ClosedError`.
@@ -3199,14 +3093,11 @@ class Store(Held[V]):
     ) -> V | None:
         """Returns the value of a key; nothing if it is absent.
 
-        - `min_version`: A version of the key that a write or a read has returned: this read shows that one or a newer
-          one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all: up to
-          three reads. If none has it the error is `quorum`, unless the version is more than five minutes old: the key
-          may have been deleted since, and the read returns what the peers have.
-        - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
-          Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            min_version: A version of the key that a write or a read has returned: this read shows that one or a newer one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all: up to three reads. If none has it the error is `quorum`, unless the version is more than five minutes old: the key may have been deleted since, and the read returns what the peers have.
+            answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
         `ClosedError`.
@@ -3227,14 +3118,11 @@ class Store(Held[V]):
     ) -> StoreEntry[V] | None:
         """Returns the value of a key with its version; nothing if it is absent.
 
-        - `min_version`: A version of the key that a write or a read has returned: this read shows that one or a newer
-          one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all: up to
-          three reads. If none has it the error is `quorum`, unless the version is more than five minutes old: the key
-          may have been deleted since, and the read returns what the peers have.
-        - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
-          Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            min_version: A version of the key that a write or a read has returned: this read shows that one or a newer one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all: up to three reads. If none has it the error is `quorum`, unless the version is more than five minutes old: the key may have been deleted since, and the read returns what the peers have.
+            answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: as `get`.
         Consistency: as `get`.
@@ -3246,7 +3134,8 @@ class Store(Held[V]):
     def owners(self, key: str, *, live: bool | None = None) -> Owners:
         """Returns which peers keep a key, or will do so as soon as they have their copies. The key need not be there.
 
-        - `live`: Only those that have sent a heartbeat in the last two seconds. Default: false.
+        Args:
+            live: Only those that have sent a heartbeat in the last two seconds. Default: false.
 
         Errors: `InvalidError` for a bad key; `ClosedError`.
         Consistency: as this peer knows the ring.
@@ -3264,10 +3153,10 @@ class Store(Held[V]):
     ) -> list[StoreEntry[V]]:
         """Returns those of up to 1,000 keys that are there, with their values and versions.
 
-        - `answers`: How many peers have to answer. With fewer than most, a read may show an older value for a moment.
-          Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: as `get`. If one key cannot be read, there is an error for all.
         Consistency: as `get` for each key; others may write some of them between the reads.
@@ -3331,16 +3220,16 @@ class Store(Held[V]):
     ) -> Kept:
         """Sets a key.
 
-        - `if_absent`: Only if the key is absent.
-        - `ttl`, in seconds: The time to live. Default: for ever.
-        - `if_present`: Only if the key is present.
-        - `if_version`: Only if nobody has written the key since it had this version.
-        - `if_value`: Only if the key has exactly this value.
-        - `answers`: How many peers have to have it. Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while, and an earlier write may win over it.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            if_absent: Only if the key is absent.
+            ttl: The time to live. Default: for ever. In seconds.
+            if_present: Only if the key is present.
+            if_version: Only if nobody has written the key since it had this version.
+            if_value: Only if the key has exactly this value.
+            answers: How many peers have to have it. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while, and an earlier write may win over it.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: `InvalidError` for a bad key or a value over "max_value"; `ConflictError` if the condition does not
         hold: nothing has changed then; `LimitedError` if a peer that keeps the key has reached its "max_memory";
@@ -3388,16 +3277,16 @@ class Store(Held[V]):
         """Sets up to 1,000 keys, each to the value at the same place of the other list, and returns the result of each.
         The options hold for each key by itself.
 
-        - `if_absent`: Only if the key is absent.
-        - `ttl`, in seconds: The time to live. Default: for ever.
-        - `if_present`: Only if the key is present.
-        - `if_version`: Only if nobody has written the key since it had this version.
-        - `if_value`: Only if the key has exactly this value.
-        - `answers`: How many peers have to have it. Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while, and an earlier write may win over it.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            if_absent: Only if the key is absent.
+            ttl: The time to live. Default: for ever. In seconds.
+            if_present: Only if the key is present.
+            if_version: Only if nobody has written the key since it had this version.
+            if_value: Only if the key has exactly this value.
+            answers: How many peers have to have it. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while, and an earlier write may win over it.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: `InvalidError` if one of the keys or values is bad, or if there are not as many values as keys:
         nothing is written then. What fails for a single key is in its result.
@@ -3439,14 +3328,14 @@ class Store(Held[V]):
     ) -> Kept:
         """Removes a key. If it is absent, nothing changes.
 
-        - `if_present`: Only if the key is present.
-        - `if_version`: Only if nobody has written the key since it had this version.
-        - `if_value`: Only if the key has exactly this value.
-        - `answers`: How many peers have to have it. Default: as the store says.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `stand_in`: Other peers may stand in for those that do not answer. The write is safe then, but a read may
-          miss it for a while, and an earlier write may win over it.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            if_present: Only if the key is present.
+            if_version: Only if nobody has written the key since it had this version.
+            if_value: Only if the key has exactly this value.
+            answers: How many peers have to have it. Default: as the store says.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while, and an earlier write may win over it.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: as `set`.
         Cost: as `set`.
@@ -3472,10 +3361,10 @@ class Store(Held[V]):
         """Adds to a counter, and returns the sum. An absent key counts as 0. The value is a number as text, which the
         codecs "json" and "text" read in all languages.
 
-        - `min`: The smallest result that is allowed.
-        - `max`: The largest result that is allowed.
-        - `ttl`, in seconds: How long the counter lives, from the increment that creates it. A counter that expires
-          already keeps its time. Default: for ever.
+        Args:
+            min: The smallest result that is allowed. Default: no limit.
+            max: The largest result that is allowed. Default: no limit.
+            ttl: How long the counter lives, from the increment that creates it. A counter that expires already keeps its time. Default: for ever. In seconds.
 
         Errors: `InvalidError` if the value is no whole number; `ConflictError` if the sum would leave its bounds;
         `QuorumError` if not enough peers answer in time; `ClosedError`.
@@ -3498,7 +3387,8 @@ class Store(Held[V]):
         A handler gets an `Invocation` with the name, the key and the payload, and returns the result. It may also
         take a `Job`, of which nothing else works for a command. For commands with state, see `define`.
 
-        - `concurrency`: How many commands they run at the same time on this peer. Default: 64.
+        Args:
+            concurrency: How many commands they run at the same time on this peer. Default: 64.
 
         Errors: `InvalidError` without handlers, or for a bad name; `ClosedError`.
         Cost: none.
@@ -3524,11 +3414,11 @@ class Store(Held[V]):
         """Runs a command where a key of this store is kept, and returns the results: one, or those of all peers that
         have answered if several have to. The key need not exist.
 
-        - `answers`: How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
-        - `level`: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-        - `fanout`: How many of the peers that keep the key run the command: the first live ones. A `level` counts
-          among these. Default: 1 if one answer is enough, or else all.
-        - `timeout`, in seconds: How long it may take. Default: the "timeout" of the ring, 5 s.
+        Args:
+            answers: How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            fanout: How many of the peers that keep the key run the command: the first live ones. A `level` counts among these. Default: 1 if one answer is enough, or else all.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: `InvalidError` for a bad key, or a payload over "max_value"; `NotFoundError` if no peer that keeps the
         key has a handler of this name; `ConflictError` if the handler fails, with what it says; `LimitedError` if too
@@ -3565,8 +3455,9 @@ class Store(Held[V]):
         replicated and moves with the key. Commands of one key run one at a time. A handler may be run again for the
         same call, so it must have no effect besides its state and its result.
 
-        - `mode`: When the state is copied. Give all peers the same. Default: "exact".
-        - `concurrency`: For how many keys the handlers run at the same time on this peer. Default: 64.
+        Args:
+            mode: When the state is copied. Give all peers the same. Default: "exact".
+            concurrency: For how many keys the handlers run at the same time on this peer. Default: 64.
 
         Errors: `InvalidError` without handlers, or for a bad name; `ClosedError`.
         Cost: none.
@@ -3589,7 +3480,8 @@ class Store(Held[V]):
         """Runs a command of `define` on the state of a key, and returns its result; nothing if that is empty. The key
         need not exist.
 
-        - `timeout`, in seconds: How long it may take, 150 s at most. Default: the "timeout" of the ring, 5 s.
+        Args:
+            timeout: How long it may take, 150 s at most. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: `InvalidError` for a bad key, or a payload over "max_value"; `NotFoundError` if no peer has defined
         the command; `ConflictError` if the handler fails, with its message: the state is unchanged then;
@@ -3627,6 +3519,12 @@ class Store(Held[V]):
     ) -> T:
         """Runs a command as `execute` does, and returns what a function makes of the results. The function gets at least
         one.
+
+        Args:
+            answers: How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            fanout: How many of the peers that keep the key run the command: the first live ones. A `level` counts among these. Default: 1 if one answer is enough, or else all.
+            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
 
         Errors: those of `execute`, and of the function.
         Consistency: as `execute`.
@@ -3745,7 +3643,8 @@ class Limiter(Held[Any]):
         """Returns a limiter with one more limit on each key, such as a daily quota beside a rate. A call takes from all
         limits or from none. This limiter is not changed.
 
-        - `burst`: How many tokens a key can take at once, after a quiet time. Default: the count.
+        Args:
+            burst: How many tokens a key can take at once, after a quiet time. Default: the count.
 
         Errors: `InvalidError` if the count, the period or the burst is zero, or if it has a limit with this period.
         Cost: none.
@@ -3755,7 +3654,8 @@ class Limiter(Held[Any]):
     def peek(self, key: str, *, cost: int | None = None) -> Decision:
         """Returns whether `take` would be allowed, and takes nothing.
 
-        - `cost`: The number of tokens. Default: 1.
+        Args:
+            cost: The number of tokens. Default: 1.
 
         Errors: as `take`.
         Cost: a round trip to the first peer that keeps the key.
@@ -3765,7 +3665,8 @@ class Limiter(Held[Any]):
     def take(self, key: str, *, cost: int | None = None) -> Decision:
         """Takes tokens of a key if it has enough, and returns the decision. A refusal takes nothing.
 
-        - `cost`: The number of tokens. Default: 1.
+        Args:
+            cost: The number of tokens. Default: 1.
 
         Errors: `InvalidError` for a bad key, or a cost above the burst; `QuorumError`, `UnavailableError` or
         `LimitedError` in an outage, unless `when_down` decides; `ClosedError`.
@@ -3780,8 +3681,9 @@ class Limiter(Held[Any]):
         """Waits until a key has enough tokens, and takes them. It returns a refusal as soon as the `timeout` cannot
         suffice.
 
-        - `cost`: The number of tokens. Default: 1.
-        - `timeout`, in seconds: How long it may wait. Default: until it has the tokens.
+        Args:
+            cost: The number of tokens. Default: 1.
+            timeout: How long it may wait. Default: until it has the tokens. In seconds.
 
         Errors: as `take`.
         Consistency: callers of one process are served in order, and processes take turns. Cancelling it gives its
@@ -3793,7 +3695,8 @@ class Limiter(Held[Any]):
     def refund(self, key: str, *, cost: int | None = None) -> Decision:
         """Gives tokens back to a key, up to its burst.
 
-        - `cost`: The number of tokens. Default: 1.
+        Args:
+            cost: The number of tokens. Default: 1.
 
         Errors: as `take`.
         Cost: as `peek`.
@@ -3833,9 +3736,9 @@ class PubSub(Held[V]):
         """Subscribes to the topics that a filter matches. In a filter, "*" stands for one word between dots, and ">" at
         its end for one or more. Use it with `with` or `for`, or by itself.
 
-        - `group`: A queue group: only one of its subscribers gets each message.
-        - `buffer`: How many bytes of messages may wait for this subscriber. Beyond that the oldest are dropped, and a
-          gap counts them. Default: 16 MiB.
+        Args:
+            group: A queue group: only one of its subscribers gets each message. Default: none.
+            buffer: How many bytes of messages may wait for this subscriber. Beyond that the oldest are dropped, and a gap counts them. Default: 16 MiB.
 
         Errors: `InvalidError` for a bad filter, or on a client; `TimeoutError`; `ClosedError`.
         Consistency: each message that is published after this has returned arrives, or a gap says that it did not.
@@ -3928,7 +3831,8 @@ class DeliveryCalls:
     def nack(self, delay: float | timedelta | None = None) -> None:
         """Gives an event back, because it could not be processed: it is delivered again.
 
-        - `delay`, in seconds: How long to wait before the next delivery. Default: the `backoff` of the group.
+        Args:
+            delay: How long to wait before the next delivery. Default: the `backoff` of the group. In seconds.
         """
         return answer(self, "sink.nack", [delay])
 
@@ -4004,14 +3908,13 @@ class Stream(Held[V]):
         """Publishes an event. If the client has to retry, the event is still published only once. The `topic` can have
         levels, separated by dots, such as "created.eu".
 
-        - `key`: The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the
-          other.
-        - `headers`: Names and values that are sent with the payload, up to 16 KiB.
-        - `dedup_id`: An id against duplicates. If the stream already has an event with this id, nothing is published.
-          Ids are remembered for at least two minutes, unless a million newer ones come.
-        - `delay`, in seconds: How long to wait before the event is published, up to 365 days.
-        - `expect_last`: Only if the last event has this number; 0 means that there is no event.
-        - `if_exists`: Only if the stream exists.
+        Args:
+            key: The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the other. Default: none.
+            headers: Names and values that are sent with the payload, up to 16 KiB.
+            dedup_id: An id against duplicates. If the stream already has an event with this id, nothing is published. Ids are remembered for at least two minutes, unless a million newer ones come.
+            delay: How long to wait before the event is published, up to 365 days. Default: no delay. In seconds.
+            expect_last: Only if the last event has this number; 0 means that there is no event.
+            if_exists: Only if the stream exists.
 
         Errors: `InvalidError` for a bad topic (1 to 255 bytes, no white space or wildcards) or a payload over
         `max_value`; `ConflictError` if `expect_last` does not hold; `NotFoundError` if `if_exists` is given and there
@@ -4039,8 +3942,9 @@ class Stream(Held[V]):
     ) -> list[Published]:
         """Publishes 1 to 1,000 events in order, all or none.
 
-        - `expect_last`: Only if the last event has this number; 0 means that there is no event.
-        - `if_exists`: Only if the stream exists.
+        Args:
+            expect_last: Only if the last event has this number; 0 means that there is no event.
+            if_exists: Only if the stream exists.
 
         Errors: as `publish`. If one event is refused, the whole batch is.
 
@@ -4059,7 +3963,8 @@ class Stream(Held[V]):
     def request(self, topic: str, payload: V, *, timeout: float | timedelta) -> V:
         """Publishes an event and waits for a reply to it. A consumer sends the reply with `reply`.
 
-        - `timeout`, in seconds: How long to wait for the reply. Has to be given.
+        Args:
+            timeout: How long to wait for the reply. Has to be given. In seconds.
 
         Errors: as `publish`; `InvalidError` for a `timeout` below 1 ms or over 100 years; `TimeoutError` if no reply
         came in time, and `ClosedError` if the stream was closed meanwhile: a consumer may still work on the request
@@ -4131,11 +4036,10 @@ class Stream(Held[V]):
         """Opens a reader. It gets every event from its start on, in order, each once. Use it with `with` or `for`, or by
         itself.
 
-        - `from_`: Where to start. Default: with events that are published from now on. `"first"`, `"end"`, a
-          `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
-        - `topics`: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
-        - `replay`: Replays past events at their original pace, multiplied by this factor: 2 is twice as fast.
-          Default: as fast as possible.
+        Args:
+            from_: Where to start. Default: with events that are published from now on. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
+            topics: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
+            replay: Replays past events at their original pace, multiplied by this factor: 2 is twice as fast. Default: as fast as possible.
 
         Errors: `InvalidError` for a bad start, pattern or speed; `NotFoundError` if the reader is to start after an
         event, and the stream was deleted since then.
@@ -4177,26 +4081,18 @@ class Stream(Held[V]):
         the same. They may add `backoff`, `max_deliver` and `dead_letter`; other changes need `edit_group`. Use it
         with `with` or `for`, or by itself.
 
-        - `from_`: Where a new group starts. Default: with events that are published from now on. `"first"`, `"end"`,
-          a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
-        - `topics`: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
-        - `order`: Which events come in order: `none` (the default), the events of one `key`, or all of them
-          (`total`).
-        - `partitions`: For an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition
-          has one consumer at a time. Default: 64.
-        - `ack_wait`, in seconds: How long a consumer may take to acknowledge an event; then it is delivered again.
-          Default: 30 s.
-        - `backoff`, in seconds: The pauses before the second, third … delivery of an event; the last one is used for
-          all that follow. Default: no pause.
-        - `max_deliver`: How often an event is delivered at most; then it is given up. Default: no limit.
-        - `dead_letter`: The name of the stream that gets events that are given up, with the reason in the header
-          "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if
-          this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
-        - `max_in_flight`: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
-        - `prefetch`: How many events are fetched ahead of the program. That uses up none of their deliveries.
-          Default: 256.
-        - `lease`, in seconds: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
-          Default: 5 s.
+        Args:
+            from_: Where a new group starts. Default: with events that are published from now on. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
+            topics: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
+            order: Which events come in order: `none` (the default), the events of one `key`, or all of them (`total`).
+            partitions: For an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition has one consumer at a time. Default: 64.
+            ack_wait: How long a consumer may take to acknowledge an event; then it is delivered again. Default: 30 s. In seconds.
+            backoff: The pauses before the second, third … delivery of an event; the last one is used for all that follow. Default: no pause. In seconds.
+            max_deliver: How often an event is delivered at most; then it is given up. Default: no limit.
+            dead_letter: The name of the stream that gets events that are given up, with the reason in the header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
+            max_in_flight: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
+            prefetch: How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
+            lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s. In seconds.
 
         Errors: `InvalidError` for a bad name or option, or if the group has other options; `NotFoundError` as for
         `reader`.
@@ -4264,28 +4160,20 @@ class Stream(Held[V]):
         loses the event, for example because it cannot reach the engine for too long, the handler is cancelled. A
         handler may also acknowledge the event itself, for example with `ack_with`, as its last action.
 
-        - `from_`: Where a new group starts. Default: with events that are published from now on. `"first"`, `"end"`,
-          a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
-        - `topics`: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
-        - `order`: Which events come in order: `none` (the default), the events of one `key`, or all of them
-          (`total`).
-        - `partitions`: For an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition
-          has one consumer at a time. Default: 64.
-        - `ack_wait`, in seconds: How long a consumer may take to acknowledge an event; then it is delivered again.
-          Default: 30 s.
-        - `backoff`, in seconds: The pauses before the second, third … delivery of an event; the last one is used for
-          all that follow. Default: no pause.
-        - `max_deliver`: How often an event is delivered at most; then it is given up. Default: no limit.
-        - `dead_letter`: The name of the stream that gets events that are given up, with the reason in the header
-          "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if
-          this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
-        - `max_in_flight`: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
-        - `prefetch`: How many events are fetched ahead of the program. That uses up none of their deliveries.
-          Default: 256.
-        - `lease`, in seconds: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
-          Default: 5 s.
-        - `concurrency`: How many events may be processed at the same time. Default: 64.
-        - `grace`, in seconds: How long handlers may continue after `close`, before they are cancelled. Default: 10 s.
+        Args:
+            from_: Where a new group starts. Default: with events that are published from now on. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
+            topics: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
+            order: Which events come in order: `none` (the default), the events of one `key`, or all of them (`total`).
+            partitions: For an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition has one consumer at a time. Default: 64.
+            ack_wait: How long a consumer may take to acknowledge an event; then it is delivered again. Default: 30 s. In seconds.
+            backoff: The pauses before the second, third … delivery of an event; the last one is used for all that follow. Default: no pause. In seconds.
+            max_deliver: How often an event is delivered at most; then it is given up. Default: no limit.
+            dead_letter: The name of the stream that gets events that are given up, with the reason in the header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
+            max_in_flight: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
+            prefetch: How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
+            lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s. In seconds.
+            concurrency: How many events may be processed at the same time. Default: 64.
+            grace: How long handlers may continue after `close`, before they are cancelled. Default: 10 s. In seconds.
 
         Errors: as `sink`; `InvalidError` for a concurrency below 1 or over 100,000.
         Consistency: at least once. If the process dies, other consumers get the events that its handlers were working
@@ -4388,7 +4276,8 @@ class Stream(Held[V]):
     def why(self, group: str, *, event: str | None = None) -> Why:
         """Says why a group, or one event in it, waits, and what would end the wait.
 
-        - `event`: The id of one event. Default: the whole group.
+        Args:
+            event: The id of one event. Default: the whole group.
 
         Errors: `NotFoundError` if there is no such group or event.
         Cost: as `pending`.
@@ -4407,10 +4296,11 @@ class Stream(Held[V]):
         """Changes options of a group, also for its running consumers. One that still asks for the old options may join,
         and gets the new ones.
 
-        - `ack_wait`, in seconds: How long a consumer may take to acknowledge an event.
-        - `backoff`, in seconds: The pauses before the second, third … delivery; a single 0 for no pause.
-        - `max_deliver`: How often an event is delivered at most; 0 means no limit.
-        - `dead_letter`: The stream that gets events that are given up; empty for none.
+        Args:
+            ack_wait: How long a consumer may take to acknowledge an event. In seconds.
+            backoff: The pauses before the second, third … delivery; a single 0 for no pause. In seconds.
+            max_deliver: How often an event is delivered at most; 0 means no limit.
+            dead_letter: The stream that gets events that are given up; empty for none.
 
         Errors: `NotFoundError` if there is no such group; `InvalidError` for a bad option.
         Cost: three round trips.
@@ -4452,8 +4342,9 @@ class Stream(Held[V]):
     def redrive(self, group: str, *, event: str | None = LEFT_OUT, max: int | None = None) -> Redriven:
         """Delivers the dead letters of a group to that group again, with their old ids and a new count of deliveries.
 
-        - `event`: Only that of this event: the id in its header "ponos-id". Default: all of the group.
-        - `max`: The most dead letters to send, oldest first; up to 10,000. Default: 1,000.
+        Args:
+            event: Only that of this event: the id in its header "ponos-id". Default: all of the group.
+            max: The most dead letters to send, oldest first; up to 10,000. Default: 1,000.
 
         Errors: `NotFoundError` if there is no such group; `InvalidError` if it has no `dead_letter`; `ConflictError`
         if events are trimmed meanwhile.
@@ -4509,6 +4400,9 @@ class Txn(Generic[V]):
         assert t.result.matched
     """
 
+    result: TxnDone | None
+    """What was done; `None` before."""
+
     __slots__ = {
         "_branch": "",
         "_encode": "",
@@ -4521,7 +4415,7 @@ class Txn(Generic[V]):
         self._map, self._encode = map, map._encode
         self._parts: list[list[Any]] = [[], [], []]
         self._branch = 1
-        self.result: TxnDone | None = None
+        self.result = None
 
     def otherwise(self) -> Self:
         """From here on, operations are for the case that a condition does not hold."""
@@ -4558,10 +4452,11 @@ class Txn(Generic[V]):
     ) -> Self:
         """Adds a condition on one key. Call it again for more conditions.
 
-        - `present`: The key is present.
-        - `revision`: This revision was the last to change the key.
-        - `value`: The key has exactly this value.
-        - `absent`: The key is absent.
+        Args:
+            present: The key is present.
+            revision: This revision was the last to change the key.
+            value: The key has exactly this value.
+            absent: The key is absent.
         """
         self._parts[0].append([key, [present, revision, given(value, self._encode), absent]])
         return self
@@ -4579,12 +4474,12 @@ class Txn(Generic[V]):
     ) -> Self:
         """Sets a key, like `set` of the map.
 
-        - `if_present`: Only if the key is present.
-        - `if_revision`: Only if this revision was the last to change the key.
-        - `if_value`: Only if the key has exactly this value.
-        - `if_absent`: Only if the key is absent.
-        - `ttl`, in seconds: How long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for
-          ever.
+        Args:
+            if_present: Only if the key is present.
+            if_revision: Only if this revision was the last to change the key.
+            if_value: Only if the key has exactly this value.
+            if_absent: Only if the key is absent.
+            ttl: How long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for ever. In seconds.
         """
         self._parts[self._branch].append(
             [
@@ -4606,9 +4501,10 @@ class Txn(Generic[V]):
     ) -> Self:
         """Removes a key, like `delete` of the map.
 
-        - `if_present`: Only if the key is present.
-        - `if_revision`: Only if this revision was the last to change the key.
-        - `if_value`: Only if the key has exactly this value.
+        Args:
+            if_present: Only if the key is present.
+            if_revision: Only if this revision was the last to change the key.
+            if_value: Only if the key has exactly this value.
         """
         self._parts[self._branch].append(
             ["delete", key, [if_present, if_revision, given(if_value, self._encode)]]
@@ -4618,8 +4514,9 @@ class Txn(Generic[V]):
     def incr(self, key: str, by: int = 1, *, min: int | None = None, max: int | None = None) -> Self:
         """Adds to an integer counter.
 
-        - `min`: The smallest result that is allowed.
-        - `max`: The largest result that is allowed.
+        Args:
+            min: The smallest result that is allowed. Default: no limit.
+            max: The largest result that is allowed. Default: no limit.
         """
         self._parts[self._branch].append(["incr", key, by, [min, max]])
         return self
@@ -4627,8 +4524,9 @@ class Txn(Generic[V]):
     def incr_float(self, key: str, by: float, *, min: float | None = None, max: float | None = None) -> Self:
         """Adds to a floating-point counter.
 
-        - `min`: The smallest result that is allowed.
-        - `max`: The largest result that is allowed.
+        Args:
+            min: The smallest result that is allowed. Default: no limit.
+            max: The largest result that is allowed. Default: no limit.
         """
         self._parts[self._branch].append(["incr_float", key, by, [min, max]])
         return self
@@ -4718,8 +4616,8 @@ class Job(Held[V]):
     def recall(self, name: str, *, type: object = None) -> Any:
         """Returns the value that `remember` or `once` has stored under this name.
 
-        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
-        codec of the pool reads the value.
+        Args:
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
         Errors: `NotFoundError` if there is none.
         """
@@ -4851,46 +4749,31 @@ class Job(Held[V]):
         """Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has the
         same tenant, if the options name none.
 
-        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
-          empty one: a random id.
-        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
-          on the key's worker.
-        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
-        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
-        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
-          minute of waiting.
-        - `delay`, in seconds: How long to wait before it may start.
-        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
-          not stop a running handler: see `time_limit`. Default: no limit.
-        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
-          or no limit.
-        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
-        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
-          failure, up to 5 minutes. Default: as its kind says, or 1 s.
-        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
-          refused.
-        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
-        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
-          not.
-        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
-          not refused: it replaces the payload and the options, and the wait begins again.
-        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
-        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
-          cancelled. Default: it is given up, and they continue.
-        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
-          Default: 0.
-        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
-          fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
-        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
-        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
-          worker.
-        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
-          most 16 KiB.
-        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
-          as its kind says, or yes.
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. Default: no delay. In seconds.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
 
         Errors: `FencedError` if another worker has the task by now: stop; those of the pool's `enqueue`.
         Consistency: when this returns, the child is stored. If this task is retried, it adds its children again: give
@@ -5058,11 +4941,9 @@ class Job(Held[V]):
         """Waits for the `signal` of this name and returns its value; nothing if the `timeout` is over first. The signal
         may have come earlier. Meanwhile the task is suspended, as in `sleep`.
 
-        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
-        codec of the pool reads the value.
-
-        - `timeout`, in seconds: How long it waits at most, counted from the first run that gets here. Default: no
-          limit.
+        Args:
+            timeout: How long it waits at most, counted from the first run that gets here. Default: no limit. In seconds.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
         Consistency: all runs get the same outcome.
         Cost: one round trip, and one more for a time-out.
@@ -5075,8 +4956,8 @@ class Job(Held[V]):
         `timeout` is over first. They are signals, or children of `start`. The call that waits for that checkpoint
         then returns its value at once.
 
-        - `timeout`, in seconds: How long it waits at most, counted from the first run that gets here. Default: no
-          limit.
+        Args:
+            timeout: How long it waits at most, counted from the first run that gets here. Default: no limit. In seconds.
 
         Consistency: all runs get the same name.
         Cost: three round trips; none if it is stored.
@@ -5185,49 +5066,32 @@ class Job(Held[V]):
     ) -> Any:
         """Adds a child task, once for all runs, and returns its result: `start`, and then `join`.
 
-        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
-        codec of the pool reads the value.
-
-        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
-          empty one: a random id.
-        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
-          on the key's worker.
-        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
-        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
-        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
-          minute of waiting.
-        - `delay`, in seconds: How long to wait before it may start.
-        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
-          not stop a running handler: see `time_limit`. Default: no limit.
-        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
-          or no limit.
-        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
-        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
-          failure, up to 5 minutes. Default: as its kind says, or 1 s.
-        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
-          refused.
-        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
-        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
-          not.
-        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
-          not refused: it replaces the payload and the options, and the wait begins again.
-        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
-        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
-          cancelled. Default: it is given up, and they continue.
-        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
-          Default: 0.
-        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
-          fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
-        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
-        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
-          worker.
-        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
-          most 16 KiB.
-        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
-          as its kind says, or yes.
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. Default: no delay. In seconds.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
         Errors: those of both.
         Cost: two round trips; none if it is stored.
@@ -5301,46 +5165,31 @@ class Job(Held[V]):
         """Adds a child task, once for all runs, and returns its id. It has the same tenant, if the options name none. A
         child that has not ended is cancelled when this task is done or cancelled.
 
-        - `task_id`: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an
-          empty one: a random id.
-        - `key`: Tasks of a tenant with the same key run one after the other, in the order in which they were added,
-          on the key's worker.
-        - `at_once`: How many tasks of its key may run at the same time. Default: 1.
-        - `tenant`: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly.
-        - `priority`: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a
-          minute of waiting.
-        - `delay`, in seconds: How long to wait before it may start.
-        - `not_before`: The earliest time at which it may start. With a `delay`, the later of both counts.
-        - `expires`, in seconds: After this time the task is given up if it still waits, and is not retried. It does
-          not stop a running handler: see `time_limit`. Default: no limit.
-        - `time_limit`, in seconds: How long one attempt may run. Then its handler is cancelled, and the attempt has
-          failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says,
-          or no limit.
-        - `retries`: How often it is retried after a failure. Default: as its kind says, or 5.
-        - `retry_after`, in seconds: The pause after the first failure, and the shortest one. It doubles with each
-          failure, up to 5 minutes. Default: as its kind says, or 1 s.
-        - `unique`: A unique name: until this task has ended, another task of its tenant with the same name is
-          refused.
-        - `unique_until_start`: Its `unique` name is free again as soon as it starts.
-        - `unique_for`, in seconds: How long its `unique` name stays taken from now on, whether the task has ended or
-          not.
-        - `debounce`, in seconds: How long it waits for another task of its kind with its `unique` name. That one is
-          not refused: it replaces the payload and the options, and the wait begins again.
-        - `debounce_max`, in seconds: How long `debounce` may delay it in all. Default: no limit.
-        - `park`: It is parked when its retries are used up: later tasks of its key wait until it is resumed or
-          cancelled. Default: it is given up, and they continue.
-        - `version`: The version of its payload. It waits for a worker that runs this version: see `versions`.
-          Default: 0.
-        - `wait_for_room`, in seconds: How long the call waits if a limit of `waiting` tasks is reached, before it
-          fails. Callers that wait are not served in order. Default: it fails at once.
-        - `after`: The ids of tasks that have to be done first. Its handler gets their `results`.
-        - `moves`: It matters only for residents: a running task never moves because workers join or leave.
-        - `any_worker`: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's
-          worker.
-        - `headers`: Names and values that its handler gets beside the payload, such as the context of a trace. At
-          most 16 KiB.
-        - `keep_result`: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default:
-          as its kind says, or yes.
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. Default: no delay. In seconds.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
 
         Errors: those of the pool's `enqueue`, where each run gets a `ConflictError` again; `InvalidError` for a child
         with the key of this task.
@@ -5390,8 +5239,8 @@ class Job(Held[V]):
         """Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile the
         task is suspended, as in `sleep`.
 
-        `type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the
-        codec of the pool reads the value.
+        Args:
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
         Errors: `ConflictError` if the child was given up, cancelled or deleted: each run gets that.
         Cost: one round trip; none if it is stored.
@@ -5441,9 +5290,9 @@ class Job(Held[V]):
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
         does not call it. The result has a type of its own, and may be empty.
 
-        - `type`: The type that the result is restored as. Default: the function's return annotation.
-        - `retries`: After an error only the function is retried, so many times, with the pauses of the task. Then each run
-          gets the last error as a `ConflictError`. Default: the error passes.
+        Args:
+            type: The type that the result is restored as. Default: the function's return annotation.
+            retries: After an error only the function is retried, so many times, with the pauses of the task. Then each run gets the last error as a `ConflictError`. Default: the error passes.
 
         Errors: those of the function, which is called again in the next attempt; `InvalidError` if its result cannot
         be stored: then it is not; `SuspendedError` and `FencedError` if this run is over: pass these on.
@@ -5526,8 +5375,11 @@ if TYPE_CHECKING:
             """Asks its sink about it."""
 
         _waits: bool
+        """Whether that waits for the answer, as all of `ponos.sync` does."""
         _group: str
+        """The name of its group, for traces."""
         count: int
+        """How often it has been delivered, this time included."""
 else:
     from .._ponos import Delivery
 
@@ -5722,8 +5574,12 @@ class Map(Reads[V], MapCalls[V]):
         The watcher is registered when this returns. `from_` is `"now"` (a `synced` event, then the changes),
         `"snapshot"` (a `set` for every entry, by key, then `synced`, then the changes), or a `position` (the changes
         after it, then `synced`, then the rest; `resynced` and a `set` for every entry if the log does not reach back so
-        far, or the map has another history by now). A number is a revision of the present generation. `start` is the
-        deprecated name of `from_`.
+        far, or the map has another history by now). A number is a revision of the present generation.
+
+        Args:
+            prefix: It also watches the keys that begin with this text. Default: none.
+            from_: Where it begins: `"now"`, `"snapshot"`, a `position` or a revision. Default: `"now"`.
+            start: The deprecated name of `from_`.
 
         Errors: `InvalidError` for another `from_`; `ClosedError` in a forked child.
         Consistency: an event comes after the local copy shows its change.

@@ -62,21 +62,19 @@ def open(
     also "clock=test", see `advance`. User, password and parameters can be given as options instead. With
     "confirm=replica" a write returns when a replica has it.
 
-    - `user`: The ACL user.
-    - `password`: The password.
-    - `timeout`, in seconds: How long a call may take. Default: 5 s.
-    - `connect_timeout`, in seconds: How long the first connection may take. Default: 5 s.
-    - `max_value`: The largest value in bytes. Default: 1 MiB.
-    - `log_len`: How many log entries the engine keeps for each map. A client that was disconnected for longer has
-      to load the map again. Default: 10,000.
-    - `prefix`: The prefix of every key and channel in Redis. Default: "ponos:".
-    - `tls`: Whether to encrypt the connection: "redis://" with it is the same as "rediss://". Default: as the URL
-      says.
-    - `ca`: A PEM file with the certificate authorities to trust instead of the public ones, or with the server's
-      own certificate.
-    - `cert`: A PEM file with the certificate of this client; needs `key`.
-    - `key`: A PEM file with the private key of the certificate.
-    - `sentinel_password`: The password of the sentinels, if it is not that of the servers.
+    Args:
+        user: The ACL user.
+        password: The password.
+        timeout: How long a call may take. Default: 5 s. In seconds.
+        connect_timeout: How long the first connection may take. Default: 5 s. In seconds.
+        max_value: The largest value in bytes. Default: 1 MiB.
+        log_len: How many log entries the engine keeps for each map. A client that was disconnected for longer has to load the map again. Default: 10,000.
+        prefix: The prefix of every key and channel in Redis. Default: "ponos:".
+        tls: Whether to encrypt the connection: "redis://" with it is the same as "rediss://". Default: as the URL says.
+        ca: A PEM file with the certificate authorities to trust instead of the public ones, or with the server's own certificate.
+        cert: A PEM file with the certificate of this client; needs `key`.
+        key: A PEM file with the private key of the certificate.
+        sentinel_password: The password of the sentinels, if it is not that of the servers.
 
     Errors: `InvalidError` for a bad URL, an unknown parameter or a refused login; `UnavailableError` or
     `TimeoutError` if the engine does not answer in time.
@@ -142,13 +140,13 @@ def join_ring(
     "512MB"). With "ca", "cert" and "key" (PEM files) connections are encrypted, and each peer shows a certificate
     that the authority "ca" has signed.
 
-    - `peers`: Where the other peers are: addresses such as "10.0.0.5:7400".
-    - `secret`: A secret that all peers of the ring have. It is needed if other machines can reach this peer.
-    - `advertise`: Where others reach this peer, if it listens at "0.0.0.0".
-    - `old_secret`: The secret that some peers still have, while the ring changes to `secret`.
-    - `registry_password`: The password of "registry_user" in etcd or ZooKeeper.
-    - `start_when_down`: A client starts although it finds no ring within two seconds. It keeps looking, and until
-      then its calls fail, or limiters answer as their "when_down" says.
+    Args:
+        peers: Where the other peers are: addresses such as "10.0.0.5:7400".
+        secret: A secret that all peers of the ring have. It is needed if other machines can reach this peer.
+        advertise: Where others reach this peer, if it listens at "0.0.0.0".
+        old_secret: The secret that some peers still have, while the ring changes to `secret`.
+        registry_password: The password of "registry_user" in etcd or ZooKeeper.
+        start_when_down: A client starts although it finds no ring within two seconds. It keeps looking, and until then its calls fail, or limiters answer as their "when_down" says.
 
     Errors: `InvalidError` for a bad URL or file of peers, or if the address is in use; `UnavailableError` if the
     peer is not in a ring after 30 seconds: the message says who was not there, or why it has refused.
@@ -182,13 +180,13 @@ def connect_ring(
     its place: "ring:///name?peers=k8s:app=shop". It needs the secret or the certificates of the ring. Use it with
     `with`, or by itself.
 
-    - `peers`: Where the other peers are: addresses such as "10.0.0.5:7400".
-    - `secret`: A secret that all peers of the ring have. It is needed if other machines can reach this peer.
-    - `advertise`: Where others reach this peer, if it listens at "0.0.0.0".
-    - `old_secret`: The secret that some peers still have, while the ring changes to `secret`.
-    - `registry_password`: The password of "registry_user" in etcd or ZooKeeper.
-    - `start_when_down`: A client starts although it finds no ring within two seconds. It keeps looking, and until
-      then its calls fail, or limiters answer as their "when_down" says.
+    Args:
+        peers: Where the other peers are: addresses such as "10.0.0.5:7400".
+        secret: A secret that all peers of the ring have. It is needed if other machines can reach this peer.
+        advertise: Where others reach this peer, if it listens at "0.0.0.0".
+        old_secret: The secret that some peers still have, while the ring changes to `secret`.
+        registry_password: The password of "registry_user" in etcd or ZooKeeper.
+        start_when_down: A client starts although it finds no ring within two seconds. It keeps looking, and until then its calls fail, or limiters answer as their "when_down" says.
 
     Errors: `InvalidError` for a bad URL; `UnavailableError` if no ring is found within 30 seconds, unless it has
     `start_when_down`.
@@ -236,12 +234,11 @@ def merge(
     An event waits until all other streams have shown a later one, but at most `max_wait`. An event that comes too
     late for its place is delivered at once, and marked as `late`.
 
-    - `from_`: Where to start. Default: with events that are published from now on. `"first"`, `"end"`, a
-      `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
-    - `topics`: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
-    - `replay`: Replays past events at their original pace, multiplied by this factor: 2 is twice as fast.
-      Default: as fast as possible.
-    - `max_wait`, in seconds: How long an event may wait for earlier events of the other streams. Default: 50 ms.
+    Args:
+        from_: Where to start. Default: with events that are published from now on. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
+        topics: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
+        replay: Replays past events at their original pace, multiplied by this factor: 2 is twice as fast. Default: as fast as possible.
+        max_wait: How long an event may wait for earlier events of the other streams. Default: 50 ms. In seconds.
 
     Errors: `InvalidError` for no streams or a bad `max_wait`; otherwise as `reader`.
     Consistency: the order is that of the engine's clock; with several engines, each event has the time of its own

@@ -73,7 +73,7 @@ fn method(
     let Operation { id, result, waits, .. } = operation;
     let name = pascal(id.rsplit('.').next().unwrap_or(id));
     let (receiver, on) = &receiver(surface, class, operation.takes("Value"));
-    let docs = documentation(&name, operation.docs_for_one());
+    let docs = documentation(&name, operation.docs_for_one()) + &options::listed(surface, operation);
     if name == "Close" {
         *out += &render!("go/calls.go#close", docs, receiver, on, id);
         return Ok(());
@@ -188,7 +188,7 @@ fn part(out: &mut String, surface: &Surface, part: &Operation) -> Result<(), Str
     let sends: String = given.sends.iter().map(|sent| format!(", {sent}")).collect();
     *out += &render!(
         "go/calls.go#part",
-        docs = documentation(&name, &part.docs),
+        docs = documentation(&name, &part.docs) + &options::listed(surface, part),
         name,
         takes = given.takes.join(", "),
         function = part.function,
@@ -319,6 +319,7 @@ fn handled(out: &mut String, surface: &Surface, operation: &Operation, receiver:
     let sends = given.sends.join(", ");
     let (about, rest) = docs.split_once("\n\n*Errors*").unwrap_or((docs, ""));
     let docs = documentation(&name, &format!("{about}\n\n{HANDLERS}\n\n*Errors*{rest}"));
+    let docs = docs + &options::listed(surface, operation);
     *out += &render!("go/calls.go#handled", docs, receiver, name, handler, takes, on, id, handlers, sends);
     Ok(())
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use super::calls::documentation;
+use super::options::listed;
 use crate::surface::{Object, Operation, Surface};
 use crate::template::render;
 use crate::types::inside;
@@ -44,7 +45,7 @@ pub(super) fn objects(out: &mut String, surface: &Surface) -> Result<(), String>
             structure(out, object, opening);
         }
         if let Some((Some(by), opening)) = opening {
-            opener(out, &mut openers, object, (by, opening));
+            opener(out, &mut openers, surface, object, (by, opening));
             options.extend(opening.options.is_some().then(|| option(opening)));
         }
     }
@@ -91,7 +92,13 @@ fn option(operation: &Operation) -> String {
 }
 
 /// What opens an object by name, and what the object says of that.
-fn opener(out: &mut String, openers: &mut String, object: &Object, (by, opening): (&Object, &Operation)) {
+fn opener(
+    out: &mut String,
+    openers: &mut String,
+    surface: &Surface,
+    object: &Object,
+    (by, opening): (&Object, &Operation),
+) {
     let (Object { name, word, .. }, Operation { function, id, docs, .. }) = (object, opening);
     let (method, on) = (super::pascal(function), &word[..1]);
     let opened = "coded[[]byte]{newHandle(a.handle(), name), codec}";
@@ -117,11 +124,12 @@ fn opener(out: &mut String, openers: &mut String, object: &Object, (by, opening)
         false => (format!("r *{}", by.name), "opener{r.handle, nil}", format!("*{}", by.name), ""),
     };
     if by.marks.has("scoped") {
+        let _ = writeln!(openers, "// {method} opens a {word}: see [{}.{method}].", by.name);
         let _ = writeln!(openers, "{method}(ctx context.Context, {takes}) (*{own}, error)");
     }
     *out += &render!(
         "go/objects.go#opener",
-        docs = documentation(&method, docs),
+        docs = documentation(&method, docs) + &listed(surface, opening),
         receiver,
         method,
         takes,
@@ -179,7 +187,7 @@ fn merge(out: &mut String, surface: &Surface) -> Result<(), String> {
     *out += &render!(
         "go/objects.go#merge",
         type_docs = documentation("MergedReader is", &object.docs),
-        docs = documentation("Merge", &merge.docs),
+        docs = documentation("Merge", &merge.docs) + &listed(surface, merge),
         id = merge.id
     );
     Ok(())

@@ -10,7 +10,7 @@ use std::process::Command;
 
 use super::{about, pascal};
 use crate::format::through;
-use crate::surface::{Field, Surface, snake};
+use crate::surface::{Field, Operation, Surface, snake};
 use crate::template::render;
 use crate::types::Type;
 
@@ -64,6 +64,27 @@ impl Set<'_> {
 /// The type of the options that a call takes one by one.
 pub(super) fn taken_by(surface: &Surface, name: &str) -> Option<String> {
     surface.marks(name).get("go_option").map(str::to_owned)
+}
+
+/// The end of the comment of a call: its options. A function that several calls share can say only what it means for one of them.
+pub(super) fn listed(surface: &Surface, operation: &Operation) -> String {
+    if operation.options.as_ref().and_then(|set| taken_by(surface, set)).is_none() {
+        return String::new();
+    }
+    let mut out = String::new();
+    for field in surface.each(surface.options(operation)).into_iter().filter(|field| !field.is_scope()) {
+        let functions = match field.kind.name() {
+            "Start" => {
+                let each = surface.starts.variants.iter().map(|(name, _)| format!("[From{name}]"));
+                each.collect::<Vec<_>>().join(", ")
+            }
+            "Headers" => "[Header]".to_owned(),
+            _ => format!("[{}]", own_name(surface, field)),
+        };
+        let item = about(&format!("{functions}:"), &field.docs).replace("// ", "//     ");
+        out += &item.replacen("//     ", "//   - ", 1);
+    }
+    if out.is_empty() { out } else { format!("//\n// Options:\n{out}") }
 }
 
 /// The whole file.
@@ -237,8 +258,10 @@ fn structures(out: &mut String, surface: &Surface) -> Result<(), String> {
     }
     let own = |field: &&Field| !batch.fields.iter().any(|other| other.name == field.name);
     let docs = "An event of a batch or of a step, with options as [Stream.Publish] has them.";
+    let has = "// Topic: the topic that it is published to.\nTopic string\n\
+               // Payload: its value, which the codec of the stream encodes.\nPayload T\n";
     let own: Vec<_> = publish.fields.iter().filter(own).collect();
-    structure(out, surface, "Message[T any]", docs, "Topic string\nPayload T\n", &own);
+    structure(out, surface, "Message[T any]", docs, has, &own);
     Ok(())
 }
 

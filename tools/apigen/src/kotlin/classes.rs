@@ -23,6 +23,13 @@ pub(super) fn classes(all: &Interface<'_>) -> Result<String, String> {
     // A batch has the conditions, and its messages have all other options.
     let mut message = publish.parameters.clone();
     message.retain(|it| batch.parameters.iter().all(|shared| shared.name != it.name));
+    for field in &mut message {
+        match field.name.as_str() {
+            "topic" => field.docs = "The topic that it is published to.".to_owned(),
+            "payload" => field.docs = "Its value, which the codec of the stream encodes.".to_owned(),
+            _ => {}
+        }
+    }
     let txn =
         all.surface.objects.iter().find(|object| !object.parts.is_empty()).ok_or("no object has parts")?;
     let functions =
@@ -52,7 +59,7 @@ fn takes(call: &Call<'_>, kind: &Kind) -> bool {
 }
 
 fn constructor(all: &Interface<'_>, about: &str, fields: &[Field]) -> Value {
-    context! { docs => docs_with(about, fields), parameters => each(fields, |field| parameter(all, field, false)) }
+    context! { docs => docs(about), parameters => each(fields, |field| parameter(all, field, false)) }
 }
 
 fn class(all: &Interface<'_>, object: &Object, calls: &[Call<'_>]) -> Value {
@@ -96,6 +103,7 @@ fn parameter(all: &Interface<'_>, field: &Field, has_handlers: bool) -> Value {
     };
     context! {
         word => field.name.clone(),
+        docs => docs(&field.docs),
         is_option => field.is_option,
         default => default(field),
         name,

@@ -44,7 +44,10 @@ fn has_signal(surface: &Surface, set: &str) -> bool {
 fn condition(out: &mut String, surface: &Surface, words: &Node, options: &Options) {
     let one = |field: &Field| match &field.kind {
         kind if kind.is_one("bool") => format!("{:?}", field.name),
-        kind => format!("{{ {}: {} }}", field.name, written(surface, kind)),
+        kind => {
+            let docs = comment(words, "", &field.docs, None);
+            format!("{{\n{docs}{}: {} }}", field.name, written(surface, kind))
+        }
     };
     let all: Vec<String> = options.fields.iter().map(one).collect();
     let docs = comment(words, "", &options.docs, None);

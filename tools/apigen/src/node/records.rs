@@ -158,6 +158,7 @@ fn record(
     };
     let _ = writeln!(out, "\n{}export interface {name}{generic} {{", comment(words, "", &record.docs, None));
     if let Some(kind) = &record.kind {
+        let _ = writeln!(out, "  /** The word that tells it from the other items of a loop. */");
         let _ = writeln!(out, "  readonly kind: {kind:?};");
     }
     let mut fields = Vec::new();

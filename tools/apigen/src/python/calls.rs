@@ -4,7 +4,7 @@ use minijinja::Value;
 
 use super::form::Form;
 use super::records::made;
-use super::{annotation, default, docstring, inside, listed, literal, named, sent};
+use super::{annotation, default, docstring, inside, listed, literal, named, own_option, sent};
 use crate::classes::{Class, Role};
 use crate::surface::{Field, Object, Operation, Surface};
 use crate::template::render;
@@ -12,11 +12,11 @@ use crate::types::Type;
 
 /// What every call that opens something by name takes besides.
 const CODEC: &str =
-    "\n\n`codec` is `ponos.bytes` (bytes, the default), `ponos.text`, `ponos.json` or your own.";
+    "Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.";
 
 /// The operations that return the value of a checkpoint, which has a type of its own, and what their docs say of that.
 const READ_CHECKPOINT: [&str; 4] = ["job.recall", "job.wait", "job.call", "job.join"];
-const TYPE: &str = "\n\n`type` is the type that the value is restored as; one that does not fit is an `InvalidError`. Without it, the \
+const TYPE: &str = "The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the \
 codec of the pool reads the value.";
 
 /// The operations that take a value whose type the receiver declares.
@@ -62,7 +62,8 @@ fn opening(out: &mut String, io: Form<'_>, operation: &Operation, scoped: bool) 
     let (takes, overloaded) = (named(surface, &fields, default), named(surface, &fields, |_| " = ..."));
     let options: Vec<String> = fields.iter().map(|field| sent(&field.name, &field.kind)).collect();
     let uses = if scoped { render!("python/docs.md#uses", io) } else { String::new() };
-    let docs = io.text(operation, &(uses + CODEC), &fields, "        ");
+    let codec = own_option("codec", CODEC);
+    let docs = io.text(operation, &uses, &[&[&codec], &fields[..]].concat(), "        ");
     *out += &render!(
         "python/calls.py#opening",
         io,
@@ -148,7 +149,9 @@ fn method(out: &mut String, io: Form<'_>, operation: &Operation, object: &Object
     }
     if READ_CHECKPOINT.contains(&id.as_str()) {
         let takes = if options.is_empty() { takes + ", *" } else { takes };
-        checkpoint(out, io, operation, &takes, &sends, &docs(TYPE));
+        let restored_as = own_option("type", TYPE);
+        let docs = io.text(operation, "", &[&options[..], &[&restored_as]].concat(), "        ");
+        checkpoint(out, io, operation, &takes, &sends, &docs);
         return Ok(());
     }
     let (kind, read) = body(io, operation, object, &sends)?;

@@ -6,7 +6,7 @@ use super::form::Form;
 use super::{calls, docstring, feeds, stubs};
 use crate::classes::{self, Class, Role};
 use crate::composites;
-use crate::surface::{Surface, snake};
+use crate::surface::{Operation, Surface, snake};
 use crate::template::render;
 
 /// The file of the classes that both forms share.
@@ -89,7 +89,13 @@ fn class(io: Form<'_>, class: &Class<'_>) -> Result<String, String> {
         out += &render!(&format!("python/composites.py#{name}"), io);
     }
     for composite in composites::of(object) {
-        let docs = docstring(composite.docs, &[], None, "        ");
+        // Only this one passes on the options of its basis.
+        let passes_options = |it: &&Operation| {
+            composite.name == "execute_reconciled" && it.marks.get("basis_of") == Some(composite.name)
+        };
+        let basis = object.operations.iter().find(passes_options);
+        let options = basis.map(|it| io.surface.each(io.surface.options(it))).unwrap_or_default();
+        let docs = docstring(composite.docs, &options, None, "        ");
         out += &render!(&format!("python/composites.py#{}", composite.name), io, docs);
     }
     let mut shown = object.marks.list("shown_by");

@@ -1,6 +1,6 @@
 //! Options as typed dictionaries, for code that keeps them or passes them on.
 
-use super::named;
+use super::{docstring, meaning, named};
 use crate::surface::Surface;
 use crate::template::render;
 
@@ -14,7 +14,11 @@ pub(super) fn options(surface: &Surface) -> String {
             }
             _ => options.docs.clone(),
         };
-        let fields = named(surface, &surface.each(&options.fields), |_| "");
+        let options = surface.each(&options.fields);
+        let documented =
+            |(field, option)| format!("{field}\n    {}", docstring(&meaning(option), &[], None, "    "));
+        let declared = named(surface, &options, |_| "");
+        let fields: Vec<String> = declared.into_iter().zip(options).map(documented).collect();
         out += &render!("python/options.py#dictionary", name, docs, fields);
     }
     out

@@ -88,7 +88,7 @@ fn plain(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Re
     let (eq, base) = if marks.has("was_tuple") { (", eq=False", ", Unpackable") } else { ("", "") };
     *out += &render!("python/records.py#plain", eq, name, base, generic, docs);
     if let Some(kind) = &record.kind {
-        let _ = writeln!(out, "    kind: ClassVar[Literal[{kind:?}]] = {kind:?}");
+        *out += &render!("python/records.py#kind", kind);
     }
     let mut read = Vec::new();
     let fields: Vec<_> = record.fields.shown().collect();
@@ -142,13 +142,16 @@ fn lazy(out: &mut String, surface: &Surface, name: &str, record: &Record) -> Res
     let _ = writeln!(out, "\n\nclass {name}(Data, Generic[V]):\n    {docs}\n");
     if let Some(kind) = &record.kind {
         let names: String = record.fields.shown().map(|field| format!("{:?}, ", field.name)).collect();
-        *out += &render!("python/records.py#kind", kind, names);
+        *out += &render!("python/records.py#kind", kind);
+        *out += &render!("python/records.py#matched", names);
     }
     let (mut slots, mut takes, mut fields, mut values) =
         (Vec::new(), String::new(), Vec::new(), String::new());
     for field in record.fields.shown() {
         let (name, kind) = (spelled(&field.name), field_of(surface, &record.fields, field)?);
         if !record.fields.is_value(field) {
+            // Editors show the doc of the annotation, and `help` that of the slot.
+            let _ = writeln!(out, "    {name}: {kind}\n    {}", docstring(&field.docs, &[], None, "    "));
             let docs = docstring(&field.docs, &[], None, "        ");
             slots.push(format!("        {name:?}: {docs},\n"));
             let _ = write!(takes, ", {name}: {kind}");

@@ -110,13 +110,13 @@ fn described(out: &mut String, surface: &Surface, object: &Object) -> Result<(),
     let matched: Vec<String> = matched.iter().map(|name| format!("{name:?}")).collect();
     let _ = writeln!(out, "    {docs}\n\n{GENERIC}    __match_args__ = ({})", matched.join(", "));
     if !object.fields.0.iter().any(|field| field.name == "kind") {
-        let _ = writeln!(out, "    kind: Literal[{:?}]", object.word);
+        let docs = "The word that tells it from the other items of a loop.";
+        attribute(out, "kind", &format!("Literal[{:?}]", object.word), docs);
     }
     for field in object.fields.shown().chain(&object.more) {
         let kind = field_of(surface, &object.fields, field)?;
         let kind = if kind.starts_with('V') { format!("_{kind}") } else { kind };
-        let _ =
-            writeln!(out, "    {}: {kind}\n    {}", field.name, docstring(&field.docs, &[], None, "    "));
+        attribute(out, &field.name, &kind, &field.docs);
     }
     *out += &render!("python/stubs.pyi#copies");
     kinds.map_or(Ok(()), |kinds| narrowed(out, surface, object, kinds))
@@ -140,12 +140,20 @@ fn narrowed(out: &mut String, surface: &Surface, object: &Object, kinds: &Union)
                 Some(_) => field_of(surface, &object.fields, &Member { kind: sure, ..field.clone() })?,
             };
             let kind = if kind.starts_with('V') { format!("_{kind}") } else { kind };
-            let _ = writeln!(out, "    {}: {kind}", field.name);
+            attribute(out, &field.name, &kind, &field.docs);
         }
         all.push(format!("_{variant}{name}[_V]"));
     }
     *out += &render!("python/stubs.pyi#union", name, all = all.join(" | "));
     Ok(())
+}
+
+/// An attribute of a class.
+fn attribute(out: &mut String, name: &str, kind: &str, docs: &str) {
+    let _ = writeln!(out, "    {name}: {kind}");
+    if !docs.is_empty() {
+        let _ = writeln!(out, "    {}", docstring(docs, &[], None, "    "));
+    }
 }
 
 /// The first paragraph of the documentation.
@@ -174,7 +182,7 @@ fn class(out: &mut String, item: &syn::ItemStruct, items: &[Item]) -> Option<Str
             field.attrs.iter().any(|attribute| attribute.to_token_stream().to_string().contains("(get)"));
         if shown || says("get_all") {
             let name = field.ident.as_ref().map(ToString::to_string).unwrap_or_default();
-            let _ = writeln!(out, "    {name}: {}", python(&field.ty, "Any"));
+            attribute(out, &name, &python(&field.ty, "Any"), &summary(&field.attrs));
         }
     }
     for item in items {
@@ -228,7 +236,7 @@ fn function(out: &mut String, attributes: &[syn::Attribute], signature: &syn::Si
     };
     let returned = declared.as_ref().and_then(|said| said.returned.clone()).unwrap_or(returned);
     if has(attributes, "getter") {
-        let _ = writeln!(out, "{indentation}{name}: {returned}");
+        attribute(out, &name, &returned, &summary(attributes));
         return;
     }
     let of = |name: &str| {
@@ -278,7 +286,7 @@ fn function(out: &mut String, attributes: &[syn::Attribute], signature: &syn::Si
         with[at] = with[at].trim_end_matches(" = None").to_owned();
         let mark = format!("{indentation}@overload\n");
         write(&mark, &without, &returned.replace("_T", "None"), &docs);
-        write(&mark, &with, &returned, "...");
+        write(&mark, &with, &returned, &docs);
         return;
     }
     write("", &takes, &returned, &docs);
