@@ -2,6 +2,7 @@
 //
 //	api list FOLDER
 //	api compare OLD NEW
+//	api undocumented FOLDER
 package main
 
 import (
@@ -27,12 +28,14 @@ import (
 var files = token.NewFileSet()
 
 func main() {
-	err := errors.New("usage: api list FOLDER | api compare OLD NEW")
+	err := errors.New("usage: api list FOLDER | api compare OLD NEW | api undocumented FOLDER")
 	switch args := os.Args[1:]; {
 	case len(args) == 2 && args[0] == "list":
 		err = list(args[1])
 	case len(args) == 3 && args[0] == "compare":
 		err = compare(args[1], args[2])
+	case len(args) == 2 && args[0] == "undocumented":
+		err = undocumented(args[1])
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -111,8 +114,7 @@ func names(declaration ast.Decl) (found []string) {
 		if d.Recv == nil {
 			return []string{d.Name.Name}
 		}
-		receiver, _, _ := strings.Cut(strings.TrimPrefix(types.ExprString(d.Recv.List[0].Type), "*"), "[")
-		return []string{receiver}
+		return []string{typeName(d.Recv.List[0].Type)}
 	case *ast.GenDecl:
 		for _, spec := range d.Specs {
 			switch spec := spec.(type) {
@@ -126,6 +128,12 @@ func names(declaration ast.Decl) (found []string) {
 		}
 	}
 	return found
+}
+
+// typeName is the name of a type, without a star and type arguments.
+func typeName(of ast.Expr) string {
+	name, _, _ := strings.Cut(strings.TrimPrefix(types.ExprString(of), "*"), "[")
+	return name
 }
 
 // needed is the exported names and all names that their declarations lead to, sorted.
