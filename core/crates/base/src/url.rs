@@ -15,8 +15,10 @@ mod lists;
 mod options;
 mod redis;
 #[cfg(feature = "ring")]
+#[allow(missing_docs, reason = "`ponos` re-exports nothing of it")]
 mod registry;
 #[cfg(feature = "ring")]
+#[allow(missing_docs, reason = "`ponos` re-exports nothing of it")]
 mod ring;
 
 pub use options::OpenOptions;

@@ -39,6 +39,7 @@ pub trait Work: Clone + Send + 'static {
 /// Tells a handler to stop. The handler may ignore it, but then another process may already have its event or task,
 /// and a program that is closing does not wait for it for long.
 #[derive(Clone, Debug)]
+#[warn(missing_docs)]
 pub struct Cancellation {
     status: watch::Receiver<Status>,
     lease: Arc<Lease>,
@@ -46,6 +47,7 @@ pub struct Cancellation {
     term: Option<u64>,
 }
 
+#[warn(missing_docs)]
 impl Cancellation {
     /// Waits until the handler should stop.
     pub async fn cancelled(&self) {

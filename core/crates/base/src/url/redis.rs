@@ -54,7 +54,9 @@ pub struct Deployment {
 pub struct Sentinels {
     /// Their name for the primary.
     pub name: String,
+    /// The ACL user of the sentinels.
     pub user: Option<String>,
+    /// The password of the sentinels.
     pub password: Option<String>,
 }
 
