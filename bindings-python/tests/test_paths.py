@@ -7,6 +7,7 @@ import typing
 
 import ponos
 import ponos.sync
+import pytest
 
 #: A name of each module that both forms had.
 BOTH = {"calls": "Pool", "client": "Step", "feed": "Feed", "feeds": "Sink", "functions": "open", "map": "Map"}
@@ -31,6 +32,14 @@ def test_every_public_class_is_pickled_by_a_public_path():
         for each in filter(inspect.isclass, (getattr(package, name) for name in package.__all__)):
             assert b"_generated" not in pickle.dumps(each)
             assert pickle.loads(pickle.dumps(each)) is each
+
+
+def test_messages_name_public_classes():
+    with ponos.sync.open("memory://paths") as client, client.map("m") as prices:
+        assert repr(client) == "<ponos.sync.Client of memory>"
+        assert repr(client.pool("p")) == "<ponos.sync.Pool 'p'>"
+        with pytest.raises(TypeError, match=r"^Map\.set\(\) got an unexpected keyword"):
+            prices.set("a", b"", tll=1)
 
 
 def test_the_types_and_the_source_of_a_class_are_found():

@@ -121,26 +121,30 @@ class Package:
 
 def gaps(label: str, definitions: list[Definition]) -> Iterator[str]:
     """The name itself, its options and its members, as far as they have no doc."""
-    doc = "\n".join(each.doc for each in definitions)
-    if not doc.strip():
+    if not any(each.doc for each in definitions):
         yield label
-    yield from options(label, definitions, doc)
+    yield from options(label, definitions)
     for each in definitions:
         if isinstance(each.node, ast.ClassDef):
             members = each.module.members(each.node)
             constructors = [it for it in members.get("__init__", []) if it.node in each.node.body]
-            yield from options(label, constructors, "\n".join(it.doc for it in constructors) or doc)
+            yield from options(label, constructors)
             for name, found in members.items():
                 if not name.startswith("_"):
                     yield from gaps(f"{label}.{name}", found)
 
 
-def options(label: str, definitions: list[Definition], doc: str) -> Iterator[str]:
-    """The keyword-only parameters without a line under `Args:`. Pyright shows the first line that has the name before a colon or bracket."""
-    functions = [
-        each.node for each in definitions if isinstance(each.node, ast.FunctionDef | ast.AsyncFunctionDef)
-    ]
-    for name in sorted({argument.arg for each in functions for argument in each.args.kwonlyargs}):
+def options(label: str, definitions: list[Definition]) -> Iterator[str]:
+    """The keyword-only parameters without a line under `Args:`.
+
+    Pyright reads the first overload that has the parameter, and shows the first line that has its name before a colon or a bracket.
+    """
+    docs: dict[str, str] = {}
+    for each in definitions:
+        if isinstance(each.node, ast.FunctionDef | ast.AsyncFunctionDef):
+            for argument in each.node.args.kwonlyargs:
+                docs.setdefault(argument.arg, each.doc)
+    for name, doc in docs.items():
         shown = re.search(rf"(?m)^.*{name}(: | \().*", doc)
         if not shown or not shown[0].startswith(f"    {name}: "):
             yield f"{label}({name}=)"

@@ -50,6 +50,9 @@ def complete(member: Any, definitions: list[Definition]) -> None:
         # A constructor without a doc is not for programs.
         member.own_members = [each for each in shown if each.name != "__init__" or known[each.name][0].doc]
         member.inherited_members = {}
+        member.bases = [
+            base for base in member.bases if not base[0].startswith("ponos") or hasattr(ponos, base[1])
+        ]
     # Markdown would join these lines into one paragraph.
     member.docstring = re.sub(r"(?m)^(Errors|Consistency|Cost):", r"\n**\1:**", member.docstring)
 
@@ -63,6 +66,7 @@ def main(folder: Path) -> None:
     render.configure(docformat="google", show_source=False, footer_text=f"Ponos {ponos.__version__}")
     sources = Package(Path(ponos.__file__).parents[1]).public()
     pages = {name: document(name, source) for name, source in sources.items()}
+    pages["ponos"].submodules = [page for name, page in pages.items() if name != "ponos"]
     for name, page in pages.items():
         file = folder / f"{name.replace('.', '/')}.html"
         file.parent.mkdir(parents=True, exist_ok=True)

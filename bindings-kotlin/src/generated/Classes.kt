@@ -1688,7 +1688,56 @@ public class Pool<T : Any> internal constructor(
         return Task(answer.asHandle(), codec)
     }
 
-    /** As `enqueue` with a name, for a kind that has types of its own. */
+    /**
+     * As `enqueue` with a name, for a kind that has types of its own.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker. Default: none.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly. Default: none.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not. Default: until it has ended.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB. Default: none.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
     public suspend fun <P : Any, R : Any> enqueue(
         kind: TaskKind<P, R>,
         payload: P,
@@ -2187,7 +2236,24 @@ public class Pool<T : Any> internal constructor(
         return Task(answer.asHandle(), codec)
     }
 
-    /** As `dispatch` with a name, for a kind that has types of its own. */
+    /**
+     * As `dispatch` with a name, for a kind that has types of its own.
+     *
+     * @param taskId Its id. If it is started again with the same id, it is the same resident. Default: a
+     * random id.
+     * @param tenant The tenant, such as a customer, that it belongs to. Default: none.
+     * @param retryAfter The pause before its handler starts again after its first failure. It doubles with
+     * each failure, up to 5 minutes. Default: 1 s.
+     * @param moves When it may move to another worker because workers have joined: always (`always`, the
+     * default: its handler gets no more messages), while it waits for a message (`idle`), or never
+     * (`never`). When its worker closes, it moves in any case.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param waitForStart How long the call waits for a worker to start it. After a timeout it is still
+     * stored, and starts later. Default: the call returns as soon as it is stored.
+     */
     public suspend fun <P : Any, R : Any> dispatch(
         kind: TaskKind<P, R>,
         key: String,
@@ -6437,7 +6503,56 @@ public class PonosJob<T : Any> internal constructor(
         return answer?.asValue(codec)
     }
 
-    /** As `call` with the name of a kind, for a kind that has types of its own. */
+    /**
+     * As `call` with the name of a kind, for a kind that has types of its own.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker. Default: none.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly. Default: none.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not. Default: until it has ended.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB. Default: none.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
     public suspend fun <P : Any, R : Any> call(
         name: String,
         kind: TaskKind<P, R>,
@@ -6614,7 +6729,56 @@ public class PonosJob<T : Any> internal constructor(
         return answer.asText()
     }
 
-    /** As `start` with the name of a kind, for a kind that has types of its own. */
+    /**
+     * As `start` with the name of a kind, for a kind that has types of its own.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker. Default: none.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly. Default: none.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not. Default: until it has ended.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB. Default: none.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
     public suspend fun <P : Any, R : Any> start(
         name: String,
         kind: TaskKind<P, R>,

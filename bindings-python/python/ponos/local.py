@@ -117,7 +117,7 @@ class Command(Held[V]):
         """Replaces the state of the key.
 
         Args:
-            ttl: How long the key lives from now. Default: it keeps the time that it has, and a new key does not expire. In seconds.
+            ttl: How long the key lives from now. In seconds. Default: it keeps the time that it has, and a new key does not expire.
         """
         self._ask("command.keep", self._encode(state), [ttl])
 

@@ -15,9 +15,9 @@ class KindOptions(TypedDict, total=False):
     retries: int | None
     """How often a task is retried after a failure. Default: 5."""
     retry_after: float | timedelta | None
-    """The pause after the first failure. Default: 1 s. In seconds."""
+    """The pause after the first failure. In seconds. Default: 1 s."""
     time_limit: float | timedelta | None
-    """How long one attempt may run. Default: no limit. In seconds."""
+    """How long one attempt may run. In seconds. Default: no limit."""
     keep_result: bool | None
     """Whether results are kept. Default: yes."""
     keep_checkpoints: bool
@@ -44,22 +44,22 @@ class ScheduleOptions(TypedDict, total=False):
     waiting. Default: 0.
     """
     delay: float | timedelta | None
-    """How long to wait before it may start. Default: no delay. In seconds."""
+    """How long to wait before it may start. In seconds. Default: no delay."""
     not_before: float | datetime | None
     """The earliest time at which it may start. With a `delay`, the later of both counts. Default: now."""
     expires: float | timedelta | None
     """After this time the task is given up if it still waits, and is not retried. It does not stop a running
-    handler: see `time_limit`. Default: no limit. In seconds.
+    handler: see `time_limit`. In seconds. Default: no limit.
     """
     time_limit: float | timedelta | None
     """How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler
-    returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+    returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
     """
     retries: int | None
     """How often it is retried after a failure. Default: as its kind says, or 5."""
     retry_after: float | timedelta | None
-    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-    Default: as its kind says, or 1 s. In seconds.
+    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In
+    seconds. Default: as its kind says, or 1 s.
     """
     unique: str | None
     """A unique name: until this task has ended, another task of its tenant with the same name is refused. Default:
@@ -68,15 +68,15 @@ class ScheduleOptions(TypedDict, total=False):
     unique_until_start: bool
     """Its `unique` name is free again as soon as it starts. Default: when it has ended."""
     unique_for: float | timedelta | None
-    """How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has
-    ended. In seconds.
+    """How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default:
+    until it has ended.
     """
     debounce: float | timedelta | None
     """How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces
-    the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+    the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
     """
     debounce_max: float | timedelta | None
-    """How long `debounce` may delay it in all. Default: no limit. In seconds."""
+    """How long `debounce` may delay it in all. In seconds. Default: no limit."""
     park: bool
     """It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
     Default: it is given up, and they continue.
@@ -85,7 +85,7 @@ class ScheduleOptions(TypedDict, total=False):
     """The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0."""
     wait_for_room: float | timedelta | None
     """How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not
-    served in order. Default: it fails at once. In seconds.
+    served in order. In seconds. Default: it fails at once.
     """
     after: Topics
     """The ids of tasks that have to be done first. Its handler gets their `results`. Default: none."""
@@ -156,22 +156,22 @@ class TaskOptions(TypedDict, total=False):
     waiting. Default: 0.
     """
     delay: float | timedelta | None
-    """How long to wait before it may start. Default: no delay. In seconds."""
+    """How long to wait before it may start. In seconds. Default: no delay."""
     not_before: float | datetime | None
     """The earliest time at which it may start. With a `delay`, the later of both counts. Default: now."""
     expires: float | timedelta | None
     """After this time the task is given up if it still waits, and is not retried. It does not stop a running
-    handler: see `time_limit`. Default: no limit. In seconds.
+    handler: see `time_limit`. In seconds. Default: no limit.
     """
     time_limit: float | timedelta | None
     """How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler
-    returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+    returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
     """
     retries: int | None
     """How often it is retried after a failure. Default: as its kind says, or 5."""
     retry_after: float | timedelta | None
-    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-    Default: as its kind says, or 1 s. In seconds.
+    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In
+    seconds. Default: as its kind says, or 1 s.
     """
     unique: str | None
     """A unique name: until this task has ended, another task of its tenant with the same name is refused. Default:
@@ -180,15 +180,15 @@ class TaskOptions(TypedDict, total=False):
     unique_until_start: bool
     """Its `unique` name is free again as soon as it starts. Default: when it has ended."""
     unique_for: float | timedelta | None
-    """How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has
-    ended. In seconds.
+    """How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default:
+    until it has ended.
     """
     debounce: float | timedelta | None
     """How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces
-    the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
+    the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
     """
     debounce_max: float | timedelta | None
-    """How long `debounce` may delay it in all. Default: no limit. In seconds."""
+    """How long `debounce` may delay it in all. In seconds. Default: no limit."""
     park: bool
     """It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
     Default: it is given up, and they continue.
@@ -197,7 +197,7 @@ class TaskOptions(TypedDict, total=False):
     """The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0."""
     wait_for_room: float | timedelta | None
     """How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not
-    served in order. Default: it fails at once. In seconds.
+    served in order. In seconds. Default: it fails at once.
     """
     after: Topics
     """The ids of tasks that have to be done first. Its handler gets their `results`. Default: none."""
@@ -222,7 +222,7 @@ class WorkOptions(TypedDict, total=False):
     """How many tasks it runs at the same time. Default: 64."""
     grace: float | timedelta | None
     """How long running handlers may continue when the worker closes, or a resident has to move or stop, before they
-    are cancelled. Default: 30 s. In seconds.
+    are cancelled. In seconds. Default: 30 s.
     """
     weight: int | None
     """Its share of the keys, and of the tasks while several workers have room. Default: 1."""
@@ -239,16 +239,16 @@ class WorkOptions(TypedDict, total=False):
     and each tenant, this number times the pool's `slots`. Default: 100.
     """
     keep_done_for: float | timedelta | None
-    """How long it keeps tasks that are done or cancelled. Default: one day. In seconds."""
+    """How long it keeps tasks that are done or cancelled. In seconds. Default: one day."""
     keep_dead: int | None
     """How many dead letters are kept of each kind and tenant: the newest ones, this number times `slots`. Default:
     1,000.
     """
     keep_dead_for: float | timedelta | None
-    """How long it keeps dead letters. Default: 14 days. In seconds."""
+    """How long it keeps dead letters. In seconds. Default: 14 days."""
     max_blocked: float | timedelta | None
     """How long a handler may block the thread that calls all handlers, before other workers take over. This worker
-    joins again when it is free. Default: 10 min. In seconds.
+    joins again when it is free. In seconds. Default: 10 min.
     """
     defaults: Mapping[str, KindOptions] | None
     """Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`, `keep_result` and
@@ -256,5 +256,5 @@ class WorkOptions(TypedDict, total=False):
     """
     keep_ids_for: float | timedelta | None
     """How long after its end a task with a `task_id` is kept however many others end, so that the id protects
-    against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. Default: 10 min. In seconds.
+    against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. In seconds. Default: 10 min.
     """

@@ -143,7 +143,8 @@ fn arguments(options: &[&Field], indentation: &str) -> String {
 fn meaning(Field { kind, docs, .. }: &Field) -> String {
     let unit = if kind.is_time() { " In seconds." } else { "" };
     let places = if kind.is_one("Start") { PLACES } else { "" };
-    format!("{docs}{unit}{places}")
+    let (about, default) = docs.split_at(docs.find("Default").unwrap_or(docs.len()));
+    format!("{}{unit}{places} {default}", about.trim_end()).trim_end().to_owned()
 }
 
 /// An option that only Python has, for a docstring.

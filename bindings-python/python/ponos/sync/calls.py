@@ -121,7 +121,29 @@ class ScopeCalls(Held[Any]):
     @overload
     def map(
         self, name: str, *, codec: None = ..., ordered: bool = ..., watch_queue: int | None = ...
-    ) -> Map[bytes]: ...
+    ) -> Map[bytes]:
+        """Opens a map: subscribes to its changes and loads its entries. A map that does not exist is empty; the first
+        write creates it. If this client opens the same name again, it gets the same local copy. Use it with `with`,
+        or by itself.
+
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            ordered: Keeps the keys sorted in a second index. Then `prefix` and `range` do not have to search all keys, but each change takes about 3 µs longer.
+            watch_queue: How many events may wait for a slow watcher. After that, waiting events of the same key are merged. Default: 4,096.
+
+        Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the map
+        has another codec, or if this client has it open with other options; `ClosedError`, `TimeoutError`,
+        `UnavailableError`.
+        Consistency: the map shows at least every write that had returned in any process.
+        Cost: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500 to 1,000
+        if the engine is embedded), plus its key and value.
+
+            client = ponos.sync.open("memory://")
+            raw = client.map("raw")
+            users = client.map("users", codec=ponos.json, ordered=True)
+            users.set("ann", {"age": 31})
+            assert users["ann"]["age"] == 31
+        """
 
     @overload
     def map(
@@ -171,7 +193,29 @@ class ScopeCalls(Held[Any]):
         max_age: float | timedelta | None = ...,
         when_behind: Literal["keep", "skip", "reject"] | None = ...,
         inspect: bool = ...,
-    ) -> Stream[bytes]: ...
+    ) -> Stream[bytes]:
+        """Opens a stream. The first publish or the first sink creates it. If this client opens the same name again, it
+        gets the same stream. Use it with `with`, or by itself.
+
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            max_len: How many events the stream keeps: when this client publishes, it trims older ones. Default: 1,000,000.
+            max_bytes: How many bytes of events the stream keeps. Default: 256 MiB.
+            max_age: How long events are kept. Older ones are removed at the next publish. In seconds. Default: for ever.
+            when_behind: What happens if the stream is full and a group has not acknowledged the oldest events. `keep` (the default) keeps them, up to four times the limits; then a publish fails with `LimitedError`. `skip` removes them, and the group gets a gap. `reject` keeps them, and a publish fails with `LimitedError` at once.
+            inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
+
+        Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the
+        stream has another codec, or if this client has it open with other options; `ClosedError`, `TimeoutError`,
+        `UnavailableError`.
+        Cost: two round trips; up to 1 MiB of memory for the latest events.
+
+            client = ponos.sync.open("memory://")
+            visits = client.stream("visits", max_len=10_000, codec=ponos.json)
+            visits.publish("home", {"by": "ann"})
+            with visits.reader(from_="first") as reader:
+                assert (next(reader)).value == {"by": "ann"}
+        """
 
     @overload
     def stream(
@@ -204,7 +248,7 @@ class ScopeCalls(Held[Any]):
             codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
             max_len: How many events the stream keeps: when this client publishes, it trims older ones. Default: 1,000,000.
             max_bytes: How many bytes of events the stream keeps. Default: 256 MiB.
-            max_age: How long events are kept. Older ones are removed at the next publish. Default: for ever. In seconds.
+            max_age: How long events are kept. Older ones are removed at the next publish. In seconds. Default: for ever.
             when_behind: What happens if the stream is full and a group has not acknowledged the oldest events. `keep` (the default) keeps them, up to four times the limits; then a publish fails with `LimitedError`. `skip` removes them, and the group gets a gap. `reject` keeps them, and a publish fails with `LimitedError` at once.
             inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
 
@@ -232,7 +276,25 @@ class ScopeCalls(Held[Any]):
         slots: int | None = ...,
         lease: float | timedelta | None = ...,
         inspect: bool = ...,
-    ) -> Pool[bytes]: ...
+    ) -> Pool[bytes]:
+        """Opens a worker pool, and creates it if it does not exist. If one client opens a name twice, it gets the same
+        pool. Use it with `with`, or by itself.
+
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            slots: Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: 1,024.
+            lease: How long a worker keeps its tasks without a heartbeat. In seconds. Default: 5 s.
+            inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
+
+        Errors: `InvalidError` for a bad name (as for streams), another codec than the pool has, or other options than
+        it was created with; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: two round trips.
+
+            client = ponos.sync.open("memory://")
+            mails = client.pool("mails", codec=ponos.json)
+            task = mails.enqueue("send", {"to": "ann"}, key="ann")
+            assert (task.info()).state == "queued"
+        """
 
     @overload
     def pool(
@@ -260,7 +322,7 @@ class ScopeCalls(Held[Any]):
         Args:
             codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
             slots: Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: 1,024.
-            lease: How long a worker keeps its tasks without a heartbeat. Default: 5 s. In seconds.
+            lease: How long a worker keeps its tasks without a heartbeat. In seconds. Default: 5 s.
             inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
 
         Errors: `InvalidError` for a bad name (as for streams), another codec than the pool has, or other options than
@@ -490,7 +552,7 @@ class ClientCalls:
         """Sets a key of a map without opening it. The codec of the map has to be able to read the bytes.
 
         Args:
-            ttl: How long the entry lives. Default: for ever. In seconds.
+            ttl: How long the entry lives. In seconds. Default: for ever.
 
         Errors: as `map_info`; `InvalidError` for a bad key or size.
         Cost: three round trips.
@@ -588,7 +650,7 @@ class MapCalls(Generic[V]):
             if_revision: Only if this revision was the last to change the key.
             if_value: Only if the key has exactly this value.
             if_absent: Only if the key is absent.
-            ttl: How long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for ever. In seconds.
+            ttl: How long the entry lives, by the engine's clock: from 1 ms to 100 years. In seconds. Default: for ever.
 
         Errors: `ConflictError` if the condition does not hold; then nothing has changed.
 
@@ -812,7 +874,7 @@ class Multistore(Held[V]):
         Args:
             answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
         `ClosedError`.
@@ -835,7 +897,7 @@ class Multistore(Held[V]):
         Args:
             answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`.
         Consistency: as `get`.
@@ -858,7 +920,7 @@ class Multistore(Held[V]):
         Args:
             answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`; `InvalidError` if a value of the key is no whole number.
         Consistency: as `get`.
@@ -893,12 +955,12 @@ class Multistore(Held[V]):
         """Sets a key: this value takes the place of those that you have `seen`, by default of all that the key has now.
 
         Args:
-            ttl: The time to live. Default: for ever. In seconds.
+            ttl: The time to live. In seconds. Default: for ever.
             seen: The versions of the values that you have seen: exactly these are replaced. Default: all that the key has now, which costs a read.
             answers: How many peers have to have it. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key or a value over "max_value"; `LimitedError` if the key has 1,000 values,
         or 64 MiB of them, and would get one more, or if a peer that keeps it has reached its "max_memory";
@@ -933,7 +995,7 @@ class Multistore(Held[V]):
             answers: How many peers have to have it. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`.
         Consistency: as `set`.
@@ -957,7 +1019,7 @@ class Multistore(Held[V]):
             answers: How many peers have to have it. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`.
         Consistency: if somebody removes the same value at the same time, it stays.
@@ -987,7 +1049,7 @@ class Multistore(Held[V]):
             answers: How many peers have to have it. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`; `InvalidError` if a value of the key is no whole number; `ConflictError` if the sum would
         have more than 64 bits.
@@ -1013,7 +1075,7 @@ class Multistore(Held[V]):
             answers: How many peers have to have it. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`.
         Consistency: as `add`.
@@ -1099,21 +1161,21 @@ class Pool(Held[V]):
             at_once: How many tasks of its key may run at the same time. Default: 1.
             tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
-            delay: How long to wait before it may start. Default: no delay. In seconds.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
-            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
-            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
-            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
-            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
             park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
-            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
@@ -1206,21 +1268,21 @@ class Pool(Held[V]):
             at_once: How many tasks of its key may run at the same time. Default: 1.
             tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
-            delay: How long to wait before it may start. Default: no delay. In seconds.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
-            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
-            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
-            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
-            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
             park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
-            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
@@ -1308,21 +1370,21 @@ class Pool(Held[V]):
             at_once: How many tasks of its key may run at the same time. Default: 1.
             tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
-            delay: How long to wait before it may start. Default: no delay. In seconds.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
-            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
-            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
-            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
-            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
             park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
-            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
@@ -1414,21 +1476,21 @@ class Pool(Held[V]):
             at_once: How many tasks of its key may run at the same time. Default: 1.
             tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
-            delay: How long to wait before it may start. Default: no delay. In seconds.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
-            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
-            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
-            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
-            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
             park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
-            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
@@ -1436,8 +1498,8 @@ class Pool(Held[V]):
             then_priority: The `priority` of the last task. Default: that of the batch.
             then_version: The `version` of the last task. Default: that of the batch.
             then_key: The `key` of the last task. Default: none.
-            then_delay: The `delay` of the last task, from now on. Default: no delay. In seconds.
-            then_expires: The `expires` of the last task, from now on. Default: no limit. In seconds.
+            then_delay: The `delay` of the last task, from now on. In seconds. Default: no delay.
+            then_expires: The `expires` of the last task, from now on. In seconds. Default: no limit.
             then_park: The last task is parked when its retries are used up.
         """
         return Batch(
@@ -1521,11 +1583,11 @@ class Pool(Held[V]):
         Args:
             task_id: Its id. If it is started again with the same id, it is the same resident. Default: a random id.
             tenant: The tenant, such as a customer, that it belongs to. Default: none.
-            retry_after: The pause before its handler starts again after its first failure. It doubles with each failure, up to 5 minutes. Default: 1 s. In seconds.
+            retry_after: The pause before its handler starts again after its first failure. It doubles with each failure, up to 5 minutes. In seconds. Default: 1 s.
             moves: When it may move to another worker because workers have joined: always (`always`, the default: its handler gets no more messages), while it waits for a message (`idle`), or never (`never`). When its worker closes, it moves in any case.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
-            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
-            wait_for_start: How long the call waits for a worker to start it. After a timeout it is still stored, and starts later. Default: the call returns as soon as it is stored. In seconds.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
+            wait_for_start: How long the call waits for a worker to start it. After a timeout it is still stored, and starts later. In seconds. Default: the call returns as soon as it is stored.
 
         Errors: `ConflictError` if the key has a resident.
         Consistency: as `enqueue`.
@@ -1664,21 +1726,21 @@ class Pool(Held[V]):
             at_once: How many tasks of its key may run at the same time. Default: 1.
             tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
-            delay: How long to wait before it may start. Default: no delay. In seconds.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
-            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
-            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
-            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
-            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
             park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
-            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
@@ -1789,7 +1851,7 @@ class Pool(Held[V]):
             running: How many may run at the same time. Default: no limit.
             waiting: How many may wait; further tasks are refused. Default: no limit.
             rate: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default: no limit.
-            period: The period of `rate`. Default: 1 s. In seconds.
+            period: The period of `rate`. In seconds. Default: 1 s.
             share: The share of a tenant, relative to the other tenants. Default: 1.
             paused: It is paused.
             burst: How many may start at once under a `rate`, after a quiet time. Default: 1.
@@ -1818,7 +1880,7 @@ class Pool(Held[V]):
             running: How many may run at the same time. Default: no limit.
             waiting: How many may wait; further tasks are refused. Default: no limit.
             rate: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default: no limit.
-            period: The period of `rate`. Default: 1 s. In seconds.
+            period: The period of `rate`. In seconds. Default: 1 s.
             share: The share of a tenant, relative to the other tenants. Default: 1.
             paused: It is paused.
             burst: How many may start at once under a `rate`, after a quiet time. Default: 1.
@@ -1844,7 +1906,7 @@ class Pool(Held[V]):
             running: How many may run at the same time. Default: no limit.
             waiting: How many may wait; further tasks are refused. Default: no limit.
             rate: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default: no limit.
-            period: The period of `rate`. Default: 1 s. In seconds.
+            period: The period of `rate`. In seconds. Default: 1 s.
             share: The share of a tenant, relative to the other tenants. Default: 1.
             paused: It is paused.
             burst: How many may start at once under a `rate`, after a quiet time. Default: 1.
@@ -1870,7 +1932,7 @@ class Pool(Held[V]):
             running: How many may run at the same time. Default: no limit.
             waiting: How many may wait; further tasks are refused. Default: no limit.
             rate: How many may start in each `period`. Starts are evenly spaced, unless `burst` allows more. Default: no limit.
-            period: The period of `rate`. Default: 1 s. In seconds.
+            period: The period of `rate`. In seconds. Default: 1 s.
             share: The share of a tenant, relative to the other tenants. Default: 1.
             paused: It is paused.
             burst: How many may start at once under a `rate`, after a quiet time. Default: 1.
@@ -2038,17 +2100,17 @@ class Pool(Held[V]):
 
         Args:
             concurrency: How many tasks it runs at the same time. Default: 64.
-            grace: How long running handlers may continue when the worker closes, or a resident has to move or stop, before they are cancelled. Default: 30 s. In seconds.
+            grace: How long running handlers may continue when the worker closes, or a resident has to move or stop, before they are cancelled. In seconds. Default: 30 s.
             weight: Its share of the keys, and of the tasks while several workers have room. Default: 1.
             group: The group of workers that it belongs to. It runs only tasks of the tenants that this group serves: see `assign_tenant`. Default: "default".
             versions: The versions of payloads that it runs, for each kind one or a range: "send=2", "resize=0-3". Other versions wait for another worker. Default: all.
             keep_done: How many tasks that are done or cancelled are kept, with their results: the newest ones of each of its kinds and each tenant, this number times the pool's `slots`. Default: 100.
-            keep_done_for: How long it keeps tasks that are done or cancelled. Default: one day. In seconds.
+            keep_done_for: How long it keeps tasks that are done or cancelled. In seconds. Default: one day.
             keep_dead: How many dead letters are kept of each kind and tenant: the newest ones, this number times `slots`. Default: 1,000.
-            keep_dead_for: How long it keeps dead letters. Default: 14 days. In seconds.
-            max_blocked: How long a handler may block the thread that calls all handlers, before other workers take over. This worker joins again when it is free. Default: 10 min. In seconds.
-            defaults: Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`, `keep_result` and `keep_checkpoints`. They apply whichever program adds a task, unless it gives its own.
-            keep_ids_for: How long after its end a task with a `task_id` is kept however many others end, so that the id protects against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. Default: 10 min. In seconds.
+            keep_dead_for: How long it keeps dead letters. In seconds. Default: 14 days.
+            max_blocked: How long a handler may block the thread that calls all handlers, before other workers take over. This worker joins again when it is free. In seconds. Default: 10 min.
+            defaults:  Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`, `keep_result` and `keep_checkpoints`. They apply whichever program adds a task, unless it gives its own.
+            keep_ids_for: How long after its end a task with a `task_id` is kept however many others end, so that the id protects against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. In seconds. Default: 10 min.
 
         Errors: `InvalidError` without handlers; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: at least once: the tasks of a killed program run elsewhere after the lease.
@@ -2205,7 +2267,7 @@ class Pool(Held[V]):
 
         Args:
             cursor: The cursor of the page before. Default: the feed begins now.
-            wait: How long to wait if no task has ended. Default: not at all. In seconds.
+            wait: How long to wait if no task has ended. In seconds. Default: not at all.
 
         Errors: as `find`.
         Consistency: a cursor stays valid across restarts. A task is left out if it was resumed, or is no longer kept.
@@ -2599,7 +2661,7 @@ class Task(Held[V]):
         """Waits until it has ended, and returns what its handler returned.
 
         Args:
-            timeout: How long the call waits at most. The task goes on after that. Default: no limit. In seconds.
+            timeout: How long the call waits at most. The task goes on after that. In seconds. Default: no limit.
 
         Errors: `ConflictError` if it was given up or cancelled, with the reason; `TimeoutError` if the time to wait
         is over: the task goes on.
@@ -2762,7 +2824,18 @@ class Ring(Held[Any]):
         answers: int | None = ...,
         level: Literal["one", "quorum", "all"] | None = ...,
         copies: int | None = ...,
-    ) -> Store[bytes]: ...
+    ) -> Store[bytes]:
+        """Opens a store of this name: a part of the ring's keys with names of its own.
+
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            answers: How many peers have to answer each call that says nothing else. Default: most of those that keep the key.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            copies: On how many peers each key of a store is kept, up to the "copies" of the ring, which is the default. Stores of one name with different numbers have no keys in common.
+
+        Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces).
+        Cost: none.
+        """
 
     @overload
     def store(
@@ -2841,7 +2914,29 @@ class Ring(Held[Any]):
         answers: int | None = ...,
         level: Literal["one", "quorum", "all"] | None = ...,
         copies: int | None = ...,
-    ) -> Multistore[bytes]: ...
+    ) -> Multistore[bytes]:
+        """Opens a store of this name whose keys can have several values. It has nothing in common with a `store` of the
+        same name.
+
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+            answers: How many peers have to answer each call that says nothing else. Default: most of those that keep the key.
+            level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
+            copies: On how many peers each key of a store is kept, up to the "copies" of the ring, which is the default. Stores of one name with different numbers have no keys in common.
+
+        Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces).
+        Cost: none.
+
+            ring = ponos.sync.join_ring("ring://127.0.0.1:0")
+            carts = ring.multistore("carts", codec=ponos.json)
+            carts.set("ann", ["milk"])
+
+            found = carts.entries("ann")  # several values, if programs have written them at the same time
+            things = {thing for cart in found for thing in cart.value} | {"tea"}
+            carts.set("ann", sorted(things), seen=[cart.version for cart in found])
+            assert carts.get("ann") == [["milk", "tea"]]
+            ring.leave()
+        """
 
     @overload
     def multistore(
@@ -2962,7 +3057,17 @@ class Ring(Held[Any]):
         do(self._ask, "ring.close")
 
     @overload
-    def channel(self, name: str, *, codec: None = ...) -> Channel[bytes]: ...
+    def channel(self, name: str, *, codec: None = ...) -> Channel[bytes]:
+        """Opens the channel of this name, for messages between peers and for their announcements. All handles of a peer
+        share one inbox.
+
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+
+        Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces);
+        `LimitedError` for more than 1,024 channels; `ClosedError`.
+        Cost: none.
+        """
 
     @overload
     def channel(self, name: str, *, codec: Codec[V]) -> Channel[V]: ...
@@ -3002,7 +3107,7 @@ class Ring(Held[Any]):
             mode: When the state of a key is copied. Use "exact" for quotas. Default: "fast".
             lease: This peer takes tokens of busy keys in advance, and hands them out without a round trip. The total is never exceeded, but a short window may be, by the leased tokens.
             when_down: The answer during an outage. Default: "fail".
-            timeout: How long a decision may take before it counts as an outage. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long a decision may take before it counts as an outage. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad name, or if the count, the period or the burst is zero.
         Cost: none.
@@ -3029,7 +3134,16 @@ class Ring(Held[Any]):
         return Decision._of(do(self._ask, "ring.take_all", with_handles(parts)))
 
     @overload
-    def pubsub(self, name: str, *, codec: None = ...) -> PubSub[bytes]: ...
+    def pubsub(self, name: str, *, codec: None = ...) -> PubSub[bytes]:
+        """Opens publish and subscribe under this name, which is a namespace of topics.
+
+        Args:
+            codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
+
+        Errors: `InvalidError` for a bad name; `TimeoutError` if a new peer does not learn the subscriptions in time;
+        `ClosedError`.
+        Cost: a round trip to all peers, the first time.
+        """
 
     @overload
     def pubsub(self, name: str, *, codec: Codec[V]) -> PubSub[V]: ...
@@ -3097,7 +3211,7 @@ class Store(Held[V]):
             min_version: A version of the key that a write or a read has returned: this read shows that one or a newer one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all: up to three reads. If none has it the error is `quorum`, unless the version is more than five minutes old: the key may have been deleted since, and the read returns what the peers have.
             answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key (empty, over 64 KiB); `QuorumError` if not enough peers answer in time;
         `ClosedError`.
@@ -3122,7 +3236,7 @@ class Store(Held[V]):
             min_version: A version of the key that a write or a read has returned: this read shows that one or a newer one, also with few `answers`. If the peers that answer are behind, most peers are asked, and then all: up to three reads. If none has it the error is `quorum`, unless the version is more than five minutes old: the key may have been deleted since, and the read returns what the peers have.
             answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`.
         Consistency: as `get`.
@@ -3156,7 +3270,7 @@ class Store(Held[V]):
         Args:
             answers: How many peers have to answer. With fewer than most, a read may show an older value for a moment. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `get`. If one key cannot be read, there is an error for all.
         Consistency: as `get` for each key; others may write some of them between the reads.
@@ -3222,14 +3336,14 @@ class Store(Held[V]):
 
         Args:
             if_absent: Only if the key is absent.
-            ttl: The time to live. Default: for ever. In seconds.
+            ttl: The time to live. In seconds. Default: for ever.
             if_present: Only if the key is present.
             if_version: Only if nobody has written the key since it had this version.
             if_value: Only if the key has exactly this value.
             answers: How many peers have to have it. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while, and an earlier write may win over it.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key or a value over "max_value"; `ConflictError` if the condition does not
         hold: nothing has changed then; `LimitedError` if a peer that keeps the key has reached its "max_memory";
@@ -3279,14 +3393,14 @@ class Store(Held[V]):
 
         Args:
             if_absent: Only if the key is absent.
-            ttl: The time to live. Default: for ever. In seconds.
+            ttl: The time to live. In seconds. Default: for ever.
             if_present: Only if the key is present.
             if_version: Only if nobody has written the key since it had this version.
             if_value: Only if the key has exactly this value.
             answers: How many peers have to have it. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while, and an earlier write may win over it.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` if one of the keys or values is bad, or if there are not as many values as keys:
         nothing is written then. What fails for a single key is in its result.
@@ -3335,7 +3449,7 @@ class Store(Held[V]):
             answers: How many peers have to have it. Default: as the store says.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             stand_in: Other peers may stand in for those that do not answer. The write is safe then, but a read may miss it for a while, and an earlier write may win over it.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: as `set`.
         Cost: as `set`.
@@ -3364,7 +3478,7 @@ class Store(Held[V]):
         Args:
             min: The smallest result that is allowed. Default: no limit.
             max: The largest result that is allowed. Default: no limit.
-            ttl: How long the counter lives, from the increment that creates it. A counter that expires already keeps its time. Default: for ever. In seconds.
+            ttl: How long the counter lives, from the increment that creates it. A counter that expires already keeps its time. In seconds. Default: for ever.
 
         Errors: `InvalidError` if the value is no whole number; `ConflictError` if the sum would leave its bounds;
         `QuorumError` if not enough peers answer in time; `ClosedError`.
@@ -3418,7 +3532,7 @@ class Store(Held[V]):
             answers: How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             fanout: How many of the peers that keep the key run the command: the first live ones. A `level` counts among these. Default: 1 if one answer is enough, or else all.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key, or a payload over "max_value"; `NotFoundError` if no peer that keeps the
         key has a handler of this name; `ConflictError` if the handler fails, with what it says; `LimitedError` if too
@@ -3481,7 +3595,7 @@ class Store(Held[V]):
         need not exist.
 
         Args:
-            timeout: How long it may take, 150 s at most. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take, 150 s at most. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: `InvalidError` for a bad key, or a payload over "max_value"; `NotFoundError` if no peer has defined
         the command; `ConflictError` if the handler fails, with its message: the state is unchanged then;
@@ -3524,7 +3638,7 @@ class Store(Held[V]):
             answers: How many of the peers that keep the key have to answer. Default: 1, the first one that is live.
             level: How many peers have to answer, as a word in place of `answers`: `one`, `quorum` or `all`.
             fanout: How many of the peers that keep the key run the command: the first live ones. A `level` counts among these. Default: 1 if one answer is enough, or else all.
-            timeout: How long it may take. Default: the "timeout" of the ring, 5 s. In seconds.
+            timeout: How long it may take. In seconds. Default: the "timeout" of the ring, 5 s.
 
         Errors: those of `execute`, and of the function.
         Consistency: as `execute`.
@@ -3683,7 +3797,7 @@ class Limiter(Held[Any]):
 
         Args:
             cost: The number of tokens. Default: 1.
-            timeout: How long it may wait. Default: until it has the tokens. In seconds.
+            timeout: How long it may wait. In seconds. Default: until it has the tokens.
 
         Errors: as `take`.
         Consistency: callers of one process are served in order, and processes take turns. Cancelling it gives its
@@ -3832,7 +3946,7 @@ class DeliveryCalls:
         """Gives an event back, because it could not be processed: it is delivered again.
 
         Args:
-            delay: How long to wait before the next delivery. Default: the `backoff` of the group. In seconds.
+            delay: How long to wait before the next delivery. In seconds. Default: the `backoff` of the group.
         """
         return answer(self, "sink.nack", [delay])
 
@@ -3912,7 +4026,7 @@ class Stream(Held[V]):
             key: The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the other. Default: none.
             headers: Names and values that are sent with the payload, up to 16 KiB.
             dedup_id: An id against duplicates. If the stream already has an event with this id, nothing is published. Ids are remembered for at least two minutes, unless a million newer ones come.
-            delay: How long to wait before the event is published, up to 365 days. Default: no delay. In seconds.
+            delay: How long to wait before the event is published, up to 365 days. In seconds. Default: no delay.
             expect_last: Only if the last event has this number; 0 means that there is no event.
             if_exists: Only if the stream exists.
 
@@ -4037,7 +4151,7 @@ class Stream(Held[V]):
         itself.
 
         Args:
-            from_: Where to start. Default: with events that are published from now on. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
+            from_: Where to start. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`. Default: with events that are published from now on.
             topics: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
             replay: Replays past events at their original pace, multiplied by this factor: 2 is twice as fast. Default: as fast as possible.
 
@@ -4082,17 +4196,17 @@ class Stream(Held[V]):
         with `with` or `for`, or by itself.
 
         Args:
-            from_: Where a new group starts. Default: with events that are published from now on. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
+            from_: Where a new group starts. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`. Default: with events that are published from now on.
             topics: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
             order: Which events come in order: `none` (the default), the events of one `key`, or all of them (`total`).
             partitions: For an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition has one consumer at a time. Default: 64.
-            ack_wait: How long a consumer may take to acknowledge an event; then it is delivered again. Default: 30 s. In seconds.
-            backoff: The pauses before the second, third … delivery of an event; the last one is used for all that follow. Default: no pause. In seconds.
+            ack_wait: How long a consumer may take to acknowledge an event; then it is delivered again. In seconds. Default: 30 s.
+            backoff: The pauses before the second, third … delivery of an event; the last one is used for all that follow. In seconds. Default: no pause.
             max_deliver: How often an event is delivered at most; then it is given up. Default: no limit.
             dead_letter: The name of the stream that gets events that are given up, with the reason in the header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
             max_in_flight: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
             prefetch: How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
-            lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s. In seconds.
+            lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. In seconds. Default: 5 s.
 
         Errors: `InvalidError` for a bad name or option, or if the group has other options; `NotFoundError` as for
         `reader`.
@@ -4161,19 +4275,19 @@ class Stream(Held[V]):
         handler may also acknowledge the event itself, for example with `ack_with`, as its last action.
 
         Args:
-            from_: Where a new group starts. Default: with events that are published from now on. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
+            from_: Where a new group starts. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`. Default: with events that are published from now on.
             topics: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
             order: Which events come in order: `none` (the default), the events of one `key`, or all of them (`total`).
             partitions: For an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition has one consumer at a time. Default: 64.
-            ack_wait: How long a consumer may take to acknowledge an event; then it is delivered again. Default: 30 s. In seconds.
-            backoff: The pauses before the second, third … delivery of an event; the last one is used for all that follow. Default: no pause. In seconds.
+            ack_wait: How long a consumer may take to acknowledge an event; then it is delivered again. In seconds. Default: 30 s.
+            backoff: The pauses before the second, third … delivery of an event; the last one is used for all that follow. In seconds. Default: no pause.
             max_deliver: How often an event is delivered at most; then it is given up. Default: no limit.
             dead_letter: The name of the stream that gets events that are given up, with the reason in the header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
             max_in_flight: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
             prefetch: How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
-            lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s. In seconds.
+            lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. In seconds. Default: 5 s.
             concurrency: How many events may be processed at the same time. Default: 64.
-            grace: How long handlers may continue after `close`, before they are cancelled. Default: 10 s. In seconds.
+            grace: How long handlers may continue after `close`, before they are cancelled. In seconds. Default: 10 s.
 
         Errors: as `sink`; `InvalidError` for a concurrency below 1 or over 100,000.
         Consistency: at least once. If the process dies, other consumers get the events that its handlers were working
@@ -4479,7 +4593,7 @@ class Txn(Generic[V]):
             if_revision: Only if this revision was the last to change the key.
             if_value: Only if the key has exactly this value.
             if_absent: Only if the key is absent.
-            ttl: How long the entry lives, by the engine's clock: from 1 ms to 100 years. Default: for ever. In seconds.
+            ttl: How long the entry lives, by the engine's clock: from 1 ms to 100 years. In seconds. Default: for ever.
         """
         self._parts[self._branch].append(
             [
@@ -4605,7 +4719,14 @@ class Job(Held[V]):
         return self._ask("job.remembers", name)
 
     @overload
-    def recall(self, name: str, *, type: type[T]) -> T: ...
+    def recall(self, name: str, *, type: type[T]) -> T:
+        """Returns the value that `remember` or `once` has stored under this name.
+
+        Args:
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Errors: `NotFoundError` if there is none.
+        """
 
     @overload
     def recall(self, name: str, *, type: None = None) -> V: ...
@@ -4755,21 +4876,21 @@ class Job(Held[V]):
             at_once: How many tasks of its key may run at the same time. Default: 1.
             tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
-            delay: How long to wait before it may start. Default: no delay. In seconds.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
-            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
-            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
-            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
-            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
             park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
-            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
@@ -4930,7 +5051,17 @@ class Job(Held[V]):
         do(self._ask, "job.sleep", name, time)
 
     @overload
-    def wait(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None: ...
+    def wait(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None:
+        """Waits for the `signal` of this name and returns its value; nothing if the `timeout` is over first. The signal
+        may have come earlier. Meanwhile the task is suspended, as in `sleep`.
+
+        Args:
+            timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Consistency: all runs get the same outcome.
+        Cost: one round trip, and one more for a time-out.
+        """
 
     @overload
     def wait(
@@ -4942,7 +5073,7 @@ class Job(Held[V]):
         may have come earlier. Meanwhile the task is suspended, as in `sleep`.
 
         Args:
-            timeout: How long it waits at most, counted from the first run that gets here. Default: no limit. In seconds.
+            timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
             type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
         Consistency: all runs get the same outcome.
@@ -4957,7 +5088,7 @@ class Job(Held[V]):
         then returns its value at once.
 
         Args:
-            timeout: How long it waits at most, counted from the first run that gets here. Default: no limit. In seconds.
+            timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
 
         Consistency: all runs get the same name.
         Cost: three round trips; none if it is stored.
@@ -4996,7 +5127,39 @@ class Job(Held[V]):
         headers: Headers | None = None,
         keep_result: bool | None = None,
         type: type[T],
-    ) -> T: ...
+    ) -> T:
+        """Adds a child task, once for all runs, and returns its result: `start`, and then `join`.
+
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Errors: those of both.
+        Cost: two round trips; none if it is stored.
+        """
 
     @overload
     def call(
@@ -5072,21 +5235,21 @@ class Job(Held[V]):
             at_once: How many tasks of its key may run at the same time. Default: 1.
             tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
-            delay: How long to wait before it may start. Default: no delay. In seconds.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
-            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
-            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
-            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
-            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
             park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
-            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
@@ -5171,21 +5334,21 @@ class Job(Held[V]):
             at_once: How many tasks of its key may run at the same time. Default: 1.
             tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
-            delay: How long to wait before it may start. Default: no delay. In seconds.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. Default: no limit. In seconds.
-            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit. In seconds.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says, or 1 s. In seconds.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
-            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. Default: until it has ended. In seconds.
-            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. Default: it does not wait. In seconds.
-            debounce_max: How long `debounce` may delay it in all. Default: no limit. In seconds.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
             park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
-            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. Default: it fails at once. In seconds.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
@@ -5230,7 +5393,16 @@ class Job(Held[V]):
         )
 
     @overload
-    def join(self, name: str, *, type: type[T]) -> T: ...
+    def join(self, name: str, *, type: type[T]) -> T:
+        """Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile the
+        task is suspended, as in `sleep`.
+
+        Args:
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Errors: `ConflictError` if the child was given up, cancelled or deleted: each run gets that.
+        Cost: one round trip; none if it is stored.
+        """
 
     @overload
     def join(self, name: str, *, type: UnionType | None = None) -> Any: ...
@@ -5275,9 +5447,20 @@ class Job(Held[V]):
             yield self.message
 
     @overload
-    def once(
-        self, name: str, run: Callable[[], object], *, type: type[T], retries: int | None = None
-    ) -> T: ...
+    def once(self, name: str, run: Callable[[], object], *, type: type[T], retries: int | None = None) -> T:
+        """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
+        does not call it. The result has a type of its own, and may be empty.
+
+        Args:
+            type: The type that the result is restored as. Default: the function's return annotation.
+            retries: After an error only the function is retried, so many times, with the pauses of the task. Then each run gets the last error as a `ConflictError`. Default: the error passes.
+
+        Errors: those of the function, which is called again in the next attempt; `InvalidError` if its result cannot
+        be stored: then it is not; `SuspendedError` and `FencedError` if this run is over: pass these on.
+        Consistency: if the worker dies before the result is stored, the function is called again: see `token_of`. A
+        name that is used twice gives the first result, and a warning.
+        Cost: one round trip, which concurrent calls share; none if it is stored.
+        """
 
     @overload
     def once(

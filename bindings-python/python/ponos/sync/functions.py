@@ -65,8 +65,8 @@ def open(
     Args:
         user: The ACL user.
         password: The password.
-        timeout: How long a call may take. Default: 5 s. In seconds.
-        connect_timeout: How long the first connection may take. Default: 5 s. In seconds.
+        timeout: How long a call may take. In seconds. Default: 5 s.
+        connect_timeout: How long the first connection may take. In seconds. Default: 5 s.
         max_value: The largest value in bytes. Default: 1 MiB.
         log_len: How many log entries the engine keeps for each map. A client that was disconnected for longer has to load the map again. Default: 10,000.
         prefix: The prefix of every key and channel in Redis. Default: "ponos:".
@@ -206,7 +206,35 @@ def merge(
     topics: Topics = ...,
     replay: float | None = ...,
     max_wait: float | timedelta | None = ...,
-) -> MergedReader[V]: ...
+) -> MergedReader[V]:
+    """Reads several streams as one, ordered by time. The streams may belong to several clients, and each has its own
+    codec. Use it with `with`, or by itself.
+
+    An event waits until all other streams have shown a later one, but at most `max_wait`. An event that comes too
+    late for its place is delivered at once, and marked as `late`.
+
+    Args:
+        from_: Where to start. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`. Default: with events that are published from now on.
+        topics: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
+        replay: Replays past events at their original pace, multiplied by this factor: 2 is twice as fast. Default: as fast as possible.
+        max_wait: How long an event may wait for earlier events of the other streams. In seconds. Default: 50 ms.
+
+    Errors: `InvalidError` for no streams or a bad `max_wait`; otherwise as `reader`.
+    Consistency: the order is that of the engine's clock; with several engines, each event has the time of its own
+    engine.
+    Cost: a round trip for each stream to open, then that of a reader for each; up to 10,000 events wait in
+    memory.
+
+        client = ponos.sync.open("memory://")
+        buys, sells = client.stream("buys", codec=ponos.text), client.stream("sells", codec=ponos.json)
+        with ponos.sync.merge([buys, sells]) as both:
+            sells.publish("eu", {"price": 7})
+            for merged in both:
+                match merged:
+                    case ponos.Merged(stream, ponos.StreamEvent(topic, value)):
+                        assert (stream, topic, value) == (1, "eu", {"price": 7})
+                        break
+    """
 
 
 @overload
@@ -235,10 +263,10 @@ def merge(
     late for its place is delivered at once, and marked as `late`.
 
     Args:
-        from_: Where to start. Default: with events that are published from now on. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`.
+        from_: Where to start. `"first"`, `"end"`, a `datetime` with a time zone, `{"behind": id}`, `{"time": seconds since 1970}` or `{"last": number}`. Default: with events that are published from now on.
         topics: Patterns of the topics to read. `*` matches one level, `>` all that follow. Default: all topics.
         replay: Replays past events at their original pace, multiplied by this factor: 2 is twice as fast. Default: as fast as possible.
-        max_wait: How long an event may wait for earlier events of the other streams. Default: 50 ms. In seconds.
+        max_wait: How long an event may wait for earlier events of the other streams. In seconds. Default: 50 ms.
 
     Errors: `InvalidError` for no streams or a bad `max_wait`; otherwise as `reader`.
     Consistency: the order is that of the engine's clock; with several engines, each event has the time of its own

@@ -160,6 +160,7 @@ fn method(all: &Interface<'_>, object: Option<&Object>, call: &Call<'_>) -> Valu
         id => operation.id.clone(),
         word => operation.function.clone(),
         docs => docs_with(&operation.docs, &call.parameters),
+        option_docs => docs_with("", &call.parameters),
         deprecated => docs(operation.deprecated.as_deref().unwrap_or_default()).join(" "),
         public => operation.public,
         waits => operation.waits,
