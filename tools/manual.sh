@@ -16,5 +16,6 @@ fi
 rm -rf "$folder/source"
 python3 -B tools/manual/sources.py "$folder/source"
 tools/reference.sh "$folder/source/reference"
-"$folder/tools/bin/mkdocs" build --strict --config-file tools/manual/mkdocs.yml
-echo "manual: open $folder/site/index.html"
+cp tools/manual/mkdocs.yml "$folder"
+"$folder/tools/bin/zensical" build --strict --clean --config-file "$folder/mkdocs.yml"
+echo "manual: to read it, with its search, run: python3 -m http.server --bind 127.0.0.1 --directory $folder/site"

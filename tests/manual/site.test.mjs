@@ -29,8 +29,10 @@ async function visit(context, path, device) {
 
 test("a search leads to the default of an option", async (context) => {
   const page = await visit(context, "index.html");
-  await page.getByRole("textbox", { name: "Search" }).pressSequentially("max_in_flight");
-  await page.locator('.md-search-result__link[href*="options.html"][href*="#"]').first().click();
+  await page.getByRole("button", { name: "Search" }).first().click();
+  await page.getByPlaceholder("Search").locator("visible=true").last().pressSequentially("max_in_flight");
+  await page.getByRole("option", { name: "stream.sink" }).click();
+  await page.waitForURL(/options\.html/);
   const row = page.getByRole("row").filter({ hasText: "maxInFlight" }).first();
   assert.equal(await row.getByRole("cell").last().innerText(), "1,000");
 });

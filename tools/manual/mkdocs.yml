@@ -1,19 +1,13 @@
+# The settings of Zensical. tools/manual.sh copies them into target/manual.
 site_name: Ponos
 site_description: Task queues, durable functions, streams and replicated maps for Rust, Python, Node, Go and Kotlin
-docs_dir: ../../target/manual/source
-site_dir: ../../target/manual/site
+docs_dir: source
+site_dir: site
 extra_css: [site.css]
-# With an index of plain files, the site also works from a folder.
+# Pages are plain files, so the site also works from a folder, apart from its search.
 use_directory_urls: false
 
-validation:
-  omitted_files: warn
-  absolute_links: warn
-  unrecognized_links: warn
-  anchors: warn
-
 theme:
-  name: material
   font: false # the pages load nothing from other servers
   icon:
     logo: material/hexagon-multiple
@@ -27,17 +21,15 @@ theme:
   palette:
     - media: "(prefers-color-scheme: light)"
       scheme: default
-      primary: indigo
       toggle: { icon: material/weather-night, name: Switch to dark mode }
     - media: "(prefers-color-scheme: dark)"
       scheme: slate
-      primary: indigo
       toggle: { icon: material/weather-sunny, name: Switch to light mode }
 
 plugins:
   - search:
-      # Also at dots and underscores, so that `retry_after` finds `retry_after=1.0` and `enqueue` finds `pool.enqueue`.
-      separator: '[\s\-,:!=\[\]()"`/._]+|&[lg]t;|(?!\b)(?=[A-Z][a-z])'
+      # Not at underscores, so that the name of an option is one word.
+      separator: '[\s\-,:!=\[\]()"`/]+|\.(?!\d)'
 
 markdown_extensions:
   - tables
@@ -54,7 +46,7 @@ nav:
   - Home: index.md
   - Tutorial: tutorial.md
   - Guides:
-      - Tasks:
+      - Worker pools:
           - pool.md
           - schedules.md
           - tenants.md
@@ -77,11 +69,11 @@ nav:
           - tracing.md
           - troubleshooting.md
           - upgrading.md
-      - Frameworks:
+      - Where it runs:
           - frameworks.md
           - django.md
           - kubernetes-workers.md
-      - Rings:
+      - Without a server:
           - ring.md
           - ring-operations.md
           - kubernetes.md
