@@ -157,4 +157,4 @@ def test_what_is_not_awaited_is_told(python):
         "asyncio.run(main())\n"
     )
     assert done.stdout == "0\n"
-    assert "coroutine 'MapCalls.set' was never awaited" in done.stderr
+    assert "coroutine 'Map.set' was never awaited" in done.stderr
