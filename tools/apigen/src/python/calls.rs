@@ -149,9 +149,7 @@ fn method(out: &mut String, io: Form<'_>, operation: &Operation, object: &Object
     }
     if READ_CHECKPOINT.contains(&id.as_str()) {
         let takes = if options.is_empty() { takes + ", *" } else { takes };
-        let restored_as = own_option("type", TYPE);
-        let docs = io.text(operation, "", &[&options[..], &[&restored_as]].concat(), "        ");
-        checkpoint(out, io, operation, &takes, &sends, &docs);
+        checkpoint(out, io, operation, &takes, &sends);
         return Ok(());
     }
     let (kind, read) = body(io, operation, object, &sends)?;
@@ -209,8 +207,12 @@ fn pass_conditions(
 }
 
 /// A method that returns the value of a checkpoint. It takes `type` after its other options.
-fn checkpoint(out: &mut String, io: Form<'_>, operation: &Operation, takes: &str, sends: &str, docs: &str) {
+fn checkpoint(out: &mut String, io: Form<'_>, operation: &Operation, takes: &str, sends: &str) {
     let Operation { function, waits, .. } = operation;
+    let restored_as = own_option("type", TYPE);
+    let mut options = io.surface.each(io.surface.options(operation));
+    options.push(&restored_as);
+    let docs = io.text(operation, "", &options, "        ");
     let call =
         if *waits { format!("{}do(self._ask, {sends})", io.awaits()) } else { format!("self._ask({sends})") };
     *out += &render!("python/calls.py#checkpoint", io, function, takes, docs, call, waits);
