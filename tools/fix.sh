@@ -22,7 +22,7 @@ fi
 if [ -d bindings-node/node_modules ]; then
     cd bindings-node
     if compgen -G 'biome.json*' >/dev/null; then
-        npx --no-install biome check --write . ../tests/parity ../tests/drivers ../tests/sidecar ../cli/web ../tests/browser ../tests/manual ../docs/programs
+        npx --no-install biome check --write . ../tests/parity ../tests/drivers ../tests/sidecar ../cli/web ../tests/browser ../tests/manual ../docs/programs ../tools/reference
     elif compgen -G 'eslint.config.*' >/dev/null; then
         npx --no-install eslint --fix .
     fi

@@ -64,7 +64,7 @@ python_lint() {
 
 node_lint() {
     node_tool biome check . ../tests/parity ../tests/drivers ../tests/monitoring ../examples/node ../benches/queues \
-        ../cli/web ../tests/browser ../tests/handlers ../tests/sidecar ../tests/manual ../docs/programs
+        ../cli/web ../tests/browser ../tests/handlers ../tests/sidecar ../tests/manual ../docs/programs ../tools/reference
     # It has its own settings, for decorators.
     env -C examples/nestjs ../../bindings-node/node_modules/.bin/biome check .
 }

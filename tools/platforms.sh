@@ -119,14 +119,17 @@ musl_python() {
     timeout 600 "$toolchains/python-musl/python" -E main.py | diff <(block README.md text) -
 }
 
-# From one module with the libraries for glibc and for musl. Without the tag, the error has to name it.
+# Unoptimised, the libraries for glibc and for musl are too large for one module.
 musl_go() {
-    enter linux-x64-musl go
-    cp -R "$packages/goproxy" .
-    python3 "$root/tools/packaging/gomerge.py" {.,"$packages/linux-x64-musl"}/goproxy/github.com/*/*/@v/*.zip
-    get_go_module
+    enter linux-x64-musl go-with-glibc
     export CC=$root/tools/packaging/zig.sh PONOS_ZIG_TARGET=$zig_target
+    ln -s "$packages/goproxy" .
+    get_go_module
     grep "build with -tags musl" <(go build -o main . 2>&1)
+
+    enter linux-x64-musl go
+    ln -s "$packages/linux-x64-musl/goproxy" .
+    get_go_module
     # On Alpine, gcc brings the unwinder.
     go build -tags musl -ldflags "-linkmode=external -extldflags=-lunwind" -o main .
     timeout 600 ./main | diff <(block README.md text) -

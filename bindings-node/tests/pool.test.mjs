@@ -1,10 +1,8 @@
 // Handlers of worker pools, as Node has them.
 
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { EventEmitter, once } from "node:events";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { test } from "node:test";
 import { json, open, setLogger } from "@ponos/ponos";
 import { redis } from "./server.mjs";

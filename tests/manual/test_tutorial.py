@@ -67,7 +67,13 @@ class Reader:
         """In the wanted output, an ellipsis stands for any text, and the width of a space does not count."""
         script = ["bash", "-ec", self.preparation + command]
         done = subprocess.run(
-            script, cwd=self.folder, env=self.environment, capture_output=True, text=True, timeout=PATIENCE
+            script,
+            cwd=self.folder,
+            env=self.environment,
+            capture_output=True,
+            text=True,
+            timeout=PATIENCE,
+            check=False,
         )
         assert done.returncode == 0, f"{command}{done.stdout}{done.stderr}"
         pieces = [re.escape(piece.strip()) for piece in " ".join(wanted.split()).split("…")]

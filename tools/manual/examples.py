@@ -38,7 +38,9 @@ def copy_for(page: Path, name: str) -> str:
     first, *others = LANGUAGES
     folder = os.path.relpath(PROGRAMS / name, page.parent)
     links = ", ".join(f"[{language.title}]({folder}/{language.file})" for language in others)
-    return f"{block(first.fence, PROGRAMS / name / first.file)}\n{output(name)}\nThe same program in {links}.\n"
+    return (
+        f"{block(first.fence, PROGRAMS / name / first.file)}\n{output(name)}\nThe same program in {links}.\n"
+    )
 
 
 def tab(title: str, content: str) -> str:

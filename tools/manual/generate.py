@@ -3,9 +3,10 @@
 import sys
 from pathlib import Path
 
-import examples
 import figures
 from pages import ROOT, replace_regions, site_names
+
+import examples
 
 
 def generated(page: Path) -> str:
@@ -18,7 +19,9 @@ def main() -> None:
     stale = [page for page in pages if page.read_text() != generated(page)]
     if stale and "--check" in sys.argv:
         names = ", ".join(str(page.relative_to(ROOT)) for page in stale)
-        sys.exit(f"{names}: an example or a table differs from its source. Edit that, and run `make generate`")
+        sys.exit(
+            f"{names}: an example or a table differs from its source. Edit that, and run `make generate`"
+        )
     for page in stale:
         page.write_text(generated(page))
 

@@ -6,8 +6,9 @@ import shutil
 import sys
 from pathlib import Path
 
-import examples
 from pages import ROOT, replace_regions, site_names
+
+import examples
 
 SITE = "https://ponos-dev.github.io/ponos/"
 REPOSITORY = "https://github.com/ponos-dev/ponos/tree/main/"

@@ -25,7 +25,7 @@ END
 rust_from_conda() {
     local library=rust-std-$triple
     # conda-forge has no standard library for musl, so cargo compiles it from its source.
-    if [[ $platform == *-musl ]]; then library=rust-src; fi
+    if [[ $platform == *-musl ]]; then library="rust-src"; fi
     micromamba create --yes --quiet --prefix "$1" --channel conda-forge --no-deps \
         "rust=$cross_rust" "rust-std-x86_64-unknown-linux-gnu=$cross_rust" "$library=$cross_rust"
 }

@@ -18,9 +18,18 @@ apt() {
 
 sed 's/^Types:.*/Types: deb-src/' /etc/apt/sources.list.d/debian.sources >apt/sources/debian.sources
 apt update
-read -r address file _ < <(apt source --print-uris python3.11 | grep "orig\.tar\.[a-z]*'")
-curl --fail --silent --show-error --output "$file" "${address//\'/}"
-tar --extract --file "$file" --strip-components 1
+
+# unpack PACKAGE FOLDER: the source as its makers have released it.
+unpack() {
+    local address file
+    read -r address file _ < <(apt source --print-uris "$1" | grep "orig\.tar\.[a-z0-9]*'")
+    curl --fail --silent --show-error --output "$file" "${address//\'/}"
+    mkdir -p "$2"
+    tar --extract --file "$file" --strip-components 1 --directory "$2"
+}
+
+unpack python3.11 .
+unpack zlib zlib
 
 sed -e "s,/usr/\(lib\|include\)/x86_64-linux-musl,$musl&,g" -e "s,/lib/ld-musl-x86_64.so.1,$loader," \
     "$musl/usr/lib/x86_64-linux-musl/musl-gcc.specs" >musl.specs
@@ -31,5 +40,7 @@ case \$1 in *-print-multiarch) echo x86_64-linux-musl ;; *) exec gcc -specs "$fo
 END
 chmod +x musl-gcc
 
+(cd zlib && CC=$folder/musl-gcc CFLAGS=-fPIC ./configure --static && make libz.a) >zlib.log
+export ZLIB_CFLAGS=-I$folder/zlib ZLIB_LIBS=$folder/zlib/libz.a CPPFLAGS=-I$folder/zlib LDFLAGS=-L$folder/zlib
 ./configure --quiet --build x86_64-pc-linux-musl --with-pkg-config=no CC="$folder/musl-gcc" OPT="-O0 -DNDEBUG"
 make --silent --jobs "$(nproc)" >make.log 2>&1

@@ -7,10 +7,14 @@ console.log("btc", prices.get("btc")); // the local copy: no await, no round tri
 
 const orders = await client.stream("orders", { codec: json() });
 const billed = new AbortController();
-const bill = await orders.serve("billing", (order) => {
-  console.log("bill", order.value); // acknowledged when this returns; delivered again if it throws
-  billed.abort();
-}, { signal: billed.signal }); // the signal closes it, once its handlers have finished
+const bill = await orders.serve(
+  "billing",
+  (order) => {
+    console.log("bill", order.value); // acknowledged when this returns; delivered again if it throws
+    billed.abort();
+  },
+  { signal: billed.signal },
+); // the signal closes it, once its handlers have finished
 await orders.publish("created", 7);
 await bill.ended();
 

@@ -1,6 +1,7 @@
 import ponos.Codec
 import ponos.Ponos
 import ponos.PonosJob
+import ponos.messages
 import kotlin.time.Duration.Companion.seconds
 
 suspend fun counter(job: PonosJob<Int>): Int {
