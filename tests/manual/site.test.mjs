@@ -34,7 +34,7 @@ test("a search leads to the default of an option", async (context) => {
   await page.getByRole("option", { name: "stream.sink" }).click();
   await page.waitForURL(/options\.html/);
   const row = page.getByRole("row").filter({ hasText: "maxInFlight" }).first();
-  assert.equal(await row.getByRole("cell").last().innerText(), "1,000");
+  assert.equal(await row.getByRole("cell").last().textContent(), "1,000");
 });
 
 test("the tabs have five languages, and remember the reader's on the next page", async (context) => {
