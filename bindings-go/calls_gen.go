@@ -65,8 +65,8 @@ func (c *Client) Status() ClientStatus {
 // later begins with the true time.
 //
 // Errors: [ErrInvalid] if the client was not opened with "memory://?clock=test".
-// Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each task that
-// starts.
+// Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time for each run
+// of a task. For a resident, and for a task with a TimeLimit before its first checkpoint, that is 0.2 s.
 func (c *Client) Advance(ctx context.Context, by time.Duration) error {
 	return tell(ctx, c.client, "client.advance", by)
 }
@@ -608,8 +608,8 @@ func (m *Multistore[T]) Decode(entry StoreEntry) (T, error) {
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-//     Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -665,8 +665,8 @@ func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options .
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-//     Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -721,8 +721,8 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-//     Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -776,8 +776,8 @@ func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, t
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-//     Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -963,8 +963,8 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-//     Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -2678,8 +2678,8 @@ func (j *Job[T]) Log(ctx context.Context, text string) error {
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-//     Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -2882,8 +2882,8 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-//     Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -2934,8 +2934,8 @@ func (j *Job[T]) Call(ctx context.Context, name string, kind string, payload T, 
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-//     Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -3024,7 +3024,7 @@ func (j *Job[T]) Messages(ctx context.Context) iter.Seq2[T, error] {
 }
 
 // Once calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
-// does not call it. The result has a type of its own, and may be empty.
+// does not call it. The result may be empty.
 //
 // Errors: those of the function, which is called again in the next attempt; [ErrInvalid] if its result cannot be
 // stored: then it is not; [ErrSuspended] and [ErrFenced] if this run is over: pass these on.

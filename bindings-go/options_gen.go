@@ -978,8 +978,8 @@ func TimeLimit(d time.Duration) TaskOption { return option{"time_limit", d} }
 // Retries: how often it is retried after a failure. Default: as its kind says, or 5.
 func Retries(n int) TaskOption { return option{"retries", n} }
 
-// RetryAfter: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-// Default: as its kind says, or 1 s.
+// RetryAfter: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+// and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 func RetryAfter(d time.Duration) JobOption { return option{"retry_after", d} }
 
 // Unique: a unique name: until this task has ended, another task of its tenant with the same name is refused. Default:

@@ -78,7 +78,7 @@ func listed[V any](values []V) (l list) {
 	return l
 }
 
-// Forever is the time to live of an entry that does not expire.
+// Forever is the time to live of an entry that does not expire, and the timeout of a wait that has none.
 const Forever time.Duration = 1<<63 - 1
 
 // unless is a value, or nil if it is the one that stands for none.

@@ -184,7 +184,7 @@ func TestTheTimeLimitIsTheDeadlineOfAHandler(t *testing.T) {
 	worker := ok(pool.Work(ctx, only(func(own context.Context, job *Job[[]byte]) ([]byte, error) {
 		deadline, limited := own.Deadline()
 		<-own.Done()
-		said <- fmt.Sprint(limited, time.Until(deadline) < time.Second, own.Err(), errors.Is(context.Cause(own), ErrTimeout), job.Header("trace") == "7")
+		said <- fmt.Sprint(limited, time.Until(deadline) < time.Second, own.Err(), errors.Is(context.Cause(own), ErrTimeout), job.Header("trace") == "7", job.StopReason() == StopDeadline)
 		return nil, own.Err()
 	}), Defaults("a", TimeLimit(200*time.Millisecond), Retries(0))))
 	defer worker.Close()
@@ -192,9 +192,16 @@ func TestTheTimeLimitIsTheDeadlineOfAHandler(t *testing.T) {
 		_, err := ok(pool.Enqueue(ctx, "a", nil, TaskHeader("trace", "7"))).Result(ctx)
 		fails(t, err, ErrConflict, false)
 	}
-	equal(t, <-said, "true true context deadline exceeded true true")
+	equal(t, <-said, "true true context deadline exceeded true true true")
 	_, err := pool.Work(ctx, only(nil), Defaults("a", Priority(1)))
 	fails(t, err, ErrInvalid, false)
+}
+
+func TestAnErrorNamesAnOptionAsItsFunctionIsCalled(t *testing.T) {
+	pool := ok(open(t).Pool(t.Context(), "p"))
+	ok(pool.Enqueue(t.Context(), "a", nil, TaskID("7")))
+	_, err := pool.Enqueue(t.Context(), "b", nil, TaskID("7"))
+	contains(t, fmt.Sprint(err), "choose another TaskID")
 }
 
 func TestAfterAPauseTheContextSaysAtOnceThatTheTaskIsLost(t *testing.T) {

@@ -4,9 +4,9 @@ package ponos
 
 import "context"
 
-// Resume starts it again after it was given up or parked, with all its retries. It keeps its checkpoints.
+// Resume starts it again after it was given up, parked or cancelled, with all its retries. It keeps its checkpoints, unless it was cancelled.
 //
-// Errors: [ErrConflict] if it was not given up.
+// Errors: [ErrConflict] in another state.
 func (t *Task[T]) Resume(ctx context.Context) error {
 	return t.ResumeForgetting(ctx, ResumeOptions{})
 }

@@ -137,13 +137,13 @@ func (h *handling) take() {
 	}
 }
 
-// Wait waits until it has ended: it was closed, or its stream or client was.
+// Wait waits until the worker or consumer has ended: it was closed, or its pool, stream or client was.
 //
-// Errors: what ended it otherwise, or what kept it from leaving the group.
+// Errors: what ended it otherwise, or what kept it from leaving its pool or group.
 func (h *handling) Wait() error { return h.until(".ended") }
 
-// Close takes no more events, lets handlers finish, and leaves the group. The contexts of those that still run after the
-// [Grace] are canceled; two seconds later they are not waited for, and their events go to other consumers.
+// Close drains the worker or consumer: it takes no more tasks or events, lets handlers finish, and leaves. The contexts of
+// those that still run after the [Grace] are canceled; two seconds later they are not waited for, and others get their work.
 //
 // Errors: as [Serving.Wait].
 func (h *handling) Close() error { return h.until(".close") }

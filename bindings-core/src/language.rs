@@ -6,7 +6,7 @@
 use std::iter;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-use crate::names::{NAMES, TIMES};
+use crate::names::{GO_NAMES, NAMES, TIMES};
 
 /// The language of those who call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,13 +46,11 @@ impl Language {
             (Self::Python, "from" | "start") => ("from_", ""),
             (Self::Node | Self::Kotlin, "start") => ("from", ""),
             (Self::Node, _) if TIMES.contains(&name) => (name, "Ms"),
-            (Self::Go, "dedup_id") => ("DedupID", ""),
             (Self::Go, "start") => ("From", ""),
             (Self::Go, "headers") => ("Header", ""),
-            (Self::Go, "min") => ("AtLeast", ""),
-            (Self::Go, "max") => ("AtMost", ""),
-            (Self::Go, "order") => ("InOrder", ""),
-            (Self::Go, "ttl") => ("TTL", ""),
+            (Self::Go, _) => {
+                (GO_NAMES.iter().find(|(option, _)| *option == name).map_or(name, |(_, own)| own), "")
+            }
             _ => (name, ""),
         };
         let mut capital = self == Self::Go;

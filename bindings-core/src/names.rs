@@ -3,6 +3,21 @@
 /// Names the description that this is made of.
 pub(crate) const SCHEMA: &str = "bc6730581f33c6a1";
 
+/// The options whose names in Go are more than a change of case.
+pub(crate) const GO_NAMES: &[(&str, &str)] = &[
+    ("catch_up", "CatchingUp"),
+    ("dedup_id", "DedupID"),
+    ("keep_ids_for", "KeepIDsFor"),
+    ("max", "AtMost"),
+    ("min", "AtLeast"),
+    ("moves", "Moving"),
+    ("order", "InOrder"),
+    ("overlap", "Overlapping"),
+    ("task_id", "TaskID"),
+    ("ttl", "TTL"),
+    ("version", "AtVersion"),
+];
+
 /// The options that are times.
 pub(crate) const TIMES: &[&str] = &[
     "ack_wait",

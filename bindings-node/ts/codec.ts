@@ -66,7 +66,7 @@ const JSON_CODEC: TextCodec<unknown> = {
   text: true,
   encode(value) {
     const text = JSON.stringify(value);
-    if (text === undefined) throw new TypeError(`json has no ${typeof value}`);
+    if (text === undefined) throw new TypeError(`json has no ${typeof value}: for no value, give null`);
     // A number that JSON does not have becomes null there; so only a text with a null has to be looked at
     // again.
     if (text.includes("null")) JSON.stringify(value, refuse);

@@ -37,7 +37,7 @@ export function writeExact(value: unknown, convert: typeof refuse = refuse): str
   const text = JSON.stringify(value, function (key, part) {
     return typeof part === "bigint" ? MARK + part : convert.call(this, key, part);
   });
-  if (text === undefined) throw new TypeError(`json has no ${typeof value}`);
+  if (text === undefined) throw new TypeError(`json has no ${typeof value}: for no value, give null`);
   return text.replace(MARKED, "$1");
 }
 

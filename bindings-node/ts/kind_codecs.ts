@@ -6,7 +6,7 @@ import type { Handle } from "./handle.js";
 import { type Held, NATIVE, VALUES } from "./held.js";
 import { origins } from "./queue.js";
 
-/** The codecs of a `TaskKind`. They need the name of the pool's codec, which is the default for each. */
+/** The codecs of a `TaskKind`. Each defaults to the pool's codec, and has to have the same name, such as `json`. */
 export interface KindCodecs<P, R> {
   /** The codec of its payloads. */
   readonly payload?: Codec<P>;

@@ -13,8 +13,8 @@ import { Packed } from "./packed.js";
 /** Options that every call takes which can wait. */
 export interface CallOptions {
   /**
-   * Cancels the call: it rejects with the signal's reason. A write that was under way may still be applied, and
-   * is forgotten only when Node's loop turns: a program that starts calls without ever waiting keeps them all.
+   * Cancels the call: it rejects with the signal's reason. A write that was already sent may still be applied.
+   * If the call starts a worker, a consumer or a reader, a later abort closes that. Running handlers may then finish.
    */
   signal?: AbortSignal | undefined;
 }

@@ -150,3 +150,23 @@ async fn a_month_with_a_worker_on_another_thread_has_all_its_ticks() -> Result<(
     assert_eq!((ticks.len(), pool.schedule_info("s").await?.missed), (60, 0));
     Ok(())
 }
+
+#[tokio::test]
+async fn the_clock_waits_for_a_handler_that_works_before_it_sleeps() -> Result<()> {
+    if ran_in_own_process() {
+        return Ok(());
+    }
+    let client = Ponos::open("memory://slow?clock=test").await?;
+    let pool = client.pool("p").await?;
+    let handler = async |job: Job| {
+        if !job.remembers("worked") {
+            tokio::time::sleep(Duration::from_millis(600)).await;
+            job.remember("worked", "").await?;
+        }
+        job.sleep("pause", HOUR).await
+    };
+    let _worker = pool.work(Handlers::new().on("k", handler)).await?;
+    let task = pool.enqueue("k", "").await?;
+    client.advance(HOUR * 2).await?;
+    soon("the result", task.result()).await.map(drop)
+}

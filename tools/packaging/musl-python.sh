@@ -29,7 +29,7 @@ unpack() {
 }
 
 unpack python3.11 .
-unpack zlib zlib
+unpack zlib/bookworm zlib
 
 sed -e "s,/usr/\(lib\|include\)/x86_64-linux-musl,$musl&,g" -e "s,/lib/ld-musl-x86_64.so.1,$loader," \
     "$musl/usr/lib/x86_64-linux-musl/musl-gcc.specs" >musl.specs

@@ -163,7 +163,8 @@ impl Client {
     /// opened later begins with the true time.
     ///
     /// *Errors*: `Invalid` if the client was not opened with "memory://?clock=test". *Cost*: some
-    /// microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each task that starts.
+    /// microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time for each run of a
+    /// task. For a resident, and for a task with a `time_limit` before its first checkpoint, that is 0.2 s.
     pub async fn advance(self, by: Duration) -> Result<()> {
         self.0.advance(by).await
     }

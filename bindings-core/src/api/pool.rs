@@ -68,8 +68,8 @@ pub struct TaskOptions {
     pub time_limit: Option<Duration>,
     /// How often it is retried after a failure. Default: as its kind says, or 5.
     pub retries: Option<u32>,
-    /// The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. Default: as its kind says,
-    /// or 1 s.
+    /// The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of
+    /// up to a half is taken off. Default: as its kind says, or 1 s.
     #[cfg_attr(apigen, go_option = "JobOption")]
     pub retry_after: Option<Duration>,
     /// A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.

@@ -336,8 +336,9 @@ public class Client internal constructor(
      *
      * Errors: [PonosException.Invalid] if the client was not opened with "memory://?clock=test".
      *
-     * Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for
-     * each task that starts.
+     * Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real
+     * time for each run of a task. For a resident, and for a task with a `timeLimit` before its first
+     * checkpoint, that is 0.2 s.
      */
     public suspend fun advance(
         by: Duration,
@@ -1602,7 +1603,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -1710,7 +1712,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -1825,7 +1828,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -1939,7 +1943,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -2049,7 +2054,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -2406,7 +2412,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -6106,7 +6113,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -6416,7 +6424,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -6525,7 +6534,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -6642,7 +6652,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -6751,7 +6762,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes. Default: as its kind says, or 1 s.
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has

@@ -74,8 +74,9 @@ export abstract class ClientCalls extends Scope {
    * opened later begins with the true time.
    *
    * *Errors*: `invalid` if the client was not opened with "memory://?clock=test".
-   * *Cost*: some microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each
-   * task that starts.
+   * *Cost*: some microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time
+   * for each run of a task. For a resident, and for a task with a `timeLimitMs` before its first checkpoint,
+   * that is 0.2 s.
    *
    * @example
    * const client = await open("memory://?clock=test");

@@ -441,7 +441,7 @@ export class Job<T> extends Held<T> {
 
   /**
    * Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result,
-   * and does not call it. The result has a type of its own, and may be empty.
+   * and does not call it. The result may be empty.
    *
    * *Errors*: those of the function, which is called again in the next attempt; `invalid` if its result cannot
    * be stored: then it is not; `suspended` and `fenced` if this run is over: pass these on.

@@ -809,8 +809,8 @@ export interface TaskOptions extends CallOptions {
   /** How often it is retried after a failure. Default: as its kind says, or 5. */
   retries?: number | undefined;
   /**
-   * The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes.
-   * Default: as its kind says, or 1 s.
+   * The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+   * and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
    */
   retryAfterMs?: number | undefined;
   /**

@@ -58,8 +58,8 @@ class ScheduleOptions(TypedDict, total=False):
     retries: int | None
     """How often it is retried after a failure. Default: as its kind says, or 5."""
     retry_after: float | timedelta | None
-    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In
-    seconds. Default: as its kind says, or 1 s.
+    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a
+    random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
     """
     unique: str | None
     """A unique name: until this task has ended, another task of its tenant with the same name is refused. Default:
@@ -170,8 +170,8 @@ class TaskOptions(TypedDict, total=False):
     retries: int | None
     """How often it is retried after a failure. Default: as its kind says, or 5."""
     retry_after: float | timedelta | None
-    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In
-    seconds. Default: as its kind says, or 1 s.
+    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a
+    random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
     """
     unique: str | None
     """A unique name: until this task has ended, another task of its tenant with the same name is refused. Default:

@@ -44,7 +44,7 @@ impl Task {
 
 pub(super) fn gone() -> Error {
     Error::not_found(
-        "there is no such task: it has ended and is not kept any more (see keep_done of the workers), \
+        "there is no such task: it has ended and is not kept any more (see keep_done_for and keep_done of the workers), \
          or it was lost in a failover or a restart of the server",
     )
 }

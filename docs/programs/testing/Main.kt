@@ -12,7 +12,7 @@ suspend fun main() = Ponos.open("memory://?clock=test").use { client ->
     val pool = client.pool("trials", Codec.text)
     pool.work { on("trial") { job -> trial(job) } }.use {
         val task = pool.enqueue("trial", "ann")
-        client.advance(31.days) // returns at once
+        client.advance(30.5.days) // returns at once
         println(task.result())
     }
 }

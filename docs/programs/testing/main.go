@@ -32,7 +32,7 @@ func main() {
 
 	task, err := pool.Enqueue(ctx, "trial", "ann")
 	check(err)
-	check(client.Advance(ctx, 31*day)) // returns at once
+	check(client.Advance(ctx, 30*day+time.Hour)) // returns at once
 	result, err := task.Result(ctx)
 	check(err)
 	fmt.Println(result)

@@ -14,7 +14,7 @@ async def main() -> None:
         pool = await client.pool("trials", codec=ponos.text)
         async with pool.work({"trial": trial}):
             task = await pool.enqueue("trial", "ann")
-            await client.advance(timedelta(days=31))  # returns at once
+            await client.advance(timedelta(days=30, hours=1))  # returns at once
             print(await task.result())
 
 

@@ -19,7 +19,7 @@ async fn main() -> Result<(), Error> {
     let worker = pool.work(Handlers::new().on("trial", trial)).await?;
 
     let task = pool.enqueue("trial", "ann").await?;
-    client.advance(31 * DAY).await?; // returns at once
+    client.advance(30 * DAY + DAY / 2).await?; // returns at once
     println!("{}", String::from_utf8_lossy(&task.result().await?));
 
     worker.close().await;

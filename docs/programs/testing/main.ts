@@ -12,7 +12,7 @@ const pool = await client.pool("trials", { codec: text });
 const worker = await pool.work({ trial });
 
 const task = await pool.enqueue("trial", "ann");
-await client.advance(31 * DAY_MS); // returns at once
+await client.advance(30.5 * DAY_MS); // returns at once
 console.log(await task.result());
 
 await worker.close();

@@ -35,7 +35,7 @@ const METHODS: &[Composite] = &[
     Composite {
         name: "once",
         docs: "Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and does not call \
-        it. The result has a type of its own, and may be empty.\n\n\
+        it. The result may be empty.\n\n\
         *Errors*: those of the function, which is called again in the next attempt; `Invalid` if its result cannot be stored: then it is \
         not; `Suspended` and `Fenced` if this run is over: pass these on. *Consistency*: if the worker dies before the result is stored, the \
         function is called again: see `token_of`. A name that is used twice gives the first result, and a warning. *Cost*: one round trip, \

@@ -15,7 +15,7 @@ use crate::types::Type;
 pub(crate) use calls::calls;
 pub(crate) use driver::driver;
 pub(crate) use format::format;
-pub(crate) use options::{is_struct, option_name, options};
+pub(crate) use options::{function_name, is_struct, option_name, options};
 pub(crate) use records::records;
 
 /// The longest line of a comment.

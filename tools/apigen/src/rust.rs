@@ -5,7 +5,9 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::process::Command;
 
+use crate::docs::camel;
 use crate::format::through;
+use crate::go;
 use crate::surface::{Choice, Field, Member, Object, Operation, Options, Record, Surface, Union, snake};
 use crate::template::render;
 use crate::types::Type;
@@ -67,6 +69,10 @@ fn spoken(out: &mut String, surface: &Surface) {
             }
         }
     }
+    let in_go = times.union(&others).map(|name| (name, go::function_name(surface, name)));
+    let unusual: Vec<_> = in_go.filter(|(name, own)| *own != camel(&format!("_{name}"))).collect();
+    let docs = "/// The options whose names in Go are more than a change of case.";
+    let _ = writeln!(out, "\n{docs}\npub(crate) const GO_NAMES: &[(&str, &str)] = &{unusual:?};");
     for (name, docs, names) in [("TIMES", "that are times", times), ("NAMES", "that are none", others)] {
         let names: Vec<_> = names.into_iter().collect();
         let _ = writeln!(out, "\n/// The options {docs}.\npub(crate) const {name}: &[&str] = &{names:?};");

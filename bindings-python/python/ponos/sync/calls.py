@@ -436,8 +436,9 @@ class ClientCalls:
         opened later begins with the true time.
 
         Errors: `InvalidError` if the client was not opened with "memory://?clock=test".
-        Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 0.2 s for each task
-        that starts.
+        Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time for
+        each run of a task. For a resident, and for a task with a `time_limit` before its first checkpoint, that is
+        0.2 s.
 
             client = ponos.sync.open("memory://?clock=test")
             sessions = client.map("sessions", codec=ponos.text)
@@ -1167,7 +1168,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -1274,7 +1275,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -1376,7 +1377,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -1482,7 +1483,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -1732,7 +1733,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -4882,7 +4883,7 @@ class Job(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -5142,7 +5143,7 @@ class Job(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -5241,7 +5242,7 @@ class Job(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -5340,7 +5341,7 @@ class Job(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -5449,7 +5450,7 @@ class Job(Held[V]):
     @overload
     def once(self, name: str, run: Callable[[], object], *, type: type[T], retries: int | None = None) -> T:
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
-        does not call it. The result has a type of its own, and may be empty.
+        does not call it. The result may be empty.
 
         Args:
             type: The type that the result is restored as. Default: the function's return annotation.
@@ -5471,7 +5472,7 @@ class Job(Held[V]):
         self, name: str, run: Callable[[], Any], *, type: object = None, retries: int | None = None
     ) -> Any:
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
-        does not call it. The result has a type of its own, and may be empty.
+        does not call it. The result may be empty.
 
         Args:
             type: The type that the result is restored as. Default: the function's return annotation.

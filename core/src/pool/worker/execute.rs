@@ -64,7 +64,10 @@ impl Runner {
             self.runtime.admit(Terms { is_unlimited: task.is_resident(), is_cooperative: false, time_limit });
         let run = Arc::new(Run::new(task, options, body, payload, permit.call.clone()));
         state.runs.insert((run.task.id.clone(), run.task.head.fence), run.clone());
-        self.tasks.spawn(self.clone().run(run, permit, Some(admission), Busy::handler()));
+        // A test of a time limit wants the clock to pass its slow handler, and a resident never returns.
+        let is_passed_soon = time_limit.is_some() || run.task.is_resident();
+        let busy = if is_passed_soon { Busy::handler() } else { Busy::library() };
+        self.tasks.spawn(self.clone().run(run, permit, Some(admission), busy));
     }
 
     async fn run(

@@ -151,11 +151,13 @@ impl Job {
         &self.cancellation
     }
 
-    /// Why the handler should stop, if it should. Unlike [`Job::cancellation`] it checks the lease by the clock, so it is right
-    /// at once after a pause of the process.
+    /// Why the handler should stop, if it should. Unlike [`Job::cancellation`] it checks the lease and the time limit by the clock,
+    /// so it is right at once after a pause of the process.
     #[must_use]
     pub fn stop_reason(&self) -> Option<CancelLevel> {
-        self.cancellation.level()
+        // Other languages get the time in whole milliseconds, so their timers may end that much earlier.
+        let is_over = self.time_left().is_some_and(|left| left < Duration::from_millis(1));
+        self.cancellation.level().max(is_over.then_some(CancelLevel::Deadline))
     }
 
     /// Waits until the handler should stop.

@@ -135,7 +135,7 @@ impl Run {
         }
     }
 
-    /// Lets a test's clock wait longer for this run than for other handlers. A sleep that began late would end after the test.
+    /// Lets a test's clock wait long for this run, also if it has a time limit. A sleep that began late would end after the test.
     pub(super) fn hold_test_clock(&self) {
         self.busy.get_or_init(Busy::library);
     }

@@ -151,7 +151,7 @@ fn kind(out: &mut String, set: &Set<'_>, sets: &[Set<'_>]) {
     *out += &render!("go/options.go#interface_end", name);
 }
 
-pub(super) fn function_name(surface: &Surface, option: &str) -> String {
+pub(crate) fn function_name(surface: &Surface, option: &str) -> String {
     mark(surface, option, "go_name").map_or_else(|| pascal(option), str::to_owned)
 }
 
