@@ -159,7 +159,7 @@ async fn the_clock_waits_for_a_handler_that_works_before_it_sleeps() -> Result<(
     let client = Ponos::open("memory://slow?clock=test").await?;
     let pool = client.pool("p").await?;
     let handler = async |job: Job| {
-        if !job.remembers("worked") {
+        if job.recall("worked").is_none() {
             tokio::time::sleep(Duration::from_millis(600)).await;
             job.remember("worked", "").await?;
         }
