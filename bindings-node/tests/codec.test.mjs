@@ -79,7 +79,9 @@ test("json refuses what JSON has not, and says where", async () => {
   await assert.rejects(map.set("k", { deep: { at: Number.NaN } }), {
     message: 'json has no NaN, which is at "at"',
   });
-  await assert.rejects(map.set("k", undefined), { message: "json has no undefined: for no value, give null" });
+  await assert.rejects(map.set("k", undefined), {
+    message: "json has no undefined: for no value, give null",
+  });
   await assert.rejects(map.set("k", 1n), TypeError);
   assert.equal(map.size, 0);
   await map.set("k", { fine: null, text: "null" });

@@ -6,7 +6,7 @@ import subprocess
 import time
 import urllib.request
 
-#: Only a program that hangs takes so many seconds.
+#: In seconds. Only a program that hangs takes this long.
 HANG = 180
 
 

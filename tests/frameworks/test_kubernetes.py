@@ -99,7 +99,7 @@ def fail(job):
 
 
 def held(pool, stack, tasks):
-    """A worker with room for two of these tasks, which run until it closes."""
+    """A worker that runs two of these tasks at once. They run until it closes."""
     pool.enqueue_many("send", [None] * tasks)
     stack.enter_context(pool.work({"send": lambda job: until(lambda: job.stop_reason)}, concurrency=2))
 
