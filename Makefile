@@ -55,8 +55,8 @@ verify: ## check format, lints, docs, types, released APIs, tree rules and licen
 generate: ## write anew what follows from bindings-core/src/api, docs/programs and benches/results
 	@tools/generate.sh
 
-docs: ## build the manual as a site, with the reference of each language, into target/manual/site
-	@$(if $(BUILT),,PONOS_PROFILE=dev $(MAKE) --no-print-directory package)
+docs: ## build the manual as a site, with the reference of each language, into target/manual/site: [BUILT=1]
+	@$(if $(BUILT),,$(MAKE) --no-print-directory package)
 	@tools/manual.sh
 
 fix: ## mend what verify can mend

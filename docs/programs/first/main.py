@@ -13,7 +13,8 @@ async def main() -> None:
         await prices.set("btc", 64_000)
         print("btc", prices["btc"])  # the local copy: no await, no round trip
 
-        orders, billed = await client.stream("orders", codec=ponos.json), asyncio.Event()
+        orders = await client.stream("orders", codec=ponos.json)
+        billed = asyncio.Event()
 
         async def bill(order: ponos.Delivery[dict[str, int]]) -> None:
             print("bill", order.value["id"])  # acknowledged when this returns; delivered again if it raises
