@@ -16,7 +16,9 @@ MB = 1_000_000
 
 def named_in_docs(pattern: str) -> set[str]:
     pages = [ROOT / "README.md", *ROOT.glob("docs/**/*.md"), *ROOT.glob("bindings-*/README.md")]
-    names = {name for page in pages for name in re.findall(pattern, page.read_text())}
+    # Kotlin's imports look like Python's.
+    texts = [re.sub(r"(?s)```kotlin.*?```", "", page.read_text()) for page in pages]
+    names = {name for text in texts for name in re.findall(pattern, text)}
     assert len(names) > 1
     return names
 

@@ -65,6 +65,7 @@ fn main() -> ExitCode {
         files.iter().filter(|file| file.extension().is_some_and(|each| each == extension)).collect()
     };
     report.add("types of TypeScript", compile_typescript(&installed, &with("mts")));
+    report.add("types of Go", compile_go(&installed, &with("go")));
     if !with("kt").is_empty() {
         report.add("types of Kotlin", compile_kotlin(Path::new(".")).map(drop));
     }
@@ -158,13 +159,7 @@ fn run(installed: &Path, block: &Block, file: &Path) -> Result<(), String> {
     match block.language.as_str() {
         "python" => command.arg(installed.join("python/bin/python")).arg(file),
         "js" | "ts" => command.arg("node").arg(file.with_extension("mjs")),
-        "go" => {
-            let program = installed.join("go/snippets/program");
-            let mut go = Command::new("go");
-            go.env("GOENV", installed.join("go/goenv")).current_dir(installed.join("go"));
-            output(go.args(["build", "-ldflags=-s -w", "-o"]).arg(&program).arg(file))?;
-            command.arg(program)
-        }
+        "go" => command.arg(installed.join("go/snippets/all")).arg(file.file_stem().unwrap_or_default()),
         "kotlin" => {
             let options = format!("@{}", installed.join("kotlin/tests/options").display());
             command.args(["java", &options]).arg(file.with_extension("Main").file_name().unwrap_or_default())
@@ -204,6 +199,29 @@ fn compile_typescript(installed: &Path, files: &[&PathBuf]) -> Result<(), String
     let mut tsc = Command::new("node");
     tsc.arg(modules.join("typescript/bin/tsc")).args(flags.split(' ')).current_dir(installed.join("node"));
     output(tsc.arg("--typeRoots").arg(modules.join("@types")).args(files)).map(drop)
+}
+
+/// Links the programs into one, which runs the one that its argument names. Each link of the library takes seconds.
+fn compile_go(installed: &Path, files: &[&PathBuf]) -> Result<(), String> {
+    let folder = installed.join("go/snippets");
+    let mut imports = Vec::new();
+    let mut entries = Vec::new();
+    for file in files {
+        let name = file.file_stem().unwrap_or_default().to_string_lossy();
+        let package =
+            read(file).replace("package main", "package snippet").replace("func main()", "func Main()");
+        fs::create_dir(folder.join(&*name)).expect("the folder can be written to");
+        fs::write(folder.join(&*name).join("snippet.go"), package).expect("the folder can be written to");
+        imports.push(format!("import {name} \"installed/snippets/{name}\"\n"));
+        entries.push(format!("{name:?}: {name}.Main"));
+    }
+    let programs = format!("var programs = map[string]func(){{{}}}", entries.join(", "));
+    let main = "func main() { programs[os.Args[1]]() }";
+    let source = format!("package main\nimport \"os\"\n{}{programs}\n{main}\n", imports.concat());
+    fs::write(folder.join("all.go"), source).expect("the folder can be written to");
+    let mut go = Command::new("go");
+    go.env("GOENV", installed.join("go/goenv")).current_dir(folder);
+    output(go.args(["build", "all.go"])).map(drop)
 }
 
 fn output(command: &mut Command) -> Result<String, String> {
