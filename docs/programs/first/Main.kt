@@ -1,7 +1,9 @@
 import kotlinx.coroutines.CompletableDeferred
-import ponos.*
+import ponos.Codec
+import ponos.Ponos
 
-suspend fun main() = Ponos.open("memory://").use { client -> // redis://host:6379 runs the same program
+// With redis://host:6379, it is the same program.
+suspend fun main() = Ponos.open("memory://").use { client ->
     val prices = client.map("prices", Codec.json<Int>())
     prices.set("btc", 64_000)
     println("btc ${prices["btc"]}") // the local copy: no round trip
@@ -17,7 +19,8 @@ suspend fun main() = Ponos.open("memory://").use { client -> // redis://host:637
     }
 
     val mails = client.pool("mails", Codec.text)
-    mails.work { on("send") { job -> "sent to ${job.payload}" } }.use { // retried if it throws
+    // A task is retried if its handler throws.
+    mails.work { on("send") { job -> "sent to ${job.payload}" } }.use {
         println(mails.enqueue("send", "ann", retries = 3).result())
     }
 }
