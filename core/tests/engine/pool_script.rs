@@ -126,7 +126,8 @@ fn compare(next_step: fn(&mut Traffic) -> Vec<Command>) -> [u64; 3] {
     let mut script = Script::load(&server);
     // To read the whole store is slow. After a failure, compare it at each step to find the first difference.
     let interval = setting("PONOS_COMPARE_EVERY", 100);
-    let (seeds, mut fast) = (setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 12), [0; 3]);
+    let seeds = setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 12);
+    let mut fast = [0; 3];
     for seed in seeds.clone() {
         let _ = server.command(&["FLUSHALL"]);
         let mut traffic = Traffic::new(seed);
