@@ -120,8 +120,8 @@ func (c *Client) Objects(ctx context.Context) (Listing, error) {
 	return do(ctx, c.client, "client.objects", readListing)
 }
 
-// Check checks the version, eviction, memory, persistence and replicas of each primary. The embedded engine has no
-// findings.
+// Check checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a SQLite file.
+// "memory://" has no findings.
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: one round trip to each primary.
@@ -149,12 +149,21 @@ func (c *Client) MapEntries(ctx context.Context, scope string, name string, opti
 
 // ExportScope writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
 //
-// Errors: [ErrNotFound] for an empty scope; [ErrInvalid] if the file exists or cannot be written, or the engine is
-// embedded; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Errors: [ErrNotFound] for an empty scope; [ErrInvalid] if the file exists or cannot be written; [ErrClosed],
+// [ErrTimeout], [ErrUnavailable].
 // Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed meanwhile.
 // Cost: three scans as in Objects, and a round trip for each 400 records or 256 KiB.
 func (c *Client) ExportScope(ctx context.Context, scope string, path string) (Transfer, error) {
 	return do(ctx, c.client, "client.export_scope", readTransfer, scope, path)
+}
+
+// Backup copies the whole SQLite file to a new one, as it was at one moment. Other processes go on meanwhile.
+//
+// Errors: [ErrInvalid] if the new file exists or cannot be written, or if the engine is another; [ErrLimited] if its
+// disk is full; [ErrClosed].
+// Cost: it reads the whole file, and has no time limit.
+func (c *Client) Backup(ctx context.Context, path string) error {
+	return tell(ctx, c.client, "client.backup", path)
 }
 
 // MapSet sets a key of a map without opening it. The codec of the map has to be able to read the bytes.
@@ -3431,14 +3440,15 @@ type CodecOption interface {
 }
 
 // Open opens a client of the engine that the URL names. "memory://name" keeps the data in this process; it lasts until
-// the last client of that name is closed, or dropped with all its maps and streams. "redis://user:password@host:6379/0"
-// is a Redis server; use "rediss://" for TLS, and "unix:///run/redis.sock?db=0" for a socket. The address of any node
-// of a Redis Cluster opens the cluster; "redis+sentinel://host1,host2/name" follows the primary that sentinels name.
+// the last client of that name is closed, or dropped with all its maps and streams. "sqlite://app.db" is a file that
+// the processes of one machine share. "redis://user:password@host:6379/0" is a Redis server; use "rediss://" for TLS,
+// and "unix:///run/redis.sock?db=0" for a socket. The address of any node of a Redis Cluster opens the cluster;
+// "redis+sentinel://host1,host2/name" follows the primary that sentinels name.
 //
 // The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in bytes) and "log_len";
-// for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory also
-// "clock=test", see Advance. User, password and parameters can be given as options instead. With "confirm=replica" a
-// write returns when a replica has it.
+// for SQLite also "sync" and "create"; for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert"
+// and "key"; for memory also "clock=test", see Advance. User, password and parameters can be given as options instead.
+// With "confirm=replica" a write returns when a replica has it.
 //
 // Errors: [ErrInvalid] for a bad URL, an unknown parameter or a refused login; [ErrUnavailable] or [ErrTimeout] if the
 // engine does not answer in time.

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "bc6730581f33c6a1"
+var schema = "965aba0f0ec24c10"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -908,7 +908,7 @@ type Finding struct {
 	// Server: the server's address.
 	Server string
 	// Subject: what was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server
-	// refuses them, and "shard" if it does not answer.
+	// refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence" and "disk".
 	Subject string
 	// Severity: how bad it is.
 	Severity Severity

@@ -87,6 +87,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             local: false,
             begin: client_export_scope,
         },
+        "client.backup" => {
+            &Operation { name: "client.backup", writes: false, local: false, begin: client_backup }
+        }
         "client.map_set" => {
             &Operation { name: "client.map_set", writes: true, local: false, begin: client_map_set }
         }
@@ -889,6 +892,12 @@ fn client_export_scope(on: &Object, args: &mut Args) -> Result<Begun> {
     let scope = args.take("the scope")?;
     let path = args.take("the path")?;
     Ok(waits(on.export_scope(scope, path)))
+}
+
+fn client_backup(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Client = target(on)?;
+    let path = args.take("the path")?;
+    Ok(waits(on.backup(path)))
 }
 
 fn client_map_set(on: &Object, args: &mut Args) -> Result<Begun> {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ponos::{ErrorKind, Listing, ObjectInfo, Ponos, Pool, PoolOptions, Scope};
+use ponos::{ErrorKind, Listing, ObjectInfo, OpenOptions, Ponos, Pool, PoolOptions, Scope};
 use ponos_macros::boxed;
 use serde_json::Value;
 use tokio::sync::OnceCell;
@@ -15,7 +15,7 @@ use crate::terminal::{self, escape, table};
 #[derive(clap::Args)]
 #[command(next_help_heading = "Options of all commands")]
 pub(crate) struct Context {
-    /// The server, as your programs open it
+    /// The server or the SQLite file, as your programs open it
     #[arg(long, global = true, env = "PONOS_URL", hide_env_values = true)]
     url: Option<String>,
     /// The scope of the map, stream or pool, if several scopes have its name
@@ -33,13 +33,22 @@ impl Context {
     pub(crate) fn url(&self) -> Outcome<&str> {
         let url = self.url.as_deref().filter(|url| !url.is_empty());
         url.ok_or_else(|| {
-            Failure::usage("name the server with --url or PONOS_URL, such as redis://host:6379")
+            Failure::usage(
+                "name the server with --url or PONOS_URL, such as redis://host:6379 or sqlite://app.db",
+            )
         })
     }
 
-    /// Connects at the first call.
-    #[boxed]
+    /// Connects at the first call. It creates no SQLite file: a wrong path would look like an empty engine.
     pub(crate) async fn client(&self) -> Outcome<&Ponos> {
+        self.connect(false).await
+    }
+
+    /// The same, and says whether a missing SQLite file is created.
+    #[boxed]
+    pub(crate) async fn connect(&self, creates: bool) -> Outcome<&Ponos> {
+        let mut options = OpenOptions::default();
+        options.create = Some(creates);
         let url = self.url()?;
         if url.starts_with("memory:") {
             return Err(Failure::usage(
@@ -50,7 +59,7 @@ impl Context {
             .client
             .get_or_try_init(|| {
                 crate::log::install(tracing::Level::WARN, self.json);
-                Ponos::open(url)
+                Ponos::open_with(url, options)
             })
             .await?)
     }

@@ -15,10 +15,9 @@ use parking_lot::Mutex;
 use ponos_macros::boxed;
 use tokio::sync::{OnceCell, watch};
 
-use crate::engine::memory::Memory;
 use crate::engine::pool::PoolId;
 use crate::engine::stream::StreamId;
-use crate::engine::{ClientStatus, Durability, Engine, MapId};
+use crate::engine::{ClientStatus, Durability, Engine, MapId, memory};
 use crate::error::{Error, Result};
 use crate::handler::Quarantine;
 use crate::map::{Codec, Map, MapOptions, Shared, TypedMap};
@@ -64,13 +63,15 @@ impl std::fmt::Debug for Ponos {
 impl Ponos {
     /// Opens a client of the engine that `url` names. `memory://name` keeps the data in this process; it
     /// lasts until the last client of that name is closed, or dropped with all its maps and streams.
+    /// `sqlite://app.db` is a file that the processes of one machine share (with the feature `sqlite`).
     /// `redis://user:password@host:6379/0` is a Redis server; use `rediss://` for TLS, and
     /// `unix:///run/redis.sock?db=0&password=…` for a socket. The address of any node of a Redis Cluster opens the cluster;
     /// `redis+sentinel://host1,host2/name` follows the primary that sentinels name.
     ///
     /// The URL can have parameters after `?`: `timeout` (of each call, default `5s`), `max_value` (bytes,
     /// default 1 MiB) and `log_len` (log entries that the engine keeps for each map, default 10,000); for
-    /// memory also `clock=test`, see [`Ponos::advance`]; for Redis also `prefix` (of every key and channel,
+    /// memory also `clock=test`, see [`Ponos::advance`]; for SQLite also `sync=normal` and
+    /// `create=false`; for Redis also `prefix` (of every key and channel,
     /// default `ponos:`) and `connect_timeout` (default `5s`); for `rediss` also `ca`, `cert` and `key` (PEM
     /// files). With `confirm=replica` a write returns when a replica has it.
     ///
@@ -115,18 +116,20 @@ impl Ponos {
         if settings.test_clock {
             time::settable::turn_on();
         }
-        let engine: Arc<dyn Engine> = match &settings.engine {
-            EngineUrl::Memory { name } => Arc::new(
-                Memory::open(name, settings.max_value, settings.log_len).replaying(deployment.replays),
+        let engine: Arc<dyn Engine> = match (&settings.engine, &deployment.sqlite) {
+            #[cfg(feature = "sqlite")]
+            (_, Some(file)) => Arc::new(crate::engine::sqlite::open(file, &settings).await?),
+            #[cfg(not(feature = "sqlite"))]
+            (_, Some(_)) => return Err(lacks_engine("sqlite")),
+            (EngineUrl::Memory { name }, None) => Arc::new(
+                memory::open(name, settings.max_value, settings.log_len).replaying(deployment.replays),
             ),
             #[cfg(feature = "redis")]
-            EngineUrl::Redis(_) => {
+            (EngineUrl::Redis(_), None) => {
                 Arc::new(crate::engine::redis::Redis::connect(&settings, deployment, None).await?)
             }
             #[cfg(not(feature = "redis"))]
-            EngineUrl::Redis(_) => {
-                return Err(Error::invalid("this build has no redis engine: enable the feature \"redis\""));
-            }
+            (EngineUrl::Redis(_), None) => return Err(lacks_engine("redis")),
         };
         Ok(Self::with_engine(settings, engine))
     }
@@ -532,6 +535,11 @@ impl Scope {
         };
         opened.await.map_err(|error| error.at("pool.open", name))
     }
+}
+
+#[cfg(not(all(feature = "redis", feature = "sqlite")))]
+fn lacks_engine(name: &str) -> Error {
+    Error::invalid(format!("this build has no {name} engine: enable the feature {name:?}"))
 }
 
 /// The place of an object that is open or is to be opened. Those that were closed are forgotten, with all that they

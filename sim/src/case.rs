@@ -135,7 +135,7 @@ impl Case {
         let calm = chance.percent(5);
         let mut faults = Vec::new();
         let (mut at, mut clock_set) = (1_000, None);
-        while at < active && !calm && climate != Climate::Embedded {
+        while at < active && !calm && climate.has_servers() {
             let fault = Fault::random(&mut chance, clients, climate);
             // Between two jumps of a clock those who are there must have seen the first.
             let is_clock = matches!(fault, Fault::Clock(_));
@@ -145,7 +145,7 @@ impl Case {
             }
             at += chance.between(1, 2 * pause);
         }
-        let life = if climate == Climate::Embedded { 60_000 } else { 120_000 };
+        let life = if climate.has_servers() { 120_000 } else { 60_000 };
         let ends = (0..if calm { 0 } else { active / life }).map(|_| {
             let how = *chance.pick(&[End::Closed, End::Dropped, End::Killed]);
             (chance.between(2_000, active), chance.below(clients as u64) as usize, how)

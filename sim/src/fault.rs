@@ -140,6 +140,16 @@ pub enum Climate {
     Lossy,
     /// There is no server: the clients share the memory engine. Clients and workers end and come back.
     Embedded,
+    /// The same on a SQLite file, where a client that is killed leaves its work behind.
+    OnDisk,
+}
+
+impl Climate {
+    /// Whether there are servers, and lines to them.
+    #[must_use]
+    pub const fn has_servers(self) -> bool {
+        matches!(self, Self::Rough | Self::Lossy)
+    }
 }
 
 impl Fault {

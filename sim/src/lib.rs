@@ -6,6 +6,7 @@
 
 pub mod case;
 mod deployment;
+mod disk;
 pub mod fault;
 pub mod history;
 mod invariants;

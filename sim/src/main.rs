@@ -41,6 +41,7 @@ fn wanted() -> Result<Wanted, String> {
             "--shrink" => wanted.shrink = true,
             "--lossy" => wanted.climate = Some(Climate::Lossy),
             "--memory" => wanted.climate = Some(Climate::Embedded),
+            "--sqlite" => wanted.climate = Some(Climate::OnDisk),
             "--topology" => {
                 wanted.topology = match words.next().as_deref() {
                     Some("sentinel") => Topology::Sentinel,
@@ -55,14 +56,14 @@ fn wanted() -> Result<Wanted, String> {
             _ if wanted.seeds.take(&word, &mut words)? => {}
             _ => {
                 return Err(format!(
-                    "{word} is none of {} --shrink --lossy --memory --topology --without",
+                    "{word} is none of {} --shrink --lossy --memory --sqlite --topology --without",
                     Seeds::WORDS
                 ));
             }
         }
     }
-    if wanted.climate == Some(Climate::Embedded) && wanted.topology != Topology::Single {
-        return Err("--memory has no servers, so no --topology".to_owned());
+    if wanted.climate.is_some_and(|climate| !climate.has_servers()) && wanted.topology != Topology::Single {
+        return Err("--memory and --sqlite have no servers, so no --topology".to_owned());
     }
     Ok(wanted)
 }

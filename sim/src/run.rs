@@ -14,7 +14,8 @@ use tokio::time::sleep_until;
 
 use crate::case::{Case, QUIET};
 pub use crate::deployment::BEGINNING;
-use crate::fault::Fault;
+use crate::disk::Disk;
+use crate::fault::{Climate, Fault};
 use crate::history::{History, Read, Run, Shared};
 use crate::invariants;
 use crate::net::Net;
@@ -140,7 +141,9 @@ fn play(case: &Case, pulse: Arc<Pulse>, recorded: bool) -> (Report, Vec<Asked>) 
         }
         let (history, log) = (Shared::default(), Log::capture());
         let number = RUNS.fetch_add(1, Ordering::Relaxed);
-        let stage = Stage { number, case: Arc::new(case.clone()), net, history, players: Arc::default() };
+        let disk = (case.climate == Climate::OnDisk).then(|| Arc::new(Disk::new(case.seed)));
+        let stage =
+            Stage { number, case: Arc::new(case.clone()), net, disk, history, players: Arc::default() };
         if beside(&mut world, conduct(&stage)).await.is_none() {
             let (haste, last) = (world.haste, world.last_requests());
             stage.wrong(format!("something spins: {haste} commands in one second, the last of them{last}"));

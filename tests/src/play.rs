@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ponos_test_support::RedisServer;
+use ponos_test_support::{RedisServer, SqliteFile};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
@@ -19,6 +19,8 @@ const AT_ONCE: usize = 4;
 pub enum Place {
     /// On the memory engine, under a name of its own.
     Memory(String),
+    /// On a SQLite file of its own.
+    Sqlite,
     /// On the server with this URL, under a prefix of its own. A scenario that has a server to itself is run there.
     Redis(String, String),
 }
@@ -42,7 +44,9 @@ impl Play {
             let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
             RedisServer::with(&arguments)
         });
+        let file = SqliteFile::new();
         let url = match self.place {
+            Place::Sqlite => file.url(),
             Place::Memory(name) => format!("memory://{name}"),
             Place::Redis(server, prefix) => {
                 format!("{}?prefix={prefix}:", own.as_ref().map_or(server, RedisServer::url))

@@ -75,7 +75,8 @@ impl Client {
         self.0.objects().await
     }
 
-    /// Checks the version, eviction, memory, persistence and replicas of each primary. The embedded engine has no findings.
+    /// Checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a SQLite file.
+    /// "memory://" has no findings.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip to each primary.
     pub async fn check(self) -> Result<Vec<Finding>> {
@@ -104,11 +105,19 @@ impl Client {
 
     /// Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
     ///
-    /// *Errors*: `NotFound` for an empty scope; `Invalid` if the file exists or cannot be written, or the engine is embedded;
+    /// *Errors*: `NotFound` for an empty scope; `Invalid` if the file exists or cannot be written;
     /// `Closed`, `Timeout`, `Unavailable`. *Consistency*: it is no snapshot. Stop the writers first; the result lists the
     /// objects that changed meanwhile. *Cost*: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
     pub async fn export_scope(self, scope: String, path: File) -> Result<Transfer> {
         self.0.scope(&scope).export_file(path.as_ref(), &|_| ()).await
+    }
+
+    /// Copies the whole SQLite file to a new one, as it was at one moment. Other processes go on meanwhile.
+    ///
+    /// *Errors*: `Invalid` if the new file exists or cannot be written, or if the engine is another; `Limited` if its disk is
+    /// full; `Closed`. *Cost*: it reads the whole file, and has no time limit.
+    pub async fn backup(self, path: File) -> Result<()> {
+        self.0.backup(path.as_ref()).await
     }
 }
 

@@ -13,14 +13,16 @@ public object Ponos {
     /**
      * Opens a client of the engine that the URL names. "memory://name" keeps the data in this process; it
      * lasts until the last client of that name is closed, or dropped with all its maps and streams.
+     * "sqlite://app.db" is a file that the processes of one machine share.
      * "redis://user:password@host:6379/0" is a Redis server; use "rediss://" for TLS, and
      * "unix:///run/redis.sock?db=0" for a socket. The address of any node of a Redis Cluster opens the
      * cluster; "redis+sentinel://host1,host2/name" follows the primary that sentinels name.
      *
      * The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in
-     * bytes) and "log_len"; for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert"
-     * and "key"; for memory also "clock=test", see `advance`. User, password and parameters can be given
-     * as options instead. With "confirm=replica" a write returns when a replica has it.
+     * bytes) and "log_len"; for SQLite also "sync" and "create"; for Redis also "prefix" and
+     * "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory also "clock=test", see
+     * `advance`. User, password and parameters can be given as options instead. With "confirm=replica" a
+     * write returns when a replica has it.
      *
      * Errors: [PonosException.Invalid] for a bad URL, an unknown parameter or a refused login;
      * [PonosException.Unavailable] or [PonosException.Timeout] if the engine does not answer in time.
@@ -550,8 +552,8 @@ public class Client internal constructor(
     }
 
     /**
-     * Checks the version, eviction, memory, persistence and replicas of each primary. The embedded engine
-     * has no findings.
+     * Checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a
+     * SQLite file. "memory://" has no findings.
      *
      * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
      *
@@ -613,8 +615,7 @@ public class Client internal constructor(
      * Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
      *
      * Errors: [PonosException.NotFound] for an empty scope; [PonosException.Invalid] if the file exists or
-     * cannot be written, or the engine is embedded; [PonosException.Closed], [PonosException.Timeout],
-     * [PonosException.Unavailable].
+     * cannot be written; [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
      *
      * Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed
      * meanwhile.
@@ -627,6 +628,20 @@ public class Client internal constructor(
     ): Transfer {
         val answer = handle.call("client.export_scope", scope, path.toString())
         return answer.asTransfer()
+    }
+
+    /**
+     * Copies the whole SQLite file to a new one, as it was at one moment. Other processes go on meanwhile.
+     *
+     * Errors: [PonosException.Invalid] if the new file exists or cannot be written, or if the engine is
+     * another; [PonosException.Limited] if its disk is full; [PonosException.Closed].
+     *
+     * Cost: it reads the whole file, and has no time limit.
+     */
+    public suspend fun backup(
+        path: Path,
+    ) {
+        handle.call("client.backup", path.toString())
     }
 
     /**

@@ -572,7 +572,7 @@ public data class Finding internal constructor(
     val server: String,
     /**
      * What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the
-     * server refuses them, and "shard" if it does not answer.
+     * server refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence" and "disk".
      */
     val subject: String,
     /** How bad it is. */

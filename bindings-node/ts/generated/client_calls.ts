@@ -141,8 +141,8 @@ export abstract class ClientCalls extends Scope {
   }
 
   /**
-   * Checks the version, eviction, memory, persistence and replicas of each primary. The embedded engine has no
-   * findings.
+   * Checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a SQLite
+   * file. "memory://" has no findings.
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.
    * *Cost*: one round trip to each primary.
@@ -178,14 +178,25 @@ export abstract class ClientCalls extends Scope {
   /**
    * Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
    *
-   * *Errors*: `not_found` for an empty scope; `invalid` if the file exists or cannot be written, or the engine
-   * is embedded; `closed`, `timeout`, `unavailable`.
+   * *Errors*: `not_found` for an empty scope; `invalid` if the file exists or cannot be written; `closed`,
+   * `timeout`, `unavailable`.
    * *Consistency*: it is no snapshot. Stop the writers first; the result lists the objects that changed
    * meanwhile.
    * *Cost*: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
    */
   async exportScope(scope: string, path: string, options?: CallOptions): Promise<records.Transfer> {
     return records.transfer(await call(this[NATIVE], "client.export_scope", [scope, path], options));
+  }
+
+  /**
+   * Copies the whole SQLite file to a new one, as it was at one moment. Other processes go on meanwhile.
+   *
+   * *Errors*: `invalid` if the new file exists or cannot be written, or if the engine is another; `limited` if
+   * its disk is full; `closed`.
+   * *Cost*: it reads the whole file, and has no time limit.
+   */
+  async backup(path: string, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "client.backup", [path], options);
   }
 
   /**

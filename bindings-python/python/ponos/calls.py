@@ -506,8 +506,8 @@ class ClientCalls:
         return Listing._of(await do(self._ask, "client.objects"))
 
     async def check(self) -> list[Finding]:
-        """Checks the version, eviction, memory, persistence and replicas of each primary. The embedded engine has no
-        findings.
+        """Checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a SQLite file.
+        "memory://" has no findings.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip to each primary.
@@ -548,12 +548,21 @@ class ClientCalls:
     async def export_scope(self, scope: str, path: str | PathLike[str]) -> Transfer:
         """Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
 
-        Errors: `NotFoundError` for an empty scope; `InvalidError` if the file exists or cannot be written, or the
-        engine is embedded; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Errors: `NotFoundError` for an empty scope; `InvalidError` if the file exists or cannot be written;
+        `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed meanwhile.
         Cost: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
         """
         return Transfer._of(await do(self._ask, "client.export_scope", scope, path and fspath(path)))
+
+    async def backup(self, path: str | PathLike[str]) -> None:
+        """Copies the whole SQLite file to a new one, as it was at one moment. Other processes go on meanwhile.
+
+        Errors: `InvalidError` if the new file exists or cannot be written, or if the engine is another;
+        `LimitedError` if its disk is full; `ClosedError`.
+        Cost: it reads the whole file, and has no time limit.
+        """
+        await do(self._ask, "client.backup", path and fspath(path))
 
     async def map_set(
         self, scope: str, name: str, key: str, value: bytes, *, ttl: float | timedelta | None = None

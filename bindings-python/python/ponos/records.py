@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "bc6730581f33c6a1"
+SCHEMA = "965aba0f0ec24c10"
 
 
 class Announcement(Data, Generic[V]):
@@ -335,7 +335,7 @@ class Finding(Data):
     """The server's address."""
     subject: str
     """What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server refuses
-    them, and "shard" if it does not answer.
+    them, and "shard" if it does not answer. Of a SQLite file: "persistence" and "disk".
     """
     severity: Literal["ok", "unknown", "warning", "danger"]
     """How bad it is."""

@@ -98,6 +98,8 @@ pub(crate) enum Command {
     Export(transfer::Export),
     /// Fill an empty scope from an export
     Import(transfer::Import),
+    /// Copy a SQLite file while it is in use
+    Backup(transfer::Backup),
     /// Print the metrics of the server or ring, or serve them for Prometheus
     Metrics(metrics::Metrics),
     /// Print the script that completes commands and options in a shell
@@ -146,6 +148,7 @@ impl Command {
             Self::Check(command) => command.run(context).await,
             Self::Export(command) => command.run(context).await,
             Self::Import(command) => command.run(context).await,
+            Self::Backup(command) => command.run(context).await,
             Self::Metrics(command) => command.run(context).await,
             Self::Completions(command) => command.run(grammar),
         }

@@ -1,10 +1,10 @@
-//! An export to a file that gets its name only when it is whole.
+//! An export or a backup, written to a file that gets its name only when it is whole.
 
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::Scope;
+use super::{Ponos, Scope};
 use crate::engine::{Transfer, paged};
 use crate::error::{Error, Result, quoted};
 use crate::time;
@@ -16,10 +16,7 @@ impl Scope {
     /// Until the export is whole, its name ends in `.partial`. *Errors*: also `Invalid` if the file exists.
     #[boxed]
     pub async fn export_file(&self, path: &Path, progress: &(dyn Fn(u64) + Sync)) -> Result<Transfer> {
-        let unusable = |error: io::Error| {
-            let message = format!("the file {} cannot be used: {error}", quoted(&path.to_string_lossy()));
-            Error::invalid(message).with_source(error).at("client.export_scope", &self.name)
-        };
+        let unusable = |error| unusable(path, error).at("client.export_scope", &self.name);
         let attempt = || async {
             let mut file = PartialFile::create(path, progress).map_err(unusable)?;
             let transfer = self.export(&mut file).await?;
@@ -28,6 +25,29 @@ impl Scope {
         };
         paged::whole(attempt).await
     }
+}
+
+impl Ponos {
+    /// Copies the whole SQLite file to a new one, as it was at one moment. Other processes go on meanwhile. Open the copy with
+    /// `sqlite://`.
+    ///
+    /// *Errors*: `Invalid` if the new file exists or cannot be written, or if the engine is another; `Limited` if its disk is
+    /// full; `Closed`. *Cost*: it reads the whole file, and has no time limit.
+    #[boxed]
+    pub async fn backup(&self, path: &Path) -> Result<()> {
+        let copy = async {
+            let _pass = self.enter()?;
+            let file = PartialFile::create(path, &|_| {}).map_err(|error| unusable(path, error))?;
+            self.inner.engine.backup(&file.path).await?;
+            file.finish(path).map_err(|error| unusable(path, error))
+        };
+        copy.await.map_err(|error| error.at("client.backup", ""))
+    }
+}
+
+fn unusable(path: &Path, error: io::Error) -> Error {
+    let message = format!("the file {} cannot be used: {error}", quoted(&path.to_string_lossy()));
+    Error::invalid(message).with_source(error)
 }
 
 /// A file under a temporary name, which is removed when this is dropped.

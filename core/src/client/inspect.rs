@@ -39,7 +39,8 @@ impl Ponos {
         Ok(listing)
     }
 
-    /// Checks the version, eviction, memory, persistence and replicas of each primary. The embedded engine has no findings.
+    /// Checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a SQLite file.
+    /// `memory://` has no findings.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip to each primary.
     #[boxed]
@@ -124,11 +125,11 @@ impl Scope {
     }
 }
 
-/// Copies of a whole scope, between Redis servers. The file is read or written on the calling task, a page at a time.
+/// Copies of a whole scope, from any engine to any other. The file is read or written on the calling task, a page at a time.
 impl Scope {
     /// Writes all maps, streams and pools of the scope to a file. A read-only user may do it.
     ///
-    /// *Errors*: `NotFound` for an empty scope; `Invalid` if the file cannot be written, or the engine is embedded; `Closed`,
+    /// *Errors*: `NotFound` for an empty scope; `Invalid` if the file cannot be written; `Closed`,
     /// `Timeout`, `Unavailable`. *Consistency*: it is no snapshot. Stop the writers first, and see [`Transfer::changed`].
     /// *Cost*: three scans as in [`Ponos::objects`], and a round trip for each 400 records or 256 KiB.
     pub async fn export(&self, file: &mut (impl Write + Send)) -> Result<Transfer> {

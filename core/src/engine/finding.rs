@@ -1,5 +1,7 @@
 //! The check of a server's settings: which of them put data at risk.
 
+use ponos_store::backend::Disk;
+
 use super::durability::{Durability, Persistence};
 
 /// From how many percent of `maxmemory` on a server is nearly full, and as good as full.
@@ -39,7 +41,7 @@ pub struct Finding {
     /// The server's address.
     pub server: String,
     /// What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server refuses
-    /// them, and "shard" if it does not answer.
+    /// them, and "shard" if it does not answer. Of a SQLite file: "persistence" and "disk".
     pub subject: String,
     /// How bad it is.
     pub severity: Severity,
@@ -60,6 +62,32 @@ impl Finding {
             remedy: "start its primary, or promote a replica".into(),
         }
     }
+}
+
+/// The findings on a store that is on a disk.
+pub(super) fn of_disk(disk: &Disk) -> [Finding; 2] {
+    let persistence = if disk.flushes {
+        (Severity::Ok, "each write is flushed to the disk before it returns".to_owned(), "")
+    } else {
+        (Severity::Warning, "a power cut loses the last writes".to_owned(), "remove sync=normal from the url")
+    };
+    let free = format!("the disk has {} MiB free", disk.free >> 20);
+    let space = match disk.free / disk.reserve.max(1) {
+        0 => (
+            Severity::Danger,
+            format!("{free}, so new tasks, events and keys are refused"),
+            "free some of it",
+        ),
+        1..4 => (Severity::Warning, format!("{free}, and is nearly full"), "free some of it"),
+        _ => (Severity::Ok, free, ""),
+    };
+    [("persistence", persistence), ("disk", space)].map(|(subject, (severity, message, remedy))| Finding {
+        server: disk.place.clone(),
+        subject: subject.into(),
+        severity,
+        message,
+        remedy: remedy.into(),
+    })
 }
 
 /// Why a server takes no writes, although it serves reads.

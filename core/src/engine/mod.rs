@@ -2,7 +2,7 @@
 //!
 //! What an engine does for a map is in [`MapEngine`]; what it does for a stream is in [`stream`], and for a pool in
 //! [`pool`]. It holds no retries, no deadlines and no user events: those are above it, once for all engines. `testkit` (a
-//! feature) checks the rules below.
+//! feature) checks the rules below. There are two implementations: `redis`, and [`stored`] for all engines that are only a backend.
 //!
 //! # Rules
 //! 1. **Atomic.** [`MapEngine::write`] decides a write as [`txn::eval`](crate::model::map::txn::eval) does, on the
@@ -23,18 +23,18 @@
 //! 8. **Dropped is gone.** After a [`MapEngine`] is dropped its sink is notified no more; writes in flight may still
 //!    be applied.
 
-use std::future::{Future, pending, ready};
+use std::future::{pending, ready};
 use std::io;
-use std::pin::Pin;
+use std::path::Path;
 use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
+pub use ponos_store::backend::Reply;
+pub use ponos_store::calls::{Log, MapId, Request, Tip, Verdict};
 use tokio::sync::oneshot;
 
 use crate::error::{Error, Result};
 use crate::model::map::change::Batch;
-use crate::model::map::op::Refusal;
-use crate::model::map::txn::Write;
 use crate::model::map::value::{Entry, Key, Position};
 use crate::model::op_id::OpId;
 
@@ -50,6 +50,7 @@ use step::{Outcome, Step};
 use stream::{StreamEngine, StreamId, StreamSink};
 
 mod durability;
+mod export;
 mod finding;
 pub mod memory;
 mod object;
@@ -58,72 +59,18 @@ pub mod pool;
 #[cfg(feature = "redis")]
 pub mod redis;
 pub mod reply;
+#[cfg(feature = "sqlite")]
+pub mod sqlite;
 mod status;
 pub mod step;
+pub mod stored;
 pub mod stream;
 #[cfg(feature = "testkit")]
 pub mod testkit;
 
-/// What an engine's methods return: a future that may be ready at once.
-pub type Reply<'a, T> = Pin<Box<dyn Future<Output = Result<T>> + Send + 'a>>;
-
 /// The reply of an engine that lacks an optional operation.
 fn unsupported<'a, T: Send + 'a>(what: &str) -> Reply<'a, T> {
     Box::pin(ready(Err(Error::invalid(format!("this engine cannot {what}")))))
-}
-
-/// Names one map of an engine, and what it must be.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct MapId {
-    /// The unit of atomicity that the map belongs to; by default its own name.
-    pub scope: String,
-    /// Its name inside the scope.
-    pub name: String,
-    /// The name of the codec of its values.
-    pub codec: String,
-}
-
-/// A write on its way to an engine.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Request {
-    /// Tells it from every other write.
-    pub id: OpId,
-    /// What to do.
-    pub write: Write,
-    /// Set when it may have been applied before: no later than this position it was surely not.
-    pub retry_after: Option<Position>,
-}
-
-/// What an engine decided.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verdict {
-    /// The write made this revision.
-    Applied {
-        /// Which one.
-        position: Position,
-        /// Whether a transaction's conditions held; `true` for other writes.
-        matched: bool,
-    },
-    /// The write was accepted and changed nothing.
-    Unchanged {
-        /// As above.
-        matched: bool,
-    },
-    /// The write was refused.
-    Refused(Refusal),
-    /// The write was sent again, and what became of it the first time is not known any more.
-    Unknown,
-}
-
-/// The newest position of a map, and what is known about it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Tip {
-    /// The last change.
-    pub position: Position,
-    /// The id of its write.
-    pub id: OpId,
-    /// The codec that the map was created with.
-    pub codec: String,
 }
 
 /// Entries that are made when they are asked for: so the next step of a scan can be on its way to the server before
@@ -136,15 +83,6 @@ pub struct Page {
     pub entries: Scanned,
     /// Where to go on; 0 at the end.
     pub cursor: u64,
-}
-
-/// Some changes of the log.
-#[derive(Clone, Debug, Default)]
-pub struct Log {
-    /// The changes, in order.
-    pub batches: Vec<Batch>,
-    /// Where to go on; `None` if there were no more.
-    pub next: Option<Position>,
 }
 
 /// Hears the changes of one map. Its methods are called in order and must not wait or call the engine.
@@ -235,7 +173,7 @@ pub trait Engine: Send + Sync {
 
     /// Writes all objects of a scope to a file.
     fn export<'a>(&'a self, _scope: &'a str, _file: &'a mut (dyn io::Write + Send)) -> Reply<'a, Transfer> {
-        unsupported("export a scope: only Redis can")
+        unsupported("export a scope")
     }
 
     /// Fills an empty scope from an export, all or nothing.
@@ -245,7 +183,12 @@ pub trait Engine: Send + Sync {
         _file: &'a mut (dyn io::Read + Send),
         _options: ImportOptions,
     ) -> Reply<'a, Transfer> {
-        unsupported("import a scope: only Redis can")
+        unsupported("import a scope")
+    }
+
+    /// Writes a consistent copy of all its data into an empty file.
+    fn backup<'a>(&'a self, _file: &'a Path) -> Reply<'a, ()> {
+        unsupported("write a backup, only sqlite:// can: export its scopes")
     }
 
     /// The objects that this client uses, and how often the engine has lost writes to each.

@@ -1,7 +1,7 @@
 //! What an engine does for streams.
 //!
 //! # Rules
-//! 1. **Published once and in order.** [`StreamEngine::publish`] does what [`Log::publish`](crate::model::stream::log::Log)
+//! 1. **Published once and in order.** [`StreamEngine::publish`] does what the [machine](ponos_store::machine)
 //!    does; the numbers of a life of a stream are contiguous from 1.
 //! 2. **Notified.** After a publish every [`StreamSink`] of the stream that [listens](StreamEngine::listen) is notified, with
 //!    the events or without. An engine whose messages may get lost looks by itself, about once a second, and passes on what
@@ -17,6 +17,8 @@
 
 use std::sync::Arc;
 
+pub use ponos_store::calls::{StreamId, Tail};
+
 use super::{Reply, unsupported};
 use crate::error::{Error, Result};
 use crate::model::stream::group::{self, Answer, ConsumerId, Edit, Group};
@@ -24,32 +26,6 @@ use crate::model::stream::lineage::Lineage;
 use crate::model::stream::log::{self, Publish, Retention};
 use crate::model::stream::record::{Batch, EventId};
 use crate::model::stream::settings::{Settings, Start};
-
-/// Names one stream of an engine, and what it must be.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct StreamId {
-    /// The unit of atomicity that the stream belongs to; by default its own name.
-    pub scope: String,
-    /// Its name inside the scope.
-    pub name: String,
-    /// The name of the codec of its payloads.
-    pub codec: String,
-}
-
-/// Where a stream is.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Tail {
-    /// The newest generation, and the number of the last event; 0 if there was none yet.
-    pub last: EventId,
-    /// The number of the first event that is still there, or of the next one.
-    pub first: u64,
-    /// How many bytes its events take.
-    pub bytes: u64,
-    /// When the next delayed event is due, milliseconds of the engine's clock.
-    pub due: Option<u64>,
-    /// The codec that the stream was created with.
-    pub codec: String,
-}
 
 /// Hears of one stream. Its methods are called in order and must not wait or call the engine.
 pub trait StreamSink: Send + Sync {

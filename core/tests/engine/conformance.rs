@@ -1,15 +1,25 @@
 //! Every engine passes the conformance suite; two clients of one engine count as one.
 #![cfg(feature = "testkit")]
 
-use ponos::engine::memory::Memory;
+use ponos::engine::memory;
 use ponos::engine::redis::Redis;
 use ponos::engine::{Engine, testkit};
-use ponos_test_support::{Cluster, RedisServer, STEADY, Sentinels};
+use ponos::{OpenOptions, Settings};
+use ponos_test_support::{Cluster, RedisServer, STEADY, Sentinels, SqliteFile};
 
 #[tokio::test]
 async fn the_memory_engine_conforms() {
-    testkit::run(&Memory::open("conformance", 1 << 20, 10_000), "m").await;
+    testkit::run(&memory::open("conformance", 1 << 20, 10_000), "m").await;
     assert!(testkit::names().len() >= 20);
+}
+
+#[tokio::test]
+async fn the_sqlite_engine_conforms() -> ponos::Result<()> {
+    let file = SqliteFile::new();
+    let (settings, deployment) = Settings::with_deployment(&file.url(), &OpenOptions::default())?;
+    let engine = ponos::engine::sqlite::open(&deployment.sqlite.expect("a file"), &settings).await?;
+    testkit::run(&engine, "s").await;
+    engine.close().await
 }
 
 async fn conforms(url: &str) -> ponos::Result<()> {

@@ -235,7 +235,8 @@ async fn large_delayed_events_are_appended_a_few_at_a_time() -> Result<()> {
 async fn a_trimmed_stream_counts_the_bytes_that_it_contains() -> Result<()> {
     let server = RedisServer::start();
     let mut sizes = Vec::new();
-    for url in ["memory://trimmed".to_owned(), server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://trimmed".to_owned(), file.url(), server.url()] {
         let client = Ponos::open(&url).await?;
         let stream = client.stream_with("s", StreamOptions::default().max_len(20)).await?;
         for _ in 0..10 {

@@ -20,7 +20,8 @@ fn runtime() -> tokio::runtime::Runtime {
 #[test]
 fn handles_that_outlive_their_runtime_are_closed_at_once() -> Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://outlived".to_owned(), server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://outlived".to_owned(), file.url(), server.url()] {
         let first = runtime();
         let (client, map, stream, mut watcher, mut reader, sink) = first.block_on(async {
             // A call that waits for its deadline is then a hang.
@@ -115,7 +116,8 @@ async fn a_key_goes_on_when_the_answer_to_its_acknowledgement_was_too_late() -> 
 #[tokio::test]
 async fn an_event_that_a_stream_cannot_keep_is_refused() -> Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://large".to_owned(), server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://large".to_owned(), file.url(), server.url()] {
         let client = Ponos::open(&url).await?;
         let stream = client.stream_with("s", StreamOptions::default().max_bytes(100_000)).await?;
         let mut reader = stream.reader().await?;

@@ -10,7 +10,8 @@ use ponos_test_support::{RedisServer, soon};
 /// Runs a test on every engine.
 async fn everywhere(test: impl AsyncFn(Ponos) -> Result<()>) -> Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://refusals".to_owned(), server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://refusals".to_owned(), file.url(), server.url()] {
         test(Ponos::open(&url).await?).await?;
     }
     Ok(())

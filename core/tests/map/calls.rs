@@ -14,7 +14,8 @@ use ponos_test_support::RedisServer;
 #[tokio::test]
 async fn two_clients_share_a_map_and_hear_of_each_other() -> ponos::Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://shared", &server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://shared", &file.url(), &server.url()] {
         share(url).await?;
     }
     Ok(())
@@ -209,7 +210,8 @@ async fn a_large_map_is_watched_from_its_snapshot_on() -> ponos::Result<()> {
 #[tokio::test]
 async fn a_typed_map_knows_its_codec_and_its_type() -> ponos::Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://typed", &server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://typed", &file.url(), &server.url()] {
         let (one, two) = (Ponos::open(url).await?, Ponos::open(url).await?);
         let numbers = one.typed::<Vec<u32>, Json>("numbers").await?;
         numbers.set("🛬", &vec![1, 2, 3]).await?;
@@ -269,7 +271,8 @@ async fn pages_of_an_embedded_map_miss_no_key_while_others_are_deleted() -> pono
 #[tokio::test]
 async fn a_write_that_finds_no_map_succeeds_without_a_change() -> ponos::Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://never-written", &server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://never-written", &file.url(), &server.url()] {
         let map = Ponos::open(url).await?.map("m").await?;
         assert!(!map.delete("k").await?.changed, "{url}");
         assert!(!map.touch("k", Some(Duration::from_secs(60))).await?.changed, "{url}");

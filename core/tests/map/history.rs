@@ -151,7 +151,8 @@ async fn what_a_write_has_found_is_shown_whatever_it_returns() -> Result<()> {
 #[tokio::test]
 async fn a_watch_from_a_stored_position_is_told_of_another_life() -> Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://stored".to_owned(), server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://stored".to_owned(), file.url(), server.url()] {
         for changes in [5, 12] {
             let client = Ponos::open(&url).await?;
             let map = client.map(&format!("m{changes}")).await?;

@@ -10,7 +10,8 @@ use ponos_test_support::{RedisServer, soon, until};
 
 async fn everywhere<F: Future<Output = Result<()>>>(story: impl Fn(Ponos) -> F) {
     let server = RedisServer::start();
-    for url in [format!("memory://misuse-{}", server.port()), server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in [format!("memory://misuse-{}", server.port()), file.url(), server.url()] {
         let client = Ponos::open(&url).await.expect("an engine");
         let told = soon("the story", story(client.clone())).await;
         assert!(told.is_ok(), "{url}: {told:?}");

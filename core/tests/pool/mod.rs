@@ -42,7 +42,8 @@ use ponos_test_support::{RedisServer, soon, until};
 /// Runs a story on every engine, with a URL of its own.
 async fn everywhere<F: Future<Output = Result<()>>>(story: impl Fn(String) -> F) {
     let server = RedisServer::start();
-    for url in [format!("memory://{}", server.port()), server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in [format!("memory://{}", server.port()), file.url(), server.url()] {
         let told = soon("the story", story(url.clone())).await;
         assert!(told.is_ok(), "{url}: {told:?}");
     }

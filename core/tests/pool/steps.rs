@@ -48,7 +48,8 @@ async fn sell(pool: &Pool, sold: &Map) -> Result<()> {
 #[tokio::test]
 async fn a_task_and_what_it_writes_are_stored_together() -> Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://pool-steps", &server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://pool-steps", &file.url(), &server.url()] {
         let client = Ponos::open(url).await?;
         let (pool, sold) = open(&client).await?;
         let events = client.scope("shop").stream("events").await?;
@@ -103,7 +104,8 @@ async fn what_is_of_another_scope_is_refused_before_anything_is_done() -> Result
 #[tokio::test]
 async fn a_turn_of_a_resident_and_what_it_writes_are_stored_together() -> Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://resident-steps", &server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://resident-steps", &file.url(), &server.url()] {
         let client = Ponos::open(url).await?;
         let (pool, sold) = open(&client).await?;
         let map = sold.clone();

@@ -21,7 +21,8 @@ async fn on_both(
     test: impl AsyncFn(Stream, Stream) -> Result<()>,
 ) -> Result<()> {
     let server = RedisServer::start();
-    for url in [format!("memory://{name}"), server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in [format!("memory://{name}"), file.url(), server.url()] {
         let client = Ponos::open(&url).await?;
         let stream = client.stream_with("orders", options.clone().codec("text")).await?;
         stream.publish("t", "first").await?;

@@ -140,7 +140,8 @@ async fn without_the_marks_a_stream_keeps_as_many_bytes_as_before() -> Result<()
 #[tokio::test]
 async fn a_reader_is_told_of_a_life_that_has_come_and_gone() -> Result<()> {
     let server = RedisServer::start();
-    for url in ["memory://come-and-gone".to_owned(), server.url()] {
+    let file = ponos_test_support::SqliteFile::new();
+    for url in ["memory://come-and-gone".to_owned(), file.url(), server.url()] {
         let client = Ponos::open(&url).await?;
         let stream = client.stream("s").await?;
         let mut reader = stream.reader().await?;

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use ponos::engine::memory::Memory;
+use ponos::engine::memory;
 use ponos::engine::reply::Address;
 use ponos::engine::step::{Outcome, Step};
 use ponos::engine::stream::{StreamEngine, StreamId, StreamSink};
@@ -15,7 +15,7 @@ use tokio::sync::oneshot;
 
 /// An engine on which a millisecond passes between any two readings of the clock, as on a busy machine.
 struct Ticking {
-    memory: Memory,
+    memory: ponos::engine::stored::StoredEngine,
     clock: AtomicU64,
 }
 
@@ -52,7 +52,7 @@ impl Engine for Ticking {
 #[tokio::test]
 async fn an_event_comes_again_if_its_pause_ends_just_before_the_sink_waits() -> Result<()> {
     let settings = Settings::parse("memory://ticking")?;
-    let memory = Memory::open("ticking", settings.max_value, settings.log_len);
+    let memory = memory::open("ticking", settings.max_value, settings.log_len);
     let client = Ponos::with_engine(settings, Arc::new(Ticking { memory, clock: AtomicU64::new(1) }));
     let stream = client.stream("s").await?;
     let sink = stream.sink("g").await?;

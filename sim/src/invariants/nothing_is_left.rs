@@ -1,7 +1,6 @@
 //! In the end there is nothing that nobody needs: no lines, no consumers of the dead; and at no time was there haste.
 
 use super::{Breaks, Seen};
-use crate::fault::Climate;
 use crate::topology::{SENTINELS, SHARDS, Topology};
 
 /// The lines of a client to a primary: one for commands, one for what is pushed. `confirm=replica` adds one.
@@ -13,7 +12,7 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     let history = seen.run.history;
     let each = LINES + usize::from(seen.run.case.confirms);
     let wanted = match seen.run.case.topology {
-        _ if seen.run.case.climate == Climate::Embedded => vec![0],
+        _ if !seen.run.case.climate.has_servers() => vec![0],
         Topology::Single => vec![each],
         Topology::Sentinel => vec![each + SENTINELS.len()],
         // A client stays with each primary that it has used.

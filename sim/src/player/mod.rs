@@ -20,6 +20,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
 
 use crate::case::{Case, End};
+use crate::disk::Disk;
 use crate::fault::Climate;
 use crate::history::{Moment, Shared};
 use crate::net::{Door, Net};
@@ -45,6 +46,8 @@ pub(crate) struct Stage {
     pub(crate) number: u64,
     pub(crate) case: Arc<Case>,
     pub(crate) net: Net,
+    /// The file, if the clients share one.
+    pub(crate) disk: Option<Arc<Disk>>,
     pub(crate) history: Shared,
     /// The clients that play to the end, by their numbers.
     pub(crate) players: Arc<Mutex<BTreeMap<usize, Player>>>,
@@ -131,7 +134,9 @@ impl Player {
     }
 
     async fn try_open(stage: &Stage, number: usize, life: u64) -> ponos::Result<Self> {
-        let client = if stage.case.climate == Climate::Embedded {
+        let client = if let Some(disk) = &stage.disk {
+            disk.open(number)?
+        } else if stage.case.climate == Climate::Embedded {
             Ponos::open(&format!("memory://{}", stage.number)).await?
         } else {
             let url = stage.case.topology.url(stage.case.confirms);
@@ -221,6 +226,7 @@ impl Player {
             Some(End::Dropped) => drop((tasks, self)),
             Some(End::Killed) => {
                 stage.net.kill(self.number);
+                stage.disk.iter().for_each(|disk| disk.kill(self.number));
                 drop((tasks, self));
             }
         }

@@ -60,6 +60,10 @@ fn plays(
                 actors: actors.into_iter().map(|actor| (actor, program.clone())).collect(),
                 place,
             };
+            let needs_file = !scenario.is_for("redis") && !scenario.is_for("memory");
+            if scenario.is_for("sqlite") && !file.name.starts_with("ring") && (on_all_engines || needs_file) {
+                plays.push(on("sqlite", actors(scenario), Place::Sqlite));
+            }
             if scenario.is_for("memory") && (on_all_engines || !scenario.is_for("redis")) {
                 // Processes do not share memory: there all actors are one driver.
                 plays.push(on("memory", vec!["a".to_owned()], Place::Memory(name.clone())));

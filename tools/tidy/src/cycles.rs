@@ -7,7 +7,7 @@ use crate::scrub::{is_word, scrub, without_tests};
 use crate::tree::{self, Source};
 
 /// The crates whose modules are looked at.
-const CRATES: [&str; 12] = [
+const CRATES: [&str; 14] = [
     "apps/src/",
     "cli/src/",
     "core/src/",
@@ -16,6 +16,8 @@ const CRATES: [&str; 12] = [
     "core/crates/pool-model/src/",
     "core/crates/ring/src/",
     "core/crates/ring-model/src/",
+    "core/crates/sqlite/src/",
+    "core/crates/store/src/",
     "bindings-core/src/",
     "bindings-python/src/",
     "bindings-node/src/",

@@ -1,4 +1,4 @@
-//! `ponos export` and `ponos import`.
+//! `ponos export`, `ponos import` and `ponos backup`.
 
 mod all;
 mod scope;
@@ -7,6 +7,7 @@ use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 
 use ponos_macros::boxed;
+use serde_json::json;
 
 use self::scope::{Metered, export_file, import_file, refuse_changes, report, summary};
 use crate::context::Context;
@@ -45,6 +46,26 @@ pub(crate) struct Import {
     force: bool,
 }
 
+#[derive(clap::Args)]
+#[command(after_help = "Example:\n  ponos backup monday.db --url sqlite://app.db")]
+pub(crate) struct Backup {
+    /// A new file
+    file: PathBuf,
+}
+
+impl Backup {
+    #[boxed]
+    pub(super) async fn run(self, context: &Context) -> Outcome {
+        context.client().await?.backup(&self.file).await?;
+        let bytes = self.file.metadata().map_or(0, |file| file.len());
+        context.table(
+            &[json!({ "file": self.file.to_string_lossy(), "bytes": bytes })],
+            &["file", "bytes"],
+            "",
+        )
+    }
+}
+
 impl Export {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
@@ -70,6 +91,11 @@ impl Export {
 impl Import {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
+        // A mistyped source must not leave an empty SQLite file behind.
+        let source = self.file.as_ref().or(self.all.as_ref());
+        if source.is_some_and(|source| source == Path::new("-") || source.exists()) {
+            context.connect(true).await?;
+        }
         let Some((scope, file)) = self.name.zip(self.file) else {
             return all::import(context, &self.all.unwrap_or_default(), self.force).await;
         };

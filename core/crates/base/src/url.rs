@@ -20,6 +20,7 @@ mod registry;
 #[cfg(feature = "ring")]
 #[allow(missing_docs, reason = "`ponos` re-exports nothing of it")]
 mod ring;
+mod sqlite;
 
 pub use options::OpenOptions;
 pub use options::add;
@@ -27,6 +28,7 @@ pub use redis::Deployment;
 pub use redis::Sentinels;
 #[cfg(feature = "ring")]
 pub use ring::RingUrl;
+pub use sqlite::SqliteUrl;
 #[cfg(feature = "ring")]
 pub use {
     address::{bracketed, host_of, is_address, with_brackets},
@@ -83,6 +85,8 @@ pub type Blocking = fn(&mut (dyn FnMut() + Send));
 #[derive(Clone, PartialEq, Eq)]
 pub enum EngineUrl {
     /// `memory://name`: in this process, shared by all clients that open the same name.
+    ///
+    /// This list cannot grow without breaking programs. So a SQLite file is here too, with its URL as the name.
     Memory {
         /// Which one; may be empty.
         name: String,
@@ -155,19 +159,26 @@ impl Settings {
         let unquoted =
             ['"', '\''].into_iter().find_map(|quote| text.strip_prefix(quote)?.strip_suffix(quote));
         let text = unquoted.unwrap_or(text);
+        let may_hide_password = sqlite::split(text).is_none() && has_cut_password(text);
         Self::read(text, options)
-            .map_err(|error| if has_cut_password(text) { unescaped_password() } else { error })
+            .map_err(|error| if may_hide_password { unescaped_password() } else { error })
     }
 
     fn read(text: &str, options: &OpenOptions) -> Result<(Self, Deployment)> {
-        let (standard, other_hosts) = redis::split_hosts(text);
+        let file = sqlite::split(text);
+        let without_path = file.map(|(_, query)| format!("sqlite://file?{query}"));
+        let (standard, other_hosts) = redis::split_hosts(without_path.as_deref().unwrap_or(text));
         let mut url = url::Url::parse(&standard).map_err(|error| {
             Error::invalid(format!(
-                "the url cannot be read: {error}; write one like memory:// or redis://user:password@host:6379"
+                "the url cannot be read: {error}; write one like memory://, sqlite://app.db or redis://user:password@host:6379"
             ))
         })?;
         options.add_to(&mut url)?;
-        let (parameters, engine, mut deployment) = if url.scheme() == "memory" {
+        let (parameters, engine, mut deployment) = if let Some((path, _)) = file {
+            let (parameters, file) = sqlite::read(path, &url, options)?;
+            let engine = EngineUrl::Memory { name: format!("sqlite:{path}") };
+            (parameters, engine, Deployment::of_file(file))
+        } else if url.scheme() == "memory" {
             let engine = memory(&url, options)?;
             (Parameters::read(&url, &[COMMON, MEMORY].concat())?, engine, Deployment::default())
         } else {
@@ -222,7 +233,7 @@ fn unknown_scheme(url: &url::Url) -> Error {
     // Without the slashes, what looks like a scheme may be a password.
     let scheme = if url.has_authority() { format!(" {}", shown(url.scheme())) } else { String::new() };
     Error::invalid(format!(
-        "unknown scheme{scheme}; known are memory://, redis://, rediss://, redis+sentinel://, valkey://, valkeys:// and unix://, \
+        "unknown scheme{scheme}; known are memory://, sqlite://, redis://, rediss://, redis+sentinel://, valkey://, valkeys:// and unix://, \
          as in rediss://user:password@host:6379"
     ))
 }
@@ -340,6 +351,7 @@ impl<'a> Parameters<'a> {
 impl fmt::Display for EngineUrl {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Memory { name } if name.starts_with("sqlite:") => out.write_str(name),
             Self::Memory { name } => write!(out, "memory://{name}"),
             Self::Redis(url) => {
                 let scheme = if url.tls.is_some() { "rediss" } else { "redis" };

@@ -1,5 +1,7 @@
 //! Numbers that the scripts and the engine both go by. They are written here, and put into the scripts by name.
 
+use ponos_store::records::map::LONG;
+
 use crate::model::format;
 use crate::model::map::bridge;
 use crate::model::map::op::Refusal;
@@ -8,8 +10,6 @@ use crate::model::stream::log;
 
 /// The status of a retried write whose fate the log cannot tell.
 pub(super) const UNKNOWN: i64 = -100;
-/// What the shape of a list has added if its items are in segments.
-pub(super) const LONG: u8 = 128;
 /// From how many bytes on a change is announced, not sent: who hears of it reads the log. Else a server would cut off slow clients.
 const LARGE: i64 = 256 << 10;
 /// A publish expects the last event to have a number,

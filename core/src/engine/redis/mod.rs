@@ -307,7 +307,7 @@ impl Engine for Redis {
                 .iter()
                 .filter_map(|key| key.split_once("}:"))
                 .filter(|(_, key)| names::is_head(key));
-            let objects = heads.filter_map(|(scope, key)| names::owner(scope, key)).collect();
+            let objects = heads.filter_map(|(scope, key)| super::export::owner(scope, key)).collect();
             Ok(Listing { objects, unreachable: found.unreachable.iter().map(ToString::to_string).collect() })
         })
     }

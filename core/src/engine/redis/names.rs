@@ -5,9 +5,9 @@
 //! key. All keys of a scope are in one hash slot. Channels are the same for all databases of a server, so that of an object
 //! names its database.
 
+use crate::engine::MapId;
 use crate::engine::pool::PoolId;
 use crate::engine::stream::StreamId;
-use crate::engine::{MapId, ObjectInfo, ObjectKind};
 use crate::model::pool::store::Table;
 
 /// Where this client's keys are.
@@ -117,23 +117,7 @@ impl Place {
     }
 }
 
-/// The object that a key belongs to. `key` is what follows `prefix{scope}:`.
-pub(super) fn owner(scope: &str, key: &str) -> Option<ObjectInfo> {
-    let (kind, rest) = key.split_once(':')?;
-    let (kind, name) = match (kind, rest.rsplit_once(':')?.0) {
-        ("m", name) => (ObjectKind::Map, name),
-        ("s", name) => (ObjectKind::Stream, name),
-        ("w", name) => (ObjectKind::Pool, name),
-        ("g" | "p", _) => {
-            let (length, names) = rest.split_once(':')?;
-            (ObjectKind::Stream, names.get(..length.parse().ok()?)?)
-        }
-        _ => return None,
-    };
-    Some(ObjectInfo::new(scope, name, kind))
-}
-
-/// Whether such a key shows that its object exists: a log outlasts its object. Pools of format 2 have a board.
+/// Whether a key, without its prefix and scope, shows that its object exists: a log outlasts its object. Pools of format 2 have a board.
 pub(super) fn is_head(key: &str) -> bool {
     matches!(
         key.split(':').next().zip(key.rsplit(':').next()),

@@ -1,10 +1,8 @@
 //! Reads one key page by page, from one server process: see `engine/paged.rs`.
 
-use std::collections::HashSet;
-use std::hash::{BuildHasher, RandomState};
-
 use bytes::Bytes;
 use ponos_macros::boxed;
+use ponos_store::records::export::KeyType;
 use redis::Cmd;
 
 use super::answers::unexpected_reply;
@@ -12,65 +10,10 @@ use super::codec::answer::{number, scanned};
 use super::connection::link::Link;
 use super::paging::Paging;
 use super::resp::Value;
+use crate::engine::export::contents::ItemCount;
 use crate::error::Result;
 
-/// The types of key that Ponos writes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum KeyType {
-    Hash,
-    SortedSet,
-    List,
-    Log,
-}
-
-impl KeyType {
-    /// By the answer to `TYPE`.
-    pub(super) fn named(name: &[u8]) -> Option<Self> {
-        match name {
-            b"hash" => Some(Self::Hash),
-            b"zset" => Some(Self::SortedSet),
-            b"list" => Some(Self::List),
-            b"stream" => Some(Self::Log),
-            _ => None,
-        }
-    }
-
-    /// How many words an item has: field and value; score and member; value; or id, field and value.
-    pub(super) const fn width(self) -> usize {
-        match self {
-            Self::List => 1,
-            Self::Hash | Self::SortedSet => 2,
-            Self::Log => 3,
-        }
-    }
-}
-
-/// Counts the items of one key. A scan may give an item twice.
-pub(super) struct ItemCount {
-    pub(super) key_type: KeyType,
-    /// The hashes of their names.
-    seen: HashSet<u64>,
-    hasher: RandomState,
-    count: u64,
-}
-
 impl ItemCount {
-    pub(super) fn new(key_type: KeyType) -> Self {
-        Self { key_type, seen: HashSet::new(), hasher: RandomState::new(), count: 0 }
-    }
-
-    /// Returns whether the item is new.
-    pub(super) fn add(&mut self, item: &[Bytes]) -> bool {
-        let is_new = match (self.key_type, item) {
-            (KeyType::Hash, [name, _]) | (KeyType::SortedSet, [_, name]) => {
-                self.seen.insert(self.hasher.hash_one(name))
-            }
-            _ => true,
-        };
-        self.count += u64::from(is_new);
-        is_new
-    }
-
     /// Whether the server counts as many.
     pub(super) async fn matches(&self, link: &Link, key: &[u8]) -> Result<bool> {
         let mut command = redis::cmd(match self.key_type {

@@ -4,6 +4,10 @@
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use ponos_store::machine::{self, Command, StreamCommand, log};
+use ponos_store::object::{Kind, Object};
+use ponos_store::rows::Buffer;
+use ponos_store::transaction::{Moment, Transaction};
 
 use super::{Bench, Case};
 use crate::engine::step::{Outcome, Settlement, Step};
@@ -15,7 +19,7 @@ use crate::model::map::op::{Condition, Op};
 use crate::model::map::txn::{Txn, Write};
 use crate::model::op_id::OpId;
 use crate::model::stream::group::{Answer, Group, LaneId, Request, Run, Settling, Taking};
-use crate::model::stream::log::{Item, Log, Publish, Refusal, Retention, Verdict, WhenBehind};
+use crate::model::stream::log::{Item, Publish, Refusal, Retention, Verdict, WhenBehind};
 use crate::model::stream::record::{Batch, Draft, EventId, Record};
 use crate::model::stream::settings::{Order, Settings, Start};
 
@@ -116,9 +120,34 @@ async fn records(link: &dyn StreamEngine) -> Result<Vec<(u64, OpId)>> {
     }
 }
 
+/// A stream of the pure machine.
+struct Model {
+    rows: Buffer,
+    stream: Object,
+}
+
+impl Model {
+    fn new() -> Self {
+        Self { rows: Buffer::default(), stream: Object::new("model", Kind::Stream, "model", "bytes") }
+    }
+
+    fn publish(&mut self, request: &Publish, keep: Retention, now: u64) -> Result<Verdict> {
+        let command = Command::Stream(self.stream.clone(), StreamCommand::Publish(request.clone(), keep));
+        machine::apply(None, &mut self.rows, Moment { now, run: 1 }, &command)?.0.try_into()
+    }
+
+    fn read<T>(&self, query: impl FnOnce(&Transaction<'_>, &Object) -> Result<T>) -> Result<T> {
+        Transaction::query(&self.rows, Moment { now: 0, run: 1 }, |tx| query(tx, &self.stream))
+    }
+
+    fn tail(&self) -> Result<Option<Tail>> {
+        Ok(self.read(log::tail)?.map(|(tail, _)| tail))
+    }
+}
+
 async fn publishing(bench: &Bench<'_>) -> Result<()> {
     let opened = bench.stream("publishing").await?;
-    let (mut model, mut chance, mut next) = (Log::default(), Chance(1), 0);
+    let (mut model, mut chance, mut next) = (Model::new(), Chance(1), 0);
     let mut before = Vec::new();
     let keep = Retention { max_len: 1_000_000, ..Retention::default() };
     for round in 0..400 {
@@ -130,11 +159,11 @@ async fn publishing(bench: &Bench<'_>) -> Result<()> {
             items.push(Item { dedup: dedup.into(), delay, ..item(next) });
         }
         let mut request = Publish { items: items.into(), ..Publish::default() };
+        let sent_after = model.tail()?.map(|tail| tail.last).unwrap_or_default();
         if chance.below(5) == 0 {
-            request.expect_last = Some(model.last().saturating_sub(chance.below(2)));
+            request.expect_last = Some(sent_after.seq.saturating_sub(chance.below(2)));
         }
         request.if_exists = round == 0 || chance.below(10) == 0;
-        let sent_after = EventId { generation: model.generation(), seq: model.last() };
         if chance.below(8) == 0
             && let Some((old, after)) = before.get(chance.below(before.len().max(1) as u64) as usize).cloned()
         {
@@ -142,17 +171,15 @@ async fn publishing(bench: &Bench<'_>) -> Result<()> {
         }
         let verdict = opened.link.publish(&request, keep).await?;
         let generation = opened.link.tail().await?.map_or(0, |tail| tail.last.generation);
-        if model.generation() == 0 && generation != 0 {
-            model.create(generation);
-        }
-        let wanted = model.publish(&request, &keep, None, generation);
+        // The model begins its life at the same time, and so with the same generation.
+        let wanted = model.publish(&request, keep, generation)?;
         assert_eq!(verdict, wanted, "round {round}: {request:?}");
         if matches!(verdict, Verdict::Done { .. }) && request.retry_after.is_none() {
             before.push((request, sent_after));
         }
     }
     let wanted: Vec<_> = model
-        .read(1, usize::MAX)
+        .read(|tx, stream| log::read(tx, stream, 1, usize::MAX))?
         .iter()
         .flat_map(|batch| batch.from(0))
         .map(|(seq, record)| (seq, record.id()))
@@ -160,7 +187,7 @@ async fn publishing(bench: &Bench<'_>) -> Result<()> {
     assert_eq!(records(&*opened.link).await?, wanted);
     assert!(wanted.len() > 300, "only {} were appended", wanted.len());
     let tail = opened.link.tail().await?;
-    assert_eq!(tail.as_ref().map(|tail| tail.bytes), Some(model.bytes()));
+    assert_eq!(tail.as_ref().map(|tail| tail.bytes), model.tail()?.map(|tail| tail.bytes));
     assert!(tail.is_some_and(|tail| tail.due.is_some()), "delayed events are waiting");
     Ok(())
 }

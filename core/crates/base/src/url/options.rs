@@ -36,6 +36,8 @@ pub struct OpenOptions {
     pub key: Option<PathBuf>,
     /// The password of the sentinels, if it is not that of the servers; never printed.
     pub sentinel_password: Option<String>,
+    /// Whether a missing SQLite file is created, if the URL does not say. Other engines ignore it.
+    pub create: Option<bool>,
 }
 
 impl fmt::Debug for OpenOptions {

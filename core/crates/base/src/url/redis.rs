@@ -47,6 +47,8 @@ pub struct Deployment {
     pub skips_verify: bool,
     /// Whether a task is suspended after each checkpoint (`replay=always`, embedded only).
     pub replays: bool,
+    /// The file of a `sqlite://` URL.
+    pub sqlite: Option<super::SqliteUrl>,
 }
 
 /// What to ask sentinels for, and as whom.
@@ -61,6 +63,10 @@ pub struct Sentinels {
 }
 
 impl Deployment {
+    pub(super) fn of_file(file: super::SqliteUrl) -> Self {
+        Self { sqlite: Some(file), ..Self::default() }
+    }
+
     /// Where a server is reached from here. An entry with its port counts before one without.
     pub fn reach(&self, endpoint: &Endpoint) -> Endpoint {
         let find = |port| self.address_map.iter().find(|(from, _)| from.0 == endpoint.host && from.1 == port);
@@ -197,6 +203,7 @@ impl Parts<'_> {
             tls_name: parameters.text("tls_name").map(str::to_owned),
             skips_verify: flag(parameters, "tls_verify")? == Some(false),
             replays: false,
+            sqlite: None,
         };
         Ok((server, deployment))
     }

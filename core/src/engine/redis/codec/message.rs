@@ -9,18 +9,13 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use ponos_store::records::batch::{HEAD, STREAM_HEAD, batch, last};
+use ponos_store::records::{corrupt, u64_at};
 
 use crate::engine::stream::{StreamSink, Tail};
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::model::format;
-use crate::model::stream::lineage::Lineage;
-use crate::model::stream::record::{Batch, EventId, Record};
-
-/// The bytes of a batch before its events.
-const HEAD: usize = 37;
-
-/// How many bytes the numbers of a stream's own field take.
-const INFO_NUMBERS: usize = 88;
+use crate::model::stream::record::EventId;
 
 /// Hands a message to the subscribers of the stream.
 pub(in crate::engine::redis) fn tell(sinks: &[Arc<dyn StreamSink>], message: &Bytes) -> Result<()> {
@@ -51,11 +46,6 @@ pub(in crate::engine::redis) fn tell(sinks: &[Arc<dyn StreamSink>], message: &By
     Ok(())
 }
 
-/// Whether a message is only the head of a batch: the next one has the events.
-pub(in crate::engine::redis) fn is_head(message: &Bytes) -> bool {
-    message.len() == HEAD && message[0] == b'e'
-}
-
 /// Hands a batch to the subscribers of the stream.
 pub(in crate::engine::redis) fn tell_batch(
     sinks: &[Arc<dyn StreamSink>],
@@ -77,74 +67,14 @@ pub(in crate::engine::redis) fn life(meta: &Bytes) -> Result<u64> {
     u64_at(meta, 64).ok_or_else(|| corrupt("its info ends too soon"))
 }
 
-/// The history of a stream's life, up to its last event.
-pub(in crate::engine::redis) fn lineage(bytes: &Bytes, last: u64) -> Lineage {
-    let begins = |begins: &[u8]| Some(EventId { generation: u64_at(begins, 0)?, seq: u64_at(begins, 8)? });
-    Lineage::new(bytes.chunks_exact(16).filter_map(begins).collect(), last)
-}
-
-/// Reads a batch from its head and its events.
-pub(in crate::engine::redis) fn batch(head: &Bytes, events: &Bytes) -> Result<Batch> {
-    batch_with(head, events, |_| Err(corrupt("an event of no known form")))
-}
-
-/// As [`batch`]. `unreadable` gets the number of each event that cannot be read, and says what stands in its place.
-pub(in crate::engine::redis) fn batch_with(
-    head: &Bytes,
-    events: &Bytes,
-    mut unreadable: impl FnMut(u64) -> Result<Record>,
-) -> Result<Batch> {
-    let (id, at, count) = read_head(head).ok_or_else(|| corrupt("the head of a batch"))?;
-    let end = id.seq.checked_add(u64::from(count)).filter(|_| id.generation > 0 && id.seq > 0 && count > 0);
-    let end = end.ok_or_else(|| corrupt("the numbers of a batch"))?;
-    let mut records = Vec::with_capacity((count as usize).min(events.len() / 4));
-    let mut from = 0;
-    for seq in id.seq..end {
-        let length = u32_at(events, from).ok_or_else(|| corrupt("an entry ends too soon"))? as usize;
-        let end = (from + 4).checked_add(length).filter(|end| *end <= events.len());
-        let end = end.ok_or_else(|| corrupt("an entry ends too soon"))?;
-        records.push(Record::unpack(events.slice(from + 4..end)).map_or_else(|| unreadable(seq), Ok)?);
-        from = end;
-    }
-    format::skip_fields(&events[from..]).map_err(|why| why.error("a batch of events"))?;
-    Ok(Batch { generation: id.generation, first: id.seq, at, records })
-}
-
-/// The first event of a batch, its time, and the number of events.
-fn read_head(head: &Bytes) -> Option<(EventId, u64, u32)> {
-    if !is_head(head) {
-        return None;
-    }
-    let first = EventId { generation: u64_at(head, 1)?, seq: u64_at(head, 9)? };
-    Some((first, u64_at(head, 17)?, u32_at(head, HEAD - 4)?))
-}
-
-/// The last event of a batch.
-fn last(head: &Bytes) -> Option<EventId> {
-    let (first, _, count) = read_head(head)?;
-    Some(EventId { seq: first.seq.checked_add(u64::from(count).checked_sub(1)?)?, ..first })
-}
-
 /// Where a stream is, from its own field, whether its log is empty, and when the next delayed event is due.
 pub(in crate::engine::redis) fn tail(meta: &Bytes, empty: bool, due: Option<u64>) -> Result<Tail> {
     let number = |at: usize| u64_at(meta, at).ok_or_else(|| corrupt("its info ends too soon"));
     let last = EventId { generation: number(0)?, seq: number(8)? };
     let (total, cut, base) = (number(16)?, number(24)?, number(32)?);
-    let codec = format::read_codec(meta, INFO_NUMBERS).map_err(|why| why.error("the stream"))?.to_owned();
+    let codec = format::read_codec(meta, STREAM_HEAD).map_err(|why| why.error("the stream"))?.to_owned();
     let (first, before) = if empty { (last.seq.saturating_add(1), total) } else { (cut.max(1), base) };
     Ok(Tail { last, first, bytes: total.saturating_sub(before), due, codec })
-}
-
-pub(in crate::engine::redis) fn u64_at(bytes: &[u8], at: usize) -> Option<u64> {
-    Some(u64::from_be_bytes(bytes.get(at..at.checked_add(8)?)?.try_into().ok()?))
-}
-
-pub(in crate::engine::redis) fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
-    Some(u32::from_be_bytes(bytes.get(at..at.checked_add(4)?)?.try_into().ok()?))
-}
-
-pub(in crate::engine::redis) fn corrupt(what: &str) -> Error {
-    Error::internal(format!("the server holds or sends what ponos did not write: {what}"))
 }
 
 #[cfg(test)]
@@ -152,7 +82,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::model::stream::record::Draft;
+    use crate::model::stream::record::{Draft, Record};
 
     fn packed(count: usize) -> Bytes {
         let mut out = vec![b'e'];

@@ -6,11 +6,11 @@ use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use parking_lot::{Mutex, RwLock};
+use ponos_store::records;
 use tokio::sync::Notify;
 
 use crate::engine::pool::PoolSink;
 use crate::engine::redis::codec;
-use crate::engine::redis::codec::map::Keep;
 use crate::engine::redis::resp::Value;
 use crate::engine::reply::Mailbox;
 use crate::engine::stream::StreamSink;
@@ -19,6 +19,7 @@ use crate::error::Result;
 use crate::model::pool::command::Notice;
 use crate::model::pool::wire::Wire;
 use crate::model::topology::Slot;
+use ponos_store::records::map::Keep;
 
 /// A subscriber of a channel.
 #[derive(Clone)]
@@ -260,7 +261,7 @@ impl Inbox {
         if let Some((_, head)) = begun {
             return codec::message::tell_batch(sinks, &head, payload);
         }
-        if codec::message::is_head(payload) {
+        if records::batch::is_head(payload) {
             *self.begun.lock() = Some((channel.to_vec(), payload.clone()));
             return Ok(());
         }
@@ -270,23 +271,22 @@ impl Inbox {
 
 fn tell_pools(sinks: &[Arc<dyn PoolSink>], mut notices: Bytes) -> Result<()> {
     while !notices.is_empty() {
-        let notice =
-            Notice::read(&mut notices).ok_or_else(|| codec::message::corrupt("no notice of a pool"))?;
+        let notice = Notice::read(&mut notices).ok_or_else(|| records::corrupt("no notice of a pool"))?;
         sinks.iter().for_each(|sink| sink.notice(&notice));
     }
     Ok(())
 }
 
 fn tell_maps(sinks: &[Arc<dyn Sink>], payload: &Bytes) -> Result<()> {
-    if let Some(position) = codec::map::announced(payload) {
+    if let Some(position) = records::map::announced(payload) {
         sinks.iter().for_each(|sink| sink.reached(position));
         return Ok(());
     }
-    let known = codec::map::decode_head(payload);
+    let known = records::map::decode_head(payload);
     if known.is_some_and(|(first, id, count)| sinks.iter().all(|sink| sink.knows(first, id, count))) {
         return Ok(()); // mostly the client's own writes, whose answers were faster
     }
-    let batch = codec::map::decode_message(payload, Keep::Values)?;
+    let batch = records::map::decode_message(payload, Keep::Values)?;
     sinks.iter().for_each(|sink| sink.batch(&batch, Source::Push));
     Ok(())
 }

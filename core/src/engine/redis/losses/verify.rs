@@ -1,10 +1,10 @@
 //! Whether a server still has a write. It is found out by plain reads, so also while the server takes no writes.
 
+use ponos_store::records;
 use redis::Cmd;
 
 use crate::engine::redis::codec;
 use crate::engine::redis::codec::answer::{log_message, number, parts};
-use crate::engine::redis::codec::map::Keep;
 use crate::engine::redis::connection::link::Link;
 use crate::engine::redis::names::{self, MapKeys, StreamKeys};
 use crate::engine::redis::resp::Value;
@@ -13,6 +13,7 @@ use crate::model::pool::history::{self, History, Mark};
 use crate::model::stream::log::Item;
 use crate::model::stream::record::EventId;
 use crate::time;
+use ponos_store::records::map::Keep;
 
 /// What has become of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,7 +68,7 @@ async fn of_map(link: &Link, keys: &MapKeys, mark: Mark) -> Result<Standing> {
     let Value::Text(head) = link.read_in_time(Cmd::hget(keys.hash(), "")).await? else {
         return Ok(Standing::Gone);
     };
-    let tip = Mark::from(codec::map::decode_tip(&head)?.position);
+    let tip = Mark::from(records::map::decode_tip(&head)?.position);
     if tip.generation <= mark.generation {
         return Ok(if tip < mark { Standing::Lost } else { Standing::Kept });
     }
@@ -76,7 +77,7 @@ async fn of_map(link: &Link, keys: &MapKeys, mark: Mark) -> Result<Standing> {
     let Some(entry) = parts(&link.read_in_time(next_generation).await?).first().cloned() else {
         return Ok(Standing::Unknown);
     };
-    let first = codec::map::decode_message(&log_message(entry)?, Keep::Message)?;
+    let first = records::map::decode_message(&log_message(entry)?, Keep::Message)?;
     Ok(match first.bridges_from().map(Mark::from) {
         Some(end) if end.generation == 0 => Standing::Gone,
         Some(end) if end < mark => Standing::Lost,
@@ -90,7 +91,7 @@ async fn of_stream(link: &Link, keys: &StreamKeys, mark: Mark) -> Result<Standin
     let found = link.read_in_time(keys.read_lineage()).await?;
     let [Value::Text(head), Value::Text(begins)] = parts(&found) else { return Ok(Standing::Gone) };
     let last = codec::message::tail(head, false, None)?.last;
-    let lineage = codec::message::lineage(begins, last.seq);
+    let lineage = records::batch::lineage(begins, last.seq);
     let event = EventId { generation: mark.generation, seq: mark.count };
     Ok(match lineage.common(event) {
         Some(common) if common.seq < event.seq => Standing::Lost,

@@ -5,11 +5,11 @@ pub(super) mod writes;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use ponos_store::records;
 
 use crate::engine::paged::{Census, Cursor, EntryPage};
 use crate::engine::redis::batcher::Batcher;
 use crate::engine::redis::codec;
-use crate::engine::redis::codec::map::{Keep, Stored};
 use crate::engine::redis::connection::link::Link;
 use crate::engine::redis::connection::subscriptions::Subscription;
 use crate::engine::redis::names::MapKeys;
@@ -19,6 +19,7 @@ use crate::engine::{Log, MapEngine, Page, Reply, Request, Tip, Verdict};
 use crate::error::Result;
 use crate::model::map::change::Batch;
 use crate::model::map::value::{Entry, Key, Position};
+use ponos_store::records::map::{Keep, Segments, Stored};
 
 use super::answers::{unexpected_reply, write_stop};
 use super::args::Args;
@@ -31,8 +32,7 @@ use writes::Writes;
 /// so many keys of a scan.
 const REPLAY: u64 = 2;
 
-/// The field with the server's run, and where the head has the number of segments: see `lua/map/begin.lua`.
-const RUN: &[u8] = b"\xff\0\0\0\0run";
+/// Where the head has the number of segments: see `lua/map/begin.lua`.
 const SEGMENTS_AT: usize = 36;
 
 /// A map that one client has open.
@@ -81,7 +81,7 @@ impl RedisMap {
 
     /// An entry and its first segments, all at one moment.
     async fn with_segments(&self, key: &[u8], segments: u32) -> Result<Value> {
-        let segments: Vec<_> = (1..=segments).map(|number| codec::map::segment_name(key, number)).collect();
+        let segments: Vec<_> = (1..=segments).map(|number| records::map::segment_name(key, number)).collect();
         if segments.len() < MOST_WORDS || self.link.servers.is_read_only() {
             let mut command = redis::cmd("HMGET");
             command.arg(self.keys().hash()).arg(key).arg(segments);
@@ -104,16 +104,16 @@ impl RedisMap {
                 _ => None,
             });
             let Some(stored) = fields.next() else { return Ok(None) };
-            match codec::map::decode_entry(&stored)? {
+            match records::map::decode_entry(&stored)? {
                 Stored::Whole(entry) => {
                     return Ok(Some(Entry { value: resp::detached(entry.value), ..entry }));
                 }
-                Stored::Long(entry, count) if count <= expected => {
+                Stored::Long(entry, Segments { count, .. }) if count <= expected => {
                     let value: Vec<Bytes> = fields.take(count as usize).collect();
                     return Ok(Some(Entry { value: value.concat().into(), ..entry }));
                 }
                 // It has grown; a few more than it has, for what is appended meanwhile.
-                Stored::Long(_, count) => expected = count.saturating_add(4),
+                Stored::Long(_, Segments { count, .. }) => expected = count.saturating_add(4),
             }
         }
     }
@@ -128,12 +128,12 @@ impl RedisMap {
         let mut lists = Vec::new();
         for field in fields.chunks_exact(2) {
             if let [Value::Text(key), Value::Text(stored)] = field
-                && codec::map::is_key(key)
-                && let Ok(Stored::Long(_, count)) = codec::map::decode_entry(stored)
+                && records::map::is_key(key)
+                && let Ok(Stored::Long(_, Segments { count, .. })) = records::map::decode_entry(stored)
             {
                 // A list and its segments belong to one moment: that of this read.
                 let entry = self.whole(key, count).await?;
-                let list = entry.map(|entry| Ok((codec::map::key(key)?, entry))).transpose();
+                let list = entry.map(|entry| Ok((records::map::key(key)?, entry))).transpose();
                 lists.extend(readable(&self.name, key, list));
             }
         }
@@ -155,11 +155,10 @@ impl RedisMap {
     async fn census(&self, link: &Link) -> Result<Census> {
         let head = async || {
             let Some(head) = self.field(link, b"").await? else { return Ok((Position::default(), 0)) };
-            let segments = codec::message::u32_at(&head, SEGMENTS_AT).unwrap_or(0);
-            Ok((codec::map::decode_tip(&head)?.position, u64::from(segments)))
+            let segments = records::u32_at(&head, SEGMENTS_AT).unwrap_or(0);
+            Ok((records::map::decode_tip(&head)?.position, u64::from(segments)))
         };
-        let ((first, segments_before), fields, (last, segments_after), run) =
-            tokio::try_join!(biased; head(), self.count(link), head(), self.field(link, RUN))?;
+        let ((first, segments_before), fields, (last, segments_after), run) = tokio::try_join!(biased; head(), self.count(link), head(), self.field(link, records::map::RUN_FIELD))?;
         let own = 1 + u64::from(run.is_some()) + segments_before.max(segments_after);
         Ok(Census { positions: first..=last, fields, keys: fields.saturating_sub(own) })
     }
@@ -203,14 +202,14 @@ fn pairs(fields: Vec<Value>) -> impl Iterator<Item = (Bytes, Bytes)> {
 
 /// An entry of the hash that is there as a whole.
 fn entry(key: &Bytes, stored: &Bytes, alone: bool) -> Result<Option<(Key, Entry)>> {
-    if !codec::map::is_key(key) {
+    if !records::map::is_key(key) {
         return Ok(None);
     }
-    let Stored::Whole(mut entry) = codec::map::decode_entry(stored)? else { return Ok(None) };
+    let Stored::Whole(mut entry) = records::map::decode_entry(stored)? else { return Ok(None) };
     if alone {
         entry.value = resp::detached(entry.value);
     }
-    Ok(Some((codec::map::key(key)?, entry)))
+    Ok(Some((records::map::key(key)?, entry)))
 }
 
 /// Leaves out an entry that cannot be read, with a warning: the other keys of the map stay usable.
@@ -231,7 +230,7 @@ fn read_log(map: &str, answer: Value, keep: Keep) -> Result<(Vec<Batch>, usize, 
     for entry in entries {
         let message = codec::answer::log_message(entry)?;
         bytes += message.len();
-        match codec::map::decode_message(&message, keep) {
+        match records::map::decode_message(&message, keep) {
             Ok(batch) => batches.push(batch),
             Err(error) => tracing::warn!(map, %error, "an unreadable change in the log is left out"),
         }
@@ -254,7 +253,8 @@ impl MapEngine for RedisMap {
     fn tip(&self) -> Reply<'_, Option<Tip>> {
         Box::pin(async {
             let heard = self.batcher.kind.heard();
-            let tip = self.field(&self.link, b"").await?.as_ref().map(codec::map::decode_tip).transpose()?;
+            let tip =
+                self.field(&self.link, b"").await?.as_ref().map(records::map::decode_tip).transpose()?;
             let found = tip.as_ref().map(|tip| tip.position).unwrap_or_default();
             self.receipt().saw(heard.into(), found.into());
             Ok(tip)

@@ -2,12 +2,12 @@
 
 use std::sync::{Arc, Weak};
 
+use ponos_store::records;
 use smallvec::smallvec;
 
 use crate::engine::redis::args::Args;
 use crate::engine::redis::batcher::{BatchKind, Done};
 use crate::engine::redis::codec;
-use crate::engine::redis::codec::map::Keep;
 use crate::engine::redis::connection::link::Link;
 use crate::engine::redis::constants::UNKNOWN;
 use crate::engine::redis::losses::Receipt;
@@ -21,6 +21,7 @@ use crate::model::map::change::{Batch, Change, Changes, Effect};
 use crate::model::map::op::{Op, Refusal};
 use crate::model::map::txn::Write;
 use crate::model::map::value::{Position, Shape};
+use ponos_store::records::map::Keep;
 
 /// The most bytes that the log of one map may take, going by its mean entry.
 const LOG_BYTES: usize = 64 << 20;
@@ -145,7 +146,7 @@ impl BatchKind for Writes {
     fn pack(&self, requests: &[&Request]) -> (ScriptKind, Args) {
         let mut args = self.arguments();
         if let [Request { write: Write::Destroy, id, retry_after }] = requests {
-            args.push(codec::map::encode_id(*id));
+            args.push(records::map::encode_id(*id));
             if let Some(after) = retry_after {
                 args.push_number(after.generation);
             }
@@ -232,7 +233,7 @@ fn writes_done(answer: Value, count: usize) -> Option<Result<Done<Writes>>> {
         let news = Some(News::At(Position { generation, revision }));
         return Some(Ok(Done { news, verdicts }));
     }
-    let changes = codec::map::decode_message(&message, Keep::Values);
+    let changes = records::map::decode_message(&message, Keep::Values);
     Some(changes.map(|changes| Done { news: Some(News::Changes(changes)), verdicts }))
 }
 

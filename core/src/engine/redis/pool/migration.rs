@@ -5,8 +5,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_macros::boxed;
+use ponos_store::records::export::KeyType;
 
 use super::{RedisPool, bytes};
+use crate::engine::export::contents::ItemCount;
 use crate::engine::paged;
 use crate::engine::pool::{PoolEngine, opened, unreadable};
 use crate::engine::redis::answers::{self, unexpected_reply};
@@ -14,7 +16,7 @@ use crate::engine::redis::args::Args;
 use crate::engine::redis::batcher::BatchKind;
 use crate::engine::redis::codec::answer::parts;
 use crate::engine::redis::connection::link::Link;
-use crate::engine::redis::pages::{ItemCount, KeyType, Pages};
+use crate::engine::redis::pages::Pages;
 use crate::engine::redis::paging::Paging;
 use crate::engine::redis::pool::commands::{self, Commands};
 use crate::engine::redis::resp::Value;

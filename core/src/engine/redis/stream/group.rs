@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
+use ponos_store::records;
 use tokio::sync::RwLock;
 
 use super::heartbeat::{Heartbeat, Scores};
@@ -159,7 +160,7 @@ impl RedisGroup {
     /// Gives members their counts again if the server has lost them. Those that live go on, and the others are evicted after a lease.
     async fn restore_leases(&self, group: &Group) -> Result<()> {
         let lacking = group.members().iter().filter(|(_, member)| member.beat == 0);
-        let lacking: Vec<String> = lacking.map(|(consumer, _)| codec::group::name(*consumer)).collect();
+        let lacking: Vec<String> = lacking.map(|(consumer, _)| records::group::name(*consumer)).collect();
         for consumers in lacking.chunks(RESTORED) {
             let mut args = Args::default();
             args.push_number(self.link.now());
@@ -189,8 +190,8 @@ impl RedisGroup {
         args.push_number(group.floor());
         args.push(if request.concerns_others() { "1" } else { "" });
         let (goes, count) = match request {
-            Request::Leave => (codec::group::name(self.consumer), String::new()),
-            Request::Evict(other, count) => (codec::group::name(*other), count.to_string()),
+            Request::Leave => (records::group::name(self.consumer), String::new()),
+            Request::Evict(other, count) => (records::group::name(*other), count.to_string()),
             _ => (String::new(), String::new()),
         };
         args.push(goes);
@@ -205,11 +206,11 @@ impl RedisGroup {
         }
         args.push_number(parts.len());
         for part in &parts {
-            args.push(codec::group::field(*part));
+            args.push(records::group::field(*part));
             args.push(known.version(*part).as_ref().map_or(&[][..], |version| &version[..]));
         }
         for part in &parts {
-            args.push(VersionedGroup::write(&group, *part, version).unwrap_or_default());
+            args.push(records::group::encode_part(&group, *part, version).unwrap_or_default());
         }
         let is_ack = matches!(request, Request::Settle { .. });
         Change { answer, group, parts, version, is_ack, args }
@@ -306,9 +307,11 @@ impl GroupEngine for RedisGroup {
     fn renew(&self) -> Reply<'_, Beat> {
         Box::pin(async {
             let [_, _, leases] = &self.keys.names;
-            let scores =
-                self.heartbeat.renew(self.stream, leases.clone(), codec::group::name(self.consumer)).await?;
-            let counts = scores.iter().filter_map(|(id, count)| Some((codec::group::id(id)?, *count)));
+            let scores = self
+                .heartbeat
+                .renew(self.stream, leases.clone(), records::group::name(self.consumer))
+                .await?;
+            let counts = scores.iter().filter_map(|(id, count)| Some((records::group::id(id)?, *count)));
             let is_member = !scores.is_empty();
             Ok(Beat {
                 counts: is_member.then(|| counts.collect()),
@@ -360,6 +363,6 @@ pub(super) async fn read_group(
     let owned = owned
         || fields
             .iter()
-            .any(|(field, value)| field == "o" && !value.windows(11).any(|line| line == b"order none\n"));
+            .any(|(field, value)| field == records::group::SETTINGS && records::group::is_ordered(value));
     Ok(Some((VersionedGroup::read(&fields, &scores(&consumers)?, owned)?, life)))
 }

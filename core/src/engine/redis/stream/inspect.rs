@@ -3,27 +3,26 @@
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
+use ponos_store::records::{batch, u64_at};
 use redis::Cmd;
 
 use super::RedisStream;
 use crate::engine::redis::codec::answer::parts;
-use crate::engine::redis::codec::message::{self, u64_at};
+use crate::engine::redis::codec::message;
 use crate::engine::redis::resp::Value;
 use crate::engine::stream::Tail;
 use crate::error::{Error, Result};
 use crate::model::stream::record::Batch;
 
-/// Where the head of a stream has the bytes ever appended, and that of a batch the bytes before it: see `lua/stream/begin.lua`.
+/// Where the head of a stream has the bytes ever appended: see `lua/stream/begin.lua`.
 const TOTAL_AT: usize = 16;
-const BEFORE_AT: usize = 25;
 
 impl RedisStream {
     async fn head(&self) -> Result<Option<Bytes>> {
         let Value::Text(head) = self.link.read(Cmd::hget(self.keys.info(), "")).await? else {
             return Ok(None);
         };
-        // As in lua/stream/outdated.lua.
-        if (65..=128).contains(&head.len()) && head[0] == 0 && head[64] != 0 {
+        if batch::is_format_1(&head) {
             return Err(Error::invalid(
                 "the stream has format 1: open it once without inspect, which migrates it",
             ));
@@ -49,7 +48,8 @@ impl RedisStream {
             .await?;
         let fields = parts(&found).first().and_then(|entry| parts(entry).get(1)).map(parts);
         let Some([Value::Text(head), Value::Text(events), ..]) = fields else { return Ok(None) };
-        Ok(message::batch(head, events).ok().zip(u64_at(head, BEFORE_AT)))
+        let before = batch::Head::decode(head).map(|head| head.before);
+        Ok(batch::batch(head, events).ok().zip(before))
     }
 
     pub(super) async fn read_measure(&self, tail: Tail) -> Result<Tail> {

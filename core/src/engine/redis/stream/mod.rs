@@ -19,8 +19,8 @@ pub(super) mod publishes;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
 
-use bytes::Bytes;
 use futures_util::future::join_all;
+use ponos_store::records;
 use tokio::sync::OnceCell;
 
 use super::args::Args;
@@ -54,7 +54,6 @@ pub(super) use group::RedisGroup;
 use group::read_group;
 use heartbeat::Heartbeat;
 use info::group_names;
-use page::Page;
 use publishes::Publishes;
 
 /// How many groups are read or deleted at once.
@@ -161,7 +160,7 @@ impl RedisStream {
         let [Value::Text(meta), Value::Text(begins)] = &found[..] else { return Ok(Lineage::default()) };
         self.life.store(codec::message::life(meta)?, Ordering::Relaxed);
         let last = codec::message::tail(meta, false, None)?.last.seq;
-        Ok(codec::message::lineage(begins, last))
+        Ok(records::batch::lineage(begins, last))
     }
 
     async fn page(&self, from: u64, most: usize) -> Result<Vec<Batch>> {
@@ -188,8 +187,8 @@ impl RedisStream {
         let removed = removed.iter().filter_map(number).collect();
         let generation = self.generation();
         let (stream, batches) = (self.keys.name(), Vec::with_capacity(log.len()));
-        let mut page = Page { stream, from, generation, removed, batches };
-        log.into_iter().try_for_each(|entry| page.add(entry))?;
+        let mut page = records::batch::Page { stream, from, generation, removed, batches };
+        log.into_iter().try_for_each(|entry| page::add_entry(&mut page, entry))?;
         let batches = page.batches;
         let records = batches.iter().flat_map(|batch| &batch.records);
         asked.learn(batches.len(), records.clone().map(|record| record.packed().len()).sum());
@@ -293,7 +292,7 @@ impl RedisStream {
         let mut args = self.batcher.kind.head(&Retention::default());
         args.push(&name);
         args.push(stored);
-        args.push(codec::group::name(consumer));
+        args.push(records::group::name(consumer));
         args.push(word);
         args.push_number(place);
         args.push_number(settings.lanes().unwrap_or(1));
@@ -319,7 +318,7 @@ impl RedisStream {
                 (u64::try_from(*life).map_err(|_| unexpected_reply())?, fields, leases, *told > 0)
             }
             [Value::Int(0), Value::Text(text)] => {
-                let theirs = read_settings(&name, text)?;
+                let theirs = records::group::decode_settings(&name, text)?;
                 if theirs != settings {
                     return Ok(Joined::Other(theirs));
                 }
@@ -365,7 +364,7 @@ impl Drop for Joining {
         }
         let (link, [_, group, leases]) = (self.link.clone(), self.keys.names.clone());
         let mut args = Args::default();
-        args.push(codec::group::name(self.consumer));
+        args.push(records::group::name(self.consumer));
         self.link.servers.spawn(async move {
             if let Err(error) = link.run(&LEAVE, &[group, leases], &args).await {
                 tracing::debug!(%error, "a consumer that nobody waits for is left to the others");
@@ -381,15 +380,6 @@ fn warn_of_lost_group(stream: &str, group: &str) {
 fn unreadable_group(group: &str, error: &Error) -> Error {
     let remedy = "delete the group, and create it again from the first event or from a time";
     Error::new(error.kind(), format!("the group {group:?} cannot be read ({}): {remedy}", error.message()))
-}
-
-/// The settings that a group has.
-fn read_settings(group: &str, text: &Bytes) -> Result<Settings> {
-    std::str::from_utf8(text).ok().and_then(Settings::read).ok_or_else(|| {
-        Error::invalid(format!(
-            "the group {group:?} was created with settings that this version does not know"
-        ))
-    })
 }
 
 impl StreamEngine for RedisStream {

@@ -4,16 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
 use bytes::Bytes;
+use ponos_store::records::export::{KeyType, Page};
 
 use super::ScopeKeys;
-use super::archive::{Archive, END};
-use super::contents::Contents;
+use crate::engine::export::archive::Archive;
+use crate::engine::export::contents::{Contents, ItemCount};
 use crate::engine::redis::answers::unexpected_reply;
 use crate::engine::redis::codec::answer::{number, text};
 use crate::engine::redis::names;
-use crate::engine::redis::pages::{ItemCount, KeyType, Pages, words};
+use crate::engine::redis::pages::{Pages, words};
 use crate::engine::redis::paging::Paging;
-use crate::engine::{Transfer, paged};
+use crate::engine::{Transfer, export, paged};
 use crate::error::{Error, Result, quoted};
 
 impl ScopeKeys {
@@ -23,7 +24,7 @@ impl ScopeKeys {
         let keys = self.list().await?;
         let objects = self.objects(keys.iter());
         if objects.is_empty() {
-            return Err(Error::not_found("the scope has no map, stream or pool"));
+            return Err(export::nothing_to_export());
         }
         let mut archive = Archive::create(file)?;
         let mut contents = Contents::default();
@@ -39,13 +40,12 @@ impl ScopeKeys {
         }
         let changed_keys: BTreeSet<&String> =
             before.keys().chain(after.keys()).filter(|key| before.get(*key) != after.get(*key)).collect();
-        let changed = self.owners(changed_keys.iter().copied());
-        let miscounted = self.owners(after.keys().filter(|key| !whole.contains(key)));
+        let changed = export::owners(&self.scope, changed_keys.iter().copied());
+        let miscounted = export::owners(&self.scope, after.keys().filter(|key| !whole.contains(key)));
         if miscounted.iter().any(|object| !changed.contains(object)) {
             return Err(paged::interrupted("the pages of a key do not add up to the server's count"));
         }
-        let end = [END.into()].into_iter().chain(changed_keys.into_iter().cloned().map(Bytes::from));
-        archive.write(&end.collect::<Vec<_>>())?;
+        archive.write_end(changed_keys.into_iter().cloned())?;
         Ok(Transfer { objects, bytes: archive.bytes, changed, ..contents.transfer })
     }
 
@@ -56,7 +56,7 @@ impl ScopeKeys {
         let objects = self.objects(keys.iter());
         // What a destroyed object has left may expire at any time.
         keys.retain(|key| {
-            names::owner(&self.scope, key).is_some_and(|owner| objects.binary_search(&owner).is_ok())
+            export::owner(&self.scope, key).is_some_and(|owner| objects.binary_search(&owner).is_ok())
         });
         for key in keys {
             let (command, arguments): (_, &[&str]) = match (&key[..1], key.rsplit(':').next()) {
@@ -92,16 +92,16 @@ impl ScopeKeys {
         let foreign =
             || Error::invalid(format!("the key {} is a {kind}, which ponos did not write", quoted(key)));
         let key_type = KeyType::named(kind.as_bytes()).ok_or_else(foreign)?;
-        let head = [kind.to_owned(), key.to_owned(), number(&ttl).unwrap_or(0).to_string()].map(Bytes::from);
         let has_heartbeats = key.starts_with("p:") || (key.starts_with("w:") && key.ends_with(":h"));
         let paging = if has_heartbeats { Paging::at_once() } else { Paging::export() };
         let name = self.full_name(key);
         let mut pages = Pages::new(&self.link, &name, key_type, paging);
         let mut count = ItemCount::new(key_type);
-        while let Some(page) = pages.next().await? {
-            contents.add(key, &page, &mut count);
-            if !page.is_empty() {
-                archive.write(&[&head[..], &page].concat())?;
+        while let Some(items) = pages.next().await? {
+            contents.add(key, &items, &mut count);
+            if !items.is_empty() {
+                archive
+                    .write_page(&Page { key_type, key: key.to_owned(), items }, number(&ttl).unwrap_or(0))?;
             }
         }
         count.matches(&self.link, &name).await

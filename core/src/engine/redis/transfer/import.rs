@@ -5,19 +5,18 @@
 use std::collections::BTreeMap;
 use std::io::Read;
 
-use bytes::Bytes;
 use ponos_macros::boxed;
+use ponos_store::records::export::{Page, not_empty};
 
 use super::ScopeKeys;
-use super::archive::{Archive, END};
-use super::contents::Contents;
+use crate::engine::export::archive::{Archive, Frame};
+use crate::engine::export::contents::{Contents, ItemCount};
 use crate::engine::redis::args::Args;
 use crate::engine::redis::names;
-use crate::engine::redis::pages::{ItemCount, KeyType};
 use crate::engine::redis::resp::Value;
 use crate::engine::redis::script::{COMMIT_IMPORT, STAGE_IMPORT, Script};
-use crate::engine::{ImportOptions, Transfer};
-use crate::error::{Error, Result, quoted};
+use crate::engine::{ImportOptions, Transfer, export};
+use crate::error::{Error, Result};
 use crate::time;
 
 /// With what staging keys begin, behind the scope.
@@ -73,14 +72,8 @@ impl ScopeKeys {
 impl Import<'_> {
     async fn run(&mut self, archive: &mut Archive<impl Read>, options: ImportOptions) -> Result<Transfer> {
         let changed = self.stage(archive).await.map_err(|error| error.with_maybe_applied(false))?;
-        let changed = self.target.owners(changed.iter());
-        if let Some(object) = changed.first().filter(|_| !options.force) {
-            return Err(Error::invalid(format!(
-                "the {} {} changed during the export, so its copy may be inconsistent: stop its writers and export again, or import with force",
-                object.kind.as_str(),
-                quoted(&object.name)
-            )));
-        }
+        let changed = export::owners(&self.target.scope, changed.iter());
+        export::check_unchanged(&changed, &options)?;
         self.commit().await?;
         Ok(Transfer {
             objects: self.target.objects(self.staged.keys()),
@@ -92,26 +85,17 @@ impl Import<'_> {
 
     /// Writes all pages; returns the keys that changed during the export.
     async fn stage(&mut self, archive: &mut Archive<impl Read>) -> Result<Vec<String>> {
-        let string = |word: &Bytes| String::from_utf8_lossy(word).into_owned();
         loop {
-            let words = archive.read()?;
-            let (kind, key, ttl, items) = match &words[..] {
-                [end, changed @ ..] if end == END => {
-                    return archive.expect_end().map(|()| changed.iter().map(string).collect());
-                }
-                [kind, key, ttl, items @ ..] => (kind, string(key), string(ttl), items),
-                _ => return Err(archive.damaged()),
+            let (Page { key_type, key, items }, ttl) = match archive.next_frame()? {
+                Frame::Page(page, ttl) => (page, ttl),
+                Frame::End(changed) => return Ok(changed),
             };
-            // A time that the server refuses would stop the commit half way.
-            let ttl = ttl.parse::<u64>().ok().filter(|ttl| *ttl < 1 << 48);
-            let (Some(ttl), Some(_)) = (ttl, names::owner("", &key)) else { return Err(archive.damaged()) };
             let (staging, mut args) = (self.staging(&key), Args::default());
-            args.push(kind);
+            args.push(key_type.name());
             args.push_number(u8::from(self.staged.contains_key(&key)));
-            let key_type = KeyType::named(kind).ok_or_else(|| archive.damaged())?;
             let (_, count) =
                 self.staged.entry(key.clone()).or_insert_with(|| (ttl, ItemCount::new(key_type)));
-            self.contents.add(&key, items, count);
+            self.contents.add(&key, &items, count);
             items.iter().for_each(|item| args.push(item));
             self.call(&STAGE_IMPORT, &[staging], &args).await?;
         }
@@ -158,11 +142,5 @@ impl Import<'_> {
 fn lost() -> Error {
     Error::unavailable(
         "the server has lost a part of the import, or another import into this scope has begun: import again",
-    )
-}
-
-fn not_empty() -> Error {
-    Error::conflict(
-        "the scope is not empty: destroy its objects (`ponos destroy`), or import into another scope or prefix",
     )
 }

@@ -3,8 +3,6 @@
 //! Keys are named without prefix and scope, so the target may have others. `DUMP` is not used: it blocks the server for a
 //! whole key, and an older server cannot read it.
 
-mod archive;
-mod contents;
 mod export;
 mod import;
 
@@ -17,6 +15,7 @@ use super::connection::link::Link;
 use super::names;
 use super::resp::Value;
 use crate::engine::ObjectInfo;
+use crate::engine::export::{owner, owners};
 use crate::error::Result;
 
 /// The keys of one scope.
@@ -32,7 +31,7 @@ impl ScopeKeys {
     /// The keys of its objects, without the prefix.
     async fn list(&self) -> Result<BTreeSet<String>> {
         let mut keys = self.link.scan(&self.prefix).await?;
-        keys.retain(|key| names::owner(&self.scope, key).is_some() && !names::is_tombstone(key));
+        keys.retain(|key| owner(&self.scope, key).is_some() && !names::is_tombstone(key));
         Ok(keys)
     }
 
@@ -48,13 +47,8 @@ impl ScopeKeys {
         self.link.read_in_time(whole).await
     }
 
-    /// The objects that some keys belong to, sorted.
-    fn owners<'a>(&self, keys: impl Iterator<Item = &'a String>) -> Vec<ObjectInfo> {
-        keys.filter_map(|key| names::owner(&self.scope, key)).collect::<BTreeSet<_>>().into_iter().collect()
-    }
-
     /// The objects that exist if these keys do.
     fn objects<'a>(&self, keys: impl Iterator<Item = &'a String>) -> Vec<ObjectInfo> {
-        self.owners(keys.filter(|key| names::is_head(key)))
+        owners(&self.scope, keys.filter(|key| names::is_head(key)))
     }
 }

@@ -1,10 +1,10 @@
 //! The acknowledgement in a step. The server removes the event itself, so concurrent steps need not wait for each other's versions.
 
 use parking_lot::Mutex;
+use ponos_store::records;
 
 use super::RedisGroup;
 use crate::engine::redis::args::Args;
-use crate::engine::redis::codec;
 use crate::engine::redis::codec::group::VersionedGroup;
 use crate::engine::redis::losses::AckRecord;
 use crate::engine::redis::resp::Value;
@@ -81,7 +81,7 @@ impl RedisGroup {
         self.unanswered.lock().entry((lane, seq)).or_insert_with(|| known.group.control().version);
         let part = Part::Member(self.consumer);
         let mut args = Args::default();
-        args.push(codec::group::field(part));
+        args.push(records::group::field(part));
         args.push(&self.name);
         args.push_number(self.generation);
         args.push_number(known.group.floor_without(Some(self.consumer)));

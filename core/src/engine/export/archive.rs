@@ -7,6 +7,7 @@
 use std::io::{self, Read, Write};
 
 use bytes::{Buf, Bytes};
+use ponos_store::records::export::{KeyName, KeyType, Page};
 
 use crate::error::{Error, Result};
 use crate::model::hash;
@@ -17,13 +18,21 @@ const KIND: &[u8] = b"ponos export ";
 const VERSION: &[u8] = b"1\n";
 
 /// The first word of the last frame.
-pub(super) const END: &str = "end";
+const END: &str = "end";
+
+/// A frame that was read.
+pub(in crate::engine) enum Frame {
+    /// A page of a key, and the key's time to live in milliseconds or 0.
+    Page(Page, u64),
+    /// The end, with the keys that changed during the export.
+    End(Vec<String>),
+}
 
 /// An export that is being written or read.
-pub(super) struct Archive<F> {
+pub(in crate::engine) struct Archive<F> {
     file: F,
     checksum: u64,
-    pub(super) bytes: u64,
+    pub(in crate::engine) bytes: u64,
 }
 
 impl<F> Archive<F> {
@@ -38,13 +47,23 @@ impl<F> Archive<F> {
 }
 
 impl<F: Write> Archive<F> {
-    pub(super) fn create(file: F) -> Result<Self> {
+    pub(in crate::engine) fn create(file: F) -> Result<Self> {
         let mut archive = Self::new(file);
         archive.put(&[KIND, VERSION].concat())?;
         Ok(archive)
     }
 
-    pub(super) fn write(&mut self, words: &[Bytes]) -> Result<()> {
+    pub(in crate::engine) fn write_page(&mut self, page: &Page, ttl: u64) -> Result<()> {
+        let head = [page.key_type.name().to_owned(), page.key.clone(), ttl.to_string()].map(Bytes::from);
+        self.write(&[&head[..], &page.items].concat())
+    }
+
+    pub(in crate::engine) fn write_end(&mut self, changed: impl Iterator<Item = String>) -> Result<()> {
+        let words: Vec<Bytes> = [END.to_owned()].into_iter().chain(changed).map(Bytes::from).collect();
+        self.write(&words)
+    }
+
+    fn write(&mut self, words: &[Bytes]) -> Result<()> {
         // No answer of a server has more than 1 GiB.
         let length = |bytes: &[u8]| (bytes.len() as u32).to_be_bytes();
         let mut frame = Vec::new();
@@ -63,7 +82,7 @@ impl<F: Write> Archive<F> {
 }
 
 impl<F: Read> Archive<F> {
-    pub(super) fn open(file: F) -> Result<Self> {
+    pub(in crate::engine) fn open(file: F) -> Result<Self> {
         let mut archive = Self::new(file);
         let first_line = archive.up_to(KIND.len() + VERSION.len())?;
         if first_line == [KIND, VERSION].concat() {
@@ -83,8 +102,29 @@ impl<F: Read> Archive<F> {
         }))
     }
 
+    pub(in crate::engine) fn next_frame(&mut self) -> Result<Frame> {
+        let string = |word: &Bytes| String::from_utf8_lossy(word).into_owned();
+        match &self.read()?[..] {
+            [end, changed @ ..] if end == END => {
+                self.expect_end().map(|()| Frame::End(changed.iter().map(string).collect()))
+            }
+            [key_type, key, ttl, items @ ..] => {
+                // A time that a server refuses would stop the commit half way.
+                let ttl = string(ttl).parse::<u64>().ok().filter(|ttl| *ttl < 1 << 48);
+                let key = Some(string(key)).filter(|key| KeyName::parse(key).is_some());
+                let key_type =
+                    KeyType::named(key_type).filter(|named| items.len().is_multiple_of(named.width()));
+                let (Some(key_type), Some(key), Some(ttl)) = (key_type, key, ttl) else {
+                    return Err(self.damaged());
+                };
+                Ok(Frame::Page(Page { key_type, key, items: items.to_vec() }, ttl))
+            }
+            _ => Err(self.damaged()),
+        }
+    }
+
     /// Fails if anything follows the last frame.
-    pub(super) fn expect_end(&mut self) -> Result<()> {
+    fn expect_end(&mut self) -> Result<()> {
         let end = self.bytes;
         match &self.up_to(KIND.len())?[..] {
             [] => Ok(()),
@@ -98,7 +138,7 @@ impl<F: Read> Archive<F> {
     }
 
     /// The words of the next frame.
-    pub(super) fn read(&mut self) -> Result<Vec<Bytes>> {
+    fn read(&mut self) -> Result<Vec<Bytes>> {
         let length = self.exactly(4)?.get_u32();
         let mut frame = self.exactly(length as usize)?;
         if self.exactly(8)?.get_u64() != self.add_to_checksum(&frame) {
@@ -112,7 +152,7 @@ impl<F: Read> Archive<F> {
         Ok(words)
     }
 
-    pub(super) fn damaged(&self) -> Error {
+    fn damaged(&self) -> Error {
         Error::invalid(format!("the export is damaged before byte {}: copy or export it again", self.bytes))
     }
 

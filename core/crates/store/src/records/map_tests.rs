@@ -6,53 +6,6 @@ use proptest::prelude::*;
 
 use super::*;
 
-fn message(batch: &Batch) -> Vec<u8> {
-    let mut out = Vec::new();
-    for number in [batch.generation, batch.at, batch.changes[0].revision] {
-        out.extend(number.to_be_bytes());
-    }
-    out.extend((batch.changes.len() as u32).to_be_bytes());
-    for change in &batch.changes {
-        let mut body = encode_id(change.id).to_vec();
-        body.push(u8::from(change.matched));
-        body.extend((change.effects.len() as u16).to_be_bytes());
-        change.effects.iter().for_each(|effect| pack(effect, &mut body));
-        out.extend((body.len() as u32).to_be_bytes());
-        out.extend(body);
-    }
-    out
-}
-
-fn pack(effect: &Effect, out: &mut Vec<u8>) {
-    let text = |bytes: &[u8], out: &mut Vec<u8>| {
-        out.extend((bytes.len() as u32).to_be_bytes());
-        out.extend(bytes);
-    };
-    let time = |deadline: &Option<Deadline>| deadline.map_or(0, Deadline::get).to_be_bytes();
-    let code = match effect {
-        Effect::Clear => b'C',
-        Effect::Put { .. } => b'P',
-        Effect::Append { .. } => b'A',
-        Effect::Remove { .. } => b'R',
-        Effect::Touch { .. } => b'T',
-        Effect::Delete { .. } => b'D',
-        Effect::Expire { .. } => b'E',
-    };
-    out.push(code);
-    effect.key().inspect(|key| text(key.as_bytes(), out));
-    match effect {
-        Effect::Put { value, shape, deadline, .. } => {
-            out.extend((value.len() as u32).to_be_bytes());
-            out.extend(time(deadline));
-            out.push(*shape as u8);
-            out.extend(value);
-        }
-        Effect::Append { items, .. } | Effect::Remove { items, .. } => text(items, out),
-        Effect::Touch { deadline, .. } => out.extend(time(deadline)),
-        Effect::Clear | Effect::Delete { .. } | Effect::Expire { .. } => {}
-    }
-}
-
 fn bytes() -> impl Strategy<Value = Bytes> {
     vec(any::<u8>(), 0..40).prop_map(Bytes::from)
 }
@@ -99,7 +52,7 @@ fn batch() -> impl Strategy<Value = Batch> {
 fn bent() -> impl Strategy<Value = Vec<u8>> {
     let blow = (0..4_u8, any::<prop::sample::Index>(), any::<u8>());
     (batch(), vec(blow, 1..6)).prop_map(|(batch, blows)| {
-        let mut bytes = message(&batch);
+        let mut bytes = encode_message(&batch).to_vec();
         for (kind, at, byte) in blows {
             let at = at.index(bytes.len().max(1)).min(bytes.len());
             match kind {
@@ -136,7 +89,7 @@ proptest! {
 
     #[test]
     fn a_message_comes_back_as_it_went_in(batch in batch()) {
-        let decoded = decode_message(&message(&batch).into(), Keep::Values);
+        let decoded = decode_message(&encode_message(&batch), Keep::Values);
         prop_assert_eq!(decoded.ok(), Some(batch));
     }
 

@@ -1,0 +1,18 @@
+//! The SQLite backend of Ponos: the rows of a store in one file, which the processes of a machine share.
+//!
+//! A [`Database`] commits commands in turn with other processes, and passes on their notices. [`Sqlite`] runs one on a thread of its
+//! own, and lets the commands that wait share a commit. `docs/internals/sqlite.md` explains the locks.
+
+mod bell;
+mod commits;
+mod connection;
+mod database;
+mod errors;
+mod fork;
+mod locks;
+mod path;
+mod rows;
+mod threads;
+
+pub use database::Database;
+pub use threads::Sqlite;

@@ -1,0 +1,90 @@
+//! The contract of a backend: all that an engine other than Redis has to write.
+//!
+//! # Rules
+//! 1. **Serial.** A backend runs each command through [`machine::apply`](crate::machine::apply), on the rows that all earlier commands
+//!    have left, and commits its writes as a whole. Several commands may share a commit.
+//! 2. **No guesses.** A read that fails, or whose rows are not loaded, returns an error. The machine then writes nothing, and the
+//!    backend may run the command again.
+//! 3. **Told.** The subscriber gets the notices of all commits, also of other processes, in order. It has those of a command before
+//!    the command's answer is ready. A backend that has lost some says so.
+//! 4. **Honest errors.** An error has `maybe_applied` unless the command has certainly left nothing.
+//!
+//! A command writes only the tables of its [scope](Command::scope), and one row that all scopes share when it creates or drops tables.
+
+use std::any::Any;
+use std::future::Future;
+use std::path::Path;
+use std::pin::Pin;
+
+use ponos_model::error::{Error, Result};
+
+use crate::machine::{Answer, Command};
+use crate::notice::Notice;
+use crate::rows::Snapshot;
+use crate::transaction::Moment;
+
+/// A future that may be ready at once.
+pub type Reply<'a, T> = Pin<Box<dyn Future<Output = Result<T>> + Send + 'a>>;
+
+/// The result of a [`Query`], whose type only its caller knows.
+pub type Found = Box<dyn Any + Send>;
+
+/// Reads a snapshot. It may be called again, if the snapshot lacked rows.
+pub type Query = Box<dyn Fn(&dyn Snapshot, Moment) -> Result<Found> + Send>;
+
+/// Storage for the machine.
+pub trait Backend: Send + Sync {
+    /// The engine's clock as well as this process knows it, in milliseconds since 1970.
+    fn now(&self) -> u64;
+
+    /// Takes a command. It is applied also if nobody waits for the reply.
+    fn apply(&self, command: Command) -> Reply<'_, Answer>;
+
+    /// Runs a query on a snapshot that has all commands that were answered before.
+    fn read(&self, query: Query) -> Reply<'_, Found>;
+
+    /// The subscriber has begun to [listen](Subscriber::is_listening).
+    fn listen(&self) {}
+
+    /// Where the data is, unless it is in memory.
+    fn disk(&self) -> Result<Option<Disk>> {
+        Ok(None)
+    }
+
+    /// Writes a consistent copy of the store into an empty file.
+    fn backup<'a>(&'a self, _file: &'a Path) -> Reply<'a, ()> {
+        Box::pin(async {
+            Err(Error::invalid("only sqlite:// has a file to back up: export the scopes instead"))
+        })
+    }
+
+    /// Ends the backend's threads and connections.
+    fn close(&self) -> Reply<'_, ()> {
+        Box::pin(async { Ok(()) })
+    }
+}
+
+/// Gets the notices of a backend. Its methods are called in order, and must not wait or call the backend.
+pub trait Subscriber: Send + Sync {
+    /// These were committed.
+    fn notify(&self, notices: &[Notice]);
+
+    /// Some notices are lost.
+    fn missed(&self);
+
+    /// Whether it needs the notices of other processes at once. If not, once a second is enough.
+    fn is_listening(&self) -> bool;
+}
+
+/// The disk of a backend.
+#[derive(Clone, Debug)]
+pub struct Disk {
+    /// The place of the data, for operators.
+    pub place: String,
+    /// Whether a commit is flushed before it is answered.
+    pub flushes: bool,
+    /// The bytes that can still be written.
+    pub free: u64,
+    /// With fewer free bytes, commands that [need room](Command::needs_room) are refused.
+    pub reserve: u64,
+}

@@ -1,0 +1,114 @@
+//! The notices of a commit, and their bytes for other processes. A notice is `tag u8`, then a subject and data, each behind its length.
+
+use bytes::{Buf, BufMut, Bytes};
+use ponos_model::map::change::Batch;
+use ponos_model::map::value::Position;
+use ponos_model::stream::record::EventId;
+use ponos_pool_model::pool::command;
+use ponos_pool_model::pool::wire::Wire;
+
+use crate::object::Object;
+use crate::records::map::{Keep, decode_message, encode_message};
+use crate::records::{put_sized, u64_at};
+
+/// A larger change of a map is only announced to other processes, which then read the log.
+const LARGE: usize = 256 << 10;
+
+/// Something that subscribers learn after a commit.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Notice {
+    /// An object has changed.
+    Object(Object, Event),
+    /// The reply to a request, with the address that waits for it.
+    Reply(String, Bytes),
+    /// Tables are left to [sweep](crate::machine::Command::Sweep). Only the process that has committed learns this.
+    Garbage,
+}
+
+/// A change of an object.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Event {
+    /// A map has these changes.
+    Changed(Batch),
+    /// A map has come to this position.
+    Reached(Position),
+    /// A stream has events up to this one.
+    Grown(EventId),
+    /// A stream of this generation was destroyed.
+    Ended(u64),
+    /// The next delayed event of a stream is due then.
+    Due(u64),
+    /// An event was taken out.
+    Removed(EventId),
+    /// A group has changed in a way that concerns all its consumers.
+    Group(String),
+    /// A notice of a pool.
+    Pool(command::Notice),
+}
+
+fn numbers(numbers: &[u64]) -> Bytes {
+    numbers.iter().flat_map(|number| number.to_be_bytes()).collect()
+}
+
+impl Event {
+    fn encode(&self) -> (u8, Bytes) {
+        match self {
+            Self::Changed(batch) if batch.bytes() > LARGE => Self::Reached(batch.last()).encode(),
+            Self::Changed(batch) => (b'c', encode_message(batch)),
+            Self::Reached(position) => (b'p', numbers(&[position.generation, position.revision])),
+            Self::Grown(id) => (b'n', numbers(&[id.generation, id.seq])),
+            Self::Ended(generation) => (b'd', numbers(&[*generation])),
+            Self::Due(due) => (b'z', numbers(&[*due])),
+            Self::Removed(id) => (b'x', numbers(&[id.generation, id.seq])),
+            Self::Group(name) => (b'g', name.clone().into()),
+            Self::Pool(notice) => (b'w', notice.encode()),
+        }
+    }
+
+    fn decode(tag: u8, data: Bytes) -> Option<Self> {
+        let id = || Some(EventId { generation: u64_at(&data, 0)?, seq: u64_at(&data, 8)? });
+        Some(match tag {
+            b'c' => Self::Changed(decode_message(&data, Keep::Values).ok()?),
+            b'p' => Self::Reached(Position { generation: u64_at(&data, 0)?, revision: u64_at(&data, 8)? }),
+            b'n' => Self::Grown(id()?),
+            b'd' => Self::Ended(u64_at(&data, 0)?),
+            b'z' => Self::Due(u64_at(&data, 0)?),
+            b'x' => Self::Removed(id()?),
+            b'g' => Self::Group(String::from_utf8(data.into()).ok()?),
+            b'w' => Self::Pool(Wire::decode(data)?),
+            _ => return None,
+        })
+    }
+}
+
+/// The bytes of those notices that other processes get.
+#[must_use]
+pub fn encode(notices: &[Notice]) -> Vec<u8> {
+    let mut out = Vec::new();
+    for notice in notices {
+        let (subject, (tag, data)) = match notice {
+            Notice::Object(object, event) => (object.key(), event.encode()),
+            Notice::Reply(address, reply) => (address.as_bytes(), (b'r', reply.clone())),
+            Notice::Garbage => continue,
+        };
+        out.put_u8(tag);
+        put_sized(&mut out, subject);
+        put_sized(&mut out, &data);
+    }
+    out
+}
+
+/// Reads notices; `None` if one cannot be read, and so counts as missed.
+#[must_use]
+pub fn decode(mut bytes: Bytes) -> Option<Vec<Notice>> {
+    let mut notices = Vec::new();
+    while let Ok(tag) = bytes.try_get_u8() {
+        let subject = Bytes::read(&mut bytes)?;
+        let data = Bytes::read(&mut bytes)?;
+        notices.push(match tag {
+            b'r' => Notice::Reply(String::from_utf8(subject.into()).ok()?, data),
+            _ => Notice::Object(Object::of_key(&subject)?, Event::decode(tag, data)?),
+        });
+    }
+    Some(notices)
+}

@@ -1,0 +1,222 @@
+//! The engine of a [`Backend`]: each call becomes a command or a query of the machine in the crate `ponos-store`.
+
+mod handle;
+mod hub;
+mod map;
+mod pool;
+mod stream;
+mod transfer;
+mod upkeep;
+
+use std::any::Any;
+use std::future::ready;
+use std::io;
+use std::path::Path;
+use std::sync::{Arc, Weak};
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+use ponos_store::backend::Backend;
+use ponos_store::machine::{Command, MapLimits, catalog};
+use ponos_store::object::{Kind, Object};
+use tokio::sync::oneshot;
+
+pub use self::handle::Store;
+pub use self::hub::Hub;
+use self::hub::Listener;
+use super::pool::{PoolEngine, PoolId, PoolSink};
+use super::reply::Address;
+use super::step::{Outcome, Step};
+use super::stream::{StreamEngine, StreamId, StreamSink};
+use super::{
+    Durability, Engine, Finding, ImportOptions, Listing, MapEngine, MapId, Persistence, Reply, Sink,
+    Transfer, export, finding,
+};
+use crate::error::{Error, Result};
+use crate::rt::Tasks;
+
+/// One client of a store.
+pub struct StoredEngine {
+    store: Store,
+    limits: MapLimits,
+    /// Whether other processes use the store too. Then consumers need leases.
+    is_shared: bool,
+    replays: bool,
+    /// Something that the client keeps alive while it is open; absent once it is closed.
+    open: Mutex<Option<Arc<dyn Any + Send + Sync>>>,
+    upkeep: Option<Tasks>,
+}
+
+impl StoredEngine {
+    /// The client of a backend that other processes may use too. The backend has `hub` as its subscriber.
+    #[must_use]
+    pub fn new(backend: Arc<dyn Backend>, hub: Arc<Hub>, max_value: usize, log_len: u64) -> Self {
+        let embedded = Self::embedded(Arc::new(Store { backend, hub }), max_value, log_len);
+        Self { is_shared: true, ..embedded }
+    }
+
+    /// The client of a store in this process, which it keeps until it is closed.
+    pub(super) fn embedded(store: Arc<Store>, max_value: usize, log_len: u64) -> Self {
+        let upkeep = Tasks::new().inspect(|tasks| tasks.spawn(upkeep::run(Store::clone(&store))));
+        Self {
+            store: Store::clone(&store),
+            limits: MapLimits { max_value, log_len },
+            is_shared: false,
+            replays: false,
+            open: Mutex::new(Some(store)),
+            upkeep,
+        }
+    }
+
+    /// See [`Engine::replays`].
+    pub(crate) const fn replaying(mut self, replays: bool) -> Self {
+        self.replays = replays;
+        self
+    }
+
+    fn store(&self) -> Result<&Store> {
+        let is_open = self.open.lock().is_some();
+        is_open.then_some(&self.store).ok_or_else(|| Error::closed("the client is closed; open a new one"))
+    }
+
+    fn open_stream(
+        &self,
+        id: &StreamId,
+        sink: Weak<dyn StreamSink>,
+        renews: bool,
+    ) -> Result<Arc<dyn StreamEngine>> {
+        let object = Object::new(&id.scope, Kind::Stream, &id.name, &id.codec);
+        let handle = self.store()?.open(object, Listener::Stream { sink, listens: false });
+        Ok(Arc::new(stream::StoredStream { handle, has_leases: self.is_shared, renews }))
+    }
+
+    async fn list(&self) -> Result<Listing> {
+        let mut listing = Listing::default();
+        let mut last: Option<Object> = None;
+        loop {
+            let mut page =
+                self.store()?.read(move |tx| Ok(catalog::objects_after(tx, last.as_ref()))).await?;
+            listing
+                .objects
+                .extend(page.iter().map(|object| export::info(object.scope(), object.kind(), object.name())));
+            last = page.pop();
+            if last.is_none() {
+                return Ok(listing);
+            }
+        }
+    }
+}
+
+impl Engine for StoredEngine {
+    fn now(&self) -> u64 {
+        self.store.backend.now()
+    }
+
+    fn replays(&self) -> bool {
+        self.replays
+    }
+
+    fn map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>> {
+        let object = Object::new(&id.scope, Kind::Map, &id.name, &id.codec);
+        Box::pin(ready(self.store().map(|store| {
+            let handle = store.open(object, Listener::Map(sink));
+            Arc::new(map::StoredMap { handle, limits: self.limits }) as Arc<dyn MapEngine>
+        })))
+    }
+
+    fn stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {
+        Box::pin(ready(self.open_stream(&id, sink, true)))
+    }
+
+    fn inspect_stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {
+        Box::pin(ready(self.open_stream(&id, sink, false)))
+    }
+
+    fn pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
+        let object = Object::new(&id.scope, Kind::Pool, &id.name, "");
+        Box::pin(ready(self.store().map(|store| {
+            let handle = store.open(object, Listener::Pool { sink, topics: Vec::new() });
+            Arc::new(pool::StoredPool { handle }) as Arc<dyn PoolEngine>
+        })))
+    }
+
+    fn step(&self, step: Step) -> Reply<'_, Outcome> {
+        Box::pin(async move { self.store()?.apply(Command::Step(Box::new(step), self.limits)).await })
+    }
+
+    fn listen(&self, _scope: &str, waits: oneshot::Sender<Bytes>) -> Reply<'_, Address> {
+        Box::pin(ready(self.store().map(|store| {
+            let address = store.hub.address(waits);
+            store.backend.listen();
+            address
+        })))
+    }
+
+    fn reply(&self, address: String, reply: Bytes) -> Reply<'_, bool> {
+        Box::pin(async move {
+            let store = self.store()?;
+            match store.hub.deliver(&address, &reply) {
+                Some(was_awaited) => Ok(was_awaited),
+                None if !self.is_shared || Address::parse(&address).is_none() => Ok(false),
+                None => store.apply(Command::Reply(address, reply)).await.map(|()| true),
+            }
+        })
+    }
+
+    fn ping(&self) -> Reply<'_, ()> {
+        self.store.read(|tx| Ok(drop(catalog::objects_in(tx, ""))))
+    }
+
+    fn durability(&self) -> Reply<'_, Durability> {
+        Box::pin(ready(self.store.backend.disk().map(|disk| {
+            let persistence = match disk {
+                None => Persistence::Off,
+                Some(disk) if disk.flushes => Persistence::SyncedLog,
+                Some(_) => Persistence::Log,
+            };
+            Durability {
+                persistence,
+                replicas: Some(0),
+                confirmed_by: 0,
+                eviction: Some("noeviction".to_owned()),
+            }
+        })))
+    }
+
+    fn check(&self) -> Reply<'_, Vec<Finding>> {
+        Box::pin(ready(
+            self.store.backend.disk().map(|disk| disk.iter().flat_map(finding::of_disk).collect()),
+        ))
+    }
+
+    fn objects(&self) -> Reply<'_, Listing> {
+        Box::pin(self.list())
+    }
+
+    fn export<'a>(&'a self, scope: &'a str, file: &'a mut (dyn io::Write + Send)) -> Reply<'a, Transfer> {
+        Box::pin(async move { transfer::export(self.store()?, scope, file).await })
+    }
+
+    fn import<'a>(
+        &'a self,
+        scope: &'a str,
+        file: &'a mut (dyn io::Read + Send),
+        options: ImportOptions,
+    ) -> Reply<'a, Transfer> {
+        Box::pin(async move { transfer::import(self.store()?, scope, file, &options).await })
+    }
+
+    fn backup<'a>(&'a self, file: &'a Path) -> Reply<'a, ()> {
+        self.store.backend.backup(file)
+    }
+
+    fn close(&self) -> Reply<'_, ()> {
+        self.open.lock().take();
+        Box::pin(async {
+            if let Some(upkeep) = &self.upkeep {
+                upkeep.stop_and_wait().await;
+            }
+            self.store.backend.close().await
+        })
+    }
+}

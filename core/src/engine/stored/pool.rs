@@ -1,0 +1,94 @@
+//! A pool in a store.
+
+use std::future::ready;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use ponos_store::machine::{self, pool};
+use ponos_store::rows::Range;
+
+use super::handle::Handle;
+use super::hub::Listener;
+use crate::engine::Reply;
+use crate::engine::pool::{PoolEngine, Topic, opened};
+use crate::model::pool::WorkerId;
+use crate::model::pool::command::{self, Command, Open};
+use crate::model::pool::keys::Key;
+use crate::model::pool::records::Settings;
+use crate::model::pool::store::Table;
+
+pub(super) struct StoredPool {
+    pub(super) handle: Handle,
+}
+
+impl StoredPool {
+    fn set_topic(&self, topic: Topic, is_wanted: bool) {
+        self.handle.update(|listener| {
+            if let Listener::Pool { topics, .. } = listener {
+                topics.retain(|each| *each != topic);
+                topics.extend(is_wanted.then_some(topic));
+            }
+        });
+    }
+}
+
+impl PoolEngine for StoredPool {
+    fn open(&self, settings: Settings, _timeout: Duration) -> Reply<'_, Settings> {
+        let reply = self.apply(Arc::new(Command::Open(Open { migrating: false, settings })));
+        Box::pin(async { opened(reply.await?).map(|open| open.settings) })
+    }
+
+    fn listen(&self, topic: Topic) -> Reply<'_, ()> {
+        self.set_topic(topic, true);
+        Box::pin(ready(Ok(())))
+    }
+
+    fn ignore(&self, topic: Topic) {
+        self.set_topic(topic, false);
+    }
+
+    fn apply(&self, command: Arc<Command>) -> Reply<'_, command::Reply> {
+        self.handle.store.apply(machine::Command::Pool(self.handle.object.clone(), command))
+    }
+
+    fn rows(&self, table: Table, keys: &[Key]) -> Reply<'_, Vec<Option<Bytes>>> {
+        let keys = keys.to_vec();
+        self.handle.read(move |tx, object| pool::rows(tx, object, table, &keys))
+    }
+
+    fn table(&self, table: Table) -> Reply<'_, Vec<(Bytes, Bytes)>> {
+        self.handle.read(move |tx, object| pool::table(tx, object, table))
+    }
+
+    fn range(&self, prefix: &[u8], from: &[u8], limit: usize) -> Reply<'_, Vec<Key>> {
+        let from = from.max(prefix).to_vec();
+        let prefix = prefix.to_vec();
+        self.handle.read(move |tx, object| pool::index(tx, object, Range::since(&from), &prefix, limit))
+    }
+
+    fn range_back(&self, from: &[u8], end: &[u8], limit: usize) -> Reply<'_, Vec<Key>> {
+        let [from, end] = [from, end].map(<[u8]>::to_vec);
+        self.handle.read(move |tx, object| {
+            let range = Range { is_reversed: true, ..Range::between(&from, &end) };
+            pool::index(tx, object, range, &[], limit)
+        })
+    }
+
+    fn count(&self, from: &[u8], end: &[u8]) -> Reply<'_, usize> {
+        let [from, end] = [from, end].map(<[u8]>::to_vec);
+        self.handle.read(move |tx, object| pool::count(tx, object, Range::between(&from, &end)))
+    }
+
+    fn renew(&self, worker: WorkerId, beat: u64) -> Reply<'_, bool> {
+        self.handle.store.apply(machine::Command::RenewWorker(self.handle.object.clone(), worker, beat))
+    }
+
+    fn heartbeats(&self) -> Reply<'_, Vec<(WorkerId, u64)>> {
+        self.handle.read(pool::heartbeats)
+    }
+
+    fn destroy(&self) -> Reply<'_, bool> {
+        self.handle.store.apply(machine::Command::DestroyPool(self.handle.object.clone()))
+    }
+}
