@@ -55,16 +55,16 @@ libraries() (
     cargo build --target-dir "$builds" --profile "$profile" --lib "${crates[@]}"
 )
 
-# stripped all|debug FROM TO. The system's strip knows one platform; Rust's objcopy knows all, and renews the signature for macOS.
+# stripped all|debug FROM TO [OPTION…]. The system's objcopy knows one platform; Rust's knows all, and renews the signature for macOS.
 stripped() {
     local sysroot
     mkdir -p "$(dirname "$3")"
     if [ -z "$cross" ] && [ "$platform" != macos-arm64 ]; then
-        strip "--strip-$1" -o "$3" "$2"
+        objcopy "--strip-$1" "${@:4}" "$2" "$3"
     else
         sysroot=$(rustc --print sysroot)
         LD_LIBRARY_PATH=$sysroot/lib DYLD_FALLBACK_LIBRARY_PATH=$sysroot/lib \
-            "$(rustc --print target-libdir)/../bin/rust-objcopy" "--strip-$1" "$2" "$3"
+            "$(rustc --print target-libdir)/../bin/rust-objcopy" "--strip-$1" "${@:4}" "$2" "$3"
     fi
 }
 
@@ -111,7 +111,10 @@ package_node() {
 # The static library goes into the module's tree (ignored by git), then the tree into a proxy of files.
 package_go() {
     rm -rf "$packages/goproxy"
-    stripped debug "$built/libponos_go.a" "bindings-go/lib/$go_platform/libponos.a"
+    # A static library hides no names, and a program may link a SQLite of its own.
+    LC_ALL=C tr '\0' '\n' <"$built/libponos_go.a" | LC_ALL=C grep -axE '_?sqlite3_[a-z0-9_]+' | sort -u |
+        sed -E 's/^(_?)(.*)/& \1ponos_\2/' >"$stage/renamed"
+    stripped debug "$built/libponos_go.a" "bindings-go/lib/$go_platform/libponos.a" --redefine-syms "$stage/renamed"
     python3 tools/packaging/notices.py ponos-go "$triple" "$stage/$notices"
     python3 tools/packaging/goproxy.py "$go_platform" bindings-go "$packages/goproxy" "$stage/$notices"
 }

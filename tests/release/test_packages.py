@@ -32,6 +32,12 @@ def test_go_has_each_package() -> None:
     assert named_in_docs(r"github\.com/ponos-dev/ponos-go(?:/\w+)*") <= packaged
 
 
+def test_go_leaves_the_names_of_sqlite_to_the_program() -> None:
+    library = max(ROOT.glob("bindings-go/lib/*/libponos.a"), key=lambda path: path.stat().st_mtime)
+    prefixes = re.findall(rb"\0_?(ponos_|)sqlite3_open_v2\0", library.read_bytes())
+    assert set(prefixes) == {b"ponos_"}
+
+
 def test_node_has_each_entry_point() -> None:
     names = sorted(named_in_docs(r"@ponos/ponos(?:/\w+)*"))
     program = f"for (const name of {json.dumps(names)}) require.resolve(name)"

@@ -38,7 +38,7 @@ impl Doctor {
             Err(Failure::Api(error))
                 if matches!(error.kind(), ErrorKind::Unavailable | ErrorKind::Timeout) =>
             {
-                vec![doctor::server_down(explain(&error))]
+                vec![doctor::server_down(explain(&error), url)]
             }
             examined => examined?,
         };
@@ -62,6 +62,8 @@ impl Doctor {
     }
 
     async fn of_server(&self, context: &Context) -> Outcome<Vec<Problem>> {
+        // A SQLite file answers reads also while it takes no writes.
+        context.client().await?.ping().await?;
         let mut listing = context.listing().await?;
         if listing.objects.is_empty() && listing.unreachable.is_empty() {
             terminal::note(

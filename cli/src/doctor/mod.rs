@@ -109,14 +109,13 @@ pub(crate) fn sort(problems: &mut [Problem]) {
     problems.sort_by_key(|problem| (problem.severity, rank(problem.cause), Reverse(problem.age)));
 }
 
-pub(crate) fn server_down(reason: String) -> Problem {
-    Problem::new(
-        Severity::Critical,
-        "unreachable",
-        reason,
-        "start the server, or check the URL and the network",
-    )
-    .about(json!({ "type": "server" }))
+pub(crate) fn server_down(reason: String, url: &str) -> Problem {
+    let (kind, remedy) = if url.starts_with("sqlite") {
+        ("file", "resume or end the process that holds the file, or check its disk")
+    } else {
+        ("server", "start the server, or check the URL and the network")
+    };
+    Problem::new(Severity::Critical, "unreachable", reason, remedy).about(json!({ "type": kind }))
 }
 
 /// The problems of shards that do not answer.

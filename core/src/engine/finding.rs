@@ -3,6 +3,7 @@
 use ponos_store::backend::Disk;
 
 use super::durability::{Durability, Persistence};
+use crate::error::Error;
 
 /// From how many percent of `maxmemory` on a server is nearly full, and as good as full.
 const FULL: (u64, u64) = (80, 95);
@@ -41,7 +42,7 @@ pub struct Finding {
     /// The server's address.
     pub server: String,
     /// What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server refuses
-    /// them, and "shard" if it does not answer. Of a SQLite file: "persistence" and "disk".
+    /// them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes".
     pub subject: String,
     /// How bad it is.
     pub severity: Severity,
@@ -52,6 +53,10 @@ pub struct Finding {
 }
 
 impl Finding {
+    fn new(server: &str, subject: &str, (severity, message, remedy): Judgement) -> Self {
+        Self { server: server.into(), subject: subject.into(), severity, message, remedy: remedy.into() }
+    }
+
     #[cfg(feature = "redis")]
     pub(super) fn unreachable(server: String, why: &str) -> Self {
         Self {
@@ -64,30 +69,22 @@ impl Finding {
     }
 }
 
-/// The findings on a store that is on a disk.
-pub(super) fn of_disk(disk: &Disk) -> [Finding; 2] {
+/// The findings on a store that is on a disk. `refusal` is the error of a write that was tried.
+pub(super) fn of_disk(disk: &Disk, refusal: Option<Error>) -> Vec<Finding> {
     let persistence = if disk.flushes {
         (Severity::Ok, "each write is flushed to the disk before it returns".to_owned(), "")
     } else {
         (Severity::Warning, "a power cut loses the last writes".to_owned(), "remove sync=normal from the url")
     };
-    let free = format!("the disk has {} MiB free", disk.free >> 20);
+    let room = format!("there is room for {} MiB", disk.free >> 20);
     let space = match disk.free / disk.reserve.max(1) {
-        0 => (
-            Severity::Danger,
-            format!("{free}, so new tasks, events and keys are refused"),
-            "free some of it",
-        ),
-        1..4 => (Severity::Warning, format!("{free}, and is nearly full"), "free some of it"),
-        _ => (Severity::Ok, free, ""),
+        0 => (Severity::Danger, format!("{room}, so new tasks, events and keys are refused"), "free some of the disk"),
+        1..4 => (Severity::Warning, format!("{room}, so the disk is nearly full"), "free some of the disk"),
+        _ => (Severity::Ok, room, ""),
     };
-    [("persistence", persistence), ("disk", space)].map(|(subject, (severity, message, remedy))| Finding {
-        server: disk.place.clone(),
-        subject: subject.into(),
-        severity,
-        message,
-        remedy: remedy.into(),
-    })
+    let writes = refusal.map(|error| ("writes", (Severity::Danger, error.message().to_owned(), "")));
+    let judgements = [("persistence", persistence), ("disk", space)].into_iter().chain(writes);
+    judgements.map(|(subject, judgement)| Finding::new(&disk.place, subject, judgement)).collect()
 }
 
 /// Why a server takes no writes, although it serves reads.
@@ -142,10 +139,7 @@ impl Facts {
             ("replicas", self.replicas()),
         ];
         let writes = self.write_stop.map(|cause| ("writes", cause.judgement()));
-        judgements.into_iter().chain(writes).map(|(subject, (severity, message, remedy))| {
-            let (server, subject, remedy) = (self.server.clone(), subject.into(), remedy.into());
-            Finding { server, subject, severity, message, remedy }
-        })
+        judgements.into_iter().chain(writes).map(|(subject, judgement)| Finding::new(&self.server, subject, judgement))
     }
 
     fn version(&self) -> Judgement {

@@ -15,7 +15,7 @@ use crate::model::op_id::OpId;
 /// After how many entries a load lets other tasks run, above all the one that reads the next page from the socket: the
 /// thread that takes entries in may be the only one that would notice that it is there.
 const BREATH: usize = 256;
-/// The same for the last page, which is all of an embedded map. No page is awaited then, and in a busy runtime each
+/// The same for the last page, which is all of a small embedded map. No page is awaited then, and in a busy runtime each
 /// pause lasts until all other tasks have had their turn.
 const LAST_BREATH: usize = 16_384;
 

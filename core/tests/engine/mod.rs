@@ -10,4 +10,5 @@ mod odd_servers;
 mod pool_script;
 mod refusals;
 mod scripts;
+mod sqlite;
 mod tls;

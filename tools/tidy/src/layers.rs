@@ -24,6 +24,7 @@ const IMPURE_STD: &[&str] = &["env", "fs", "io", "net", "process", "thread"];
 
 const CORE: &str = "core/src/";
 const MODELS: &str = "model/src/";
+const MACHINE: &str = "core/crates/store/src/machine/";
 
 #[test]
 fn a_module_uses_its_own_layer_and_those_below_it() {
@@ -37,7 +38,7 @@ fn a_module_uses_its_own_layer_and_those_below_it() {
 #[test]
 fn the_model_is_pure() {
     let mut offenders = Vec::new();
-    for source in tree::rust().filter(|source| source.path.contains(MODELS) && !source.is_test()) {
+    for source in tree::rust().filter(|source| is_model(source) && !source.is_test()) {
         let code = without_tests(&scrub(&source.text));
         for word in IMPURE {
             for at in words(&code, word) {
@@ -54,6 +55,10 @@ fn the_model_is_pure() {
         "the models in core/crates have no I/O and no tasks; time and chance come in as arguments:",
         &offenders,
     );
+}
+
+fn is_model(source: &Source) -> bool {
+    source.path.contains(MODELS) || source.path.starts_with(MACHINE)
 }
 
 /// The files that the rules are about: all but the re-exports and the tests.

@@ -27,6 +27,8 @@ pub(crate) struct Commits {
     /// The notices that the subscriber lacks, and whether some are lost.
     unsent: Vec<Notice>,
     has_hole: bool,
+    /// Whether one of them was its own.
+    pub(crate) has_written: bool,
 }
 
 impl Commits {
@@ -77,6 +79,7 @@ impl Commits {
     pub(crate) fn committed(&mut self, number: i64, now: u64, notices: Vec<Notice>) {
         self.last = number;
         self.at = now;
+        self.has_written = true;
         self.unsent.extend(notices);
     }
 

@@ -27,6 +27,8 @@ const APPLICATION: u32 = u32::from_be_bytes(*b"Pnos");
 const OLDEST_SQLITE: i32 = 3_051_003;
 /// The first process checks all pages of a file up to this size. Damage in a larger one is found when it is read.
 const CHECKED_BYTES: u64 = 64 << 20;
+/// The room that new work may not take, unless the disk is small.
+const RESERVE: u64 = 64 << 20;
 /// How long SQLite waits for the lock of another program, before the caller decides again.
 const BUSY_WAIT: Duration = Duration::from_millis(100);
 
@@ -65,14 +67,13 @@ impl Connection {
         Self::new(&self.path, self.guards.clone(), self.run)
     }
 
-    /// The first connection of a client. It creates the tables of an empty file. The caller has the turn.
-    pub(crate) fn prepare(path: &Path, guards: Arc<Guards>, flushes: bool) -> Result<Self> {
+    /// The first connection of a client. It creates the tables of an empty file. The caller has the turn, or the file is in use.
+    pub(crate) fn prepare(path: &Path, guards: Arc<Guards>, flushes: bool, is_first: bool) -> Result<Self> {
         if rusqlite::version_number() < OLDEST_SQLITE {
             let what = format!("needs SQLite 3.51.3 or later, and this build has {}", rusqlite::version());
             return Err(about(path, ErrorKind::Invalid, &what));
         }
         let file = guards.database.metadata().map_err(|error| of_io(path, error))?;
-        let is_first = !guards.is_in_use();
         if is_first && file.len() == 0 {
             // They are those of a deleted file, which other processes may still have open.
             ["wal", "shm"].into_iter().for_each(|suffix| drop(std::fs::remove_file(sibling(path, suffix))));
@@ -90,8 +91,7 @@ impl Connection {
         }
         let boot = boot_id();
         connection.run = connection.with(|sql| begin_run(sql, file.ino(), boot, flushes))?;
-        let _pass = fork::enter();
-        connection.guards.lock(path).map_err(|error| of_io(path, error))?;
+        connection.guards.lock(path, &fork::enter()).map_err(|error| of_io(path, error))?;
         Ok(connection)
     }
 
@@ -142,6 +142,18 @@ pub(crate) fn execute(sql: &rusqlite::Connection, statement: &str) -> rusqlite::
 
 pub(crate) fn format(sql: &rusqlite::Connection) -> rusqlite::Result<u32> {
     sql.prepare_cached("PRAGMA user_version")?.query_row([], |row| row.get(0))
+}
+
+/// The bytes that can still be written, and how many of them are kept for finishing work. The file never shrinks, so its free pages count.
+pub(crate) fn room(sql: &rusqlite::Connection, path: &Path) -> rusqlite::Result<(u64, u64)> {
+    let Ok(disk) = rustix::fs::statvfs(path) else { return Ok((u64::MAX, 0)) };
+    let reserve = RESERVE.min(disk.f_blocks.saturating_mul(disk.f_frsize) / 4);
+    let mut free = disk.f_bavail.saturating_mul(disk.f_frsize);
+    if free < 4 * reserve {
+        let unused = "SELECT freelist_count * page_size FROM pragma_freelist_count, pragma_page_size";
+        free += sql.prepare_cached(unused)?.query_row([], |row| row.get::<_, i64>(0))? as u64;
+    }
+    Ok((free, reserve))
 }
 
 pub(crate) fn check_format(path: &Path, format: u32) -> Result<()> {

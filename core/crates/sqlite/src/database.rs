@@ -62,8 +62,11 @@ impl Database {
         let guards = Guards::of(&path, &fork::enter()).map_err(unusable)?;
         connection::check_header(&path, &guards)?;
         let turns = Turns::open(&path, &guards.database, &fork::enter()).map_err(unusable)?;
-        let _turn = turns.take().map_err(unusable)?;
-        let connection = Connection::prepare(&path, guards, url.flushes)?;
+        // Otherwise opening writes nothing. So a tool can read a file whose turn a stopped process has.
+        let may_write = !guards.is_in_use() || !url.flushes;
+        let turn = may_write.then(|| turns.take()).transpose().map_err(unusable)?;
+        let is_first = turn.is_some() && !guards.is_in_use();
+        let connection = Connection::prepare(&path, guards, url.flushes, is_first)?;
         let commits = connection.with(Commits::at_end)?;
         let files = [path.clone(), sibling(&path, "wal"), sibling(&path, "shm")].into_iter();
         let files = files.map(|file| file.metadata().map(|found| (file, found.ino())).map_err(unusable));
@@ -128,7 +131,8 @@ impl Database {
             commits.read(sql)?;
             let moment = Moment { now: commits.now(time::wall_ms()), run: connection.run };
             let rows = Rows { sql, path: &connection.path };
-            let batch = run(&rows, moment, commands);
+            let (free, reserve) = connection::room(sql, rows.path)?;
+            let batch = run(&rows, moment, commands, free >= reserve);
             if batch.writes.is_empty() && batch.notices.is_empty() {
                 return Ok(Ok(batch.answers));
             }
@@ -192,7 +196,8 @@ impl Database {
 
     /// Closes the file. If no process writes afterwards, the file alone has all data.
     pub fn close(self) {
-        if let Ok(turn) = self.turns.take()
+        if self.commits.has_written
+            && let Ok(turn) = self.turns.take()
             && self.check_files().is_ok_and(|log| log > 0)
         {
             self.empty_log(&turn);
@@ -201,12 +206,11 @@ impl Database {
 }
 
 /// Runs commands until the turn is over.
-fn run(rows: &Rows<'_>, moment: Moment, commands: &[&Command]) -> Batch {
+fn run(rows: &Rows<'_>, moment: Moment, commands: &[&Command], has_room: bool) -> Batch {
     let end = time::machine() + TURN;
-    let (free, reserve) = path::free_space(rows.path);
     let mut batch = Batch::default();
     for command in commands {
-        let applied = if free < reserve && command.needs_room() {
+        let applied = if !has_room && command.needs_room() {
             Err(errors::full(rows.path))
         } else {
             without_panic(|| machine::apply(Some(rows), &mut batch.writes, moment, command))

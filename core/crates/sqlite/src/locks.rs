@@ -5,7 +5,7 @@
 use std::fs::{File, OpenOptions};
 use std::io;
 use std::os::fd::AsRawFd;
-use std::os::unix::fs::{FileExt, MetadataExt};
+use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
 use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
@@ -21,6 +21,9 @@ type Bytes = (i64, i64);
 const SHARED: Bytes = (0x4000_0002, 510);
 /// Its shared lock on the index of the log. Without any, a connection that opens clears the index.
 const INDEX_IN_USE: Bytes = (128, 1);
+
+/// A byte of the database that only Ponos locks, once the file is checked and ready.
+const READY: Bytes = (0x4000_1000, 1);
 
 /// Where the locks of the next writer and of the current one begin in the lock file. Each is as long as the pid of its holder.
 const NEXT: i64 = 0;
@@ -78,17 +81,21 @@ impl Guards {
         Ok(guards)
     }
 
-    /// Whether any connection has the file open.
+    /// Whether any client has the file open.
     pub(crate) fn is_in_use(&self) -> bool {
-        self.index.get().is_some() || foreign_lock(&self.database, SHARED).is_some()
+        self.index.get().is_some() || foreign_lock(&self.database, READY).is_some()
     }
 
-    /// Takes the locks, while a connection has them. The caller has the turn.
-    pub(crate) fn lock(&self, path: &Path) -> io::Result<()> {
+    /// Takes the locks, while a connection has them.
+    pub(crate) fn lock(&self, path: &Path, _pass: &Pass) -> io::Result<()> {
+        // A second open file of the index would end SQLite's locks when it is closed.
+        static LOCKING: Mutex<()> = Mutex::new(());
+        let _alone = LOCKING.lock().unwrap_or_else(PoisonError::into_inner);
         if self.index.get().is_none() {
             let index = File::open(sibling(path, "shm"))?;
             fcntl(&self.database, F_OFD_SETLK, F_RDLCK, SHARED)?;
             fcntl(&index, F_OFD_SETLK, F_RDLCK, INDEX_IN_USE)?;
+            fcntl(&self.database, F_OFD_SETLK, F_RDLCK, READY)?;
             self.index.get_or_init(|| index);
         }
         Ok(())
@@ -96,7 +103,7 @@ impl Guards {
 }
 
 fn open_or_create(path: &Path) -> io::Result<File> {
-    OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path)
+    OpenOptions::new().custom_flags(libc::O_NOFOLLOW).read(true).write(true).create(true).truncate(false).open(path)
 }
 
 /// The lock file, by which writers take turns. SQLite's own way is to sleep and try again, which starves a light writer.

@@ -98,13 +98,6 @@ fn file_system(path: &Path) -> Option<String> {
     Some(name.iter().take_while(|letter| **letter != 0).map(|letter| char::from(*letter as u8)).collect())
 }
 
-/// The bytes that can still be written beside a file, and how many of them are kept for finishing work.
-pub(crate) fn free_space(path: &Path) -> (u64, u64) {
-    let Ok(disk) = rustix::fs::statvfs(path) else { return (u64::MAX, 0) };
-    let total = disk.f_blocks.saturating_mul(disk.f_frsize);
-    (disk.f_bavail.saturating_mul(disk.f_frsize), (total / 4).min(64 << 20))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -15,7 +15,7 @@ use ponos_store::machine::{Answer, Command};
 use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::bell::{Alarm, Bell};
-use crate::connection::Connection;
+use crate::connection::{Connection, room};
 use crate::database::{Database, without_panic};
 use crate::errors::{held, of_io};
 use crate::locks::Turns;
@@ -189,9 +189,11 @@ impl Backend for Sqlite {
         drop(self.wake(|_| ()));
     }
 
-    fn disk(&self) -> Result<Option<Disk>> {
-        let (free, reserve) = path::free_space(&self.shared.path);
-        Ok(Some(Disk { place: self.shared.path.display().to_string(), flushes: self.flushes, free, reserve }))
+    fn disk(&self) -> Reply<'_, Option<Disk>> {
+        Box::pin(async {
+            let (free, reserve) = self.on_reader(|reader| reader.with(|sql| room(sql, &reader.path))).await?;
+            Ok(Some(Disk { place: self.shared.path.display().to_string(), flushes: self.flushes, free, reserve }))
+        })
     }
 
     fn backup<'a>(&'a self, file: &'a Path) -> Reply<'a, ()> {

@@ -47,8 +47,8 @@ pub trait Backend: Send + Sync {
     fn listen(&self) {}
 
     /// Where the data is, unless it is in memory.
-    fn disk(&self) -> Result<Option<Disk>> {
-        Ok(None)
+    fn disk(&self) -> Reply<'_, Option<Disk>> {
+        Box::pin(async { Ok(None) })
     }
 
     /// Writes a consistent copy of the store into an empty file.
@@ -83,7 +83,7 @@ pub struct Disk {
     pub place: String,
     /// Whether a commit is flushed before it is answered.
     pub flushes: bool,
-    /// The bytes that can still be written.
+    /// The bytes that can still be written: those of the disk, and those that deleted data has left.
     pub free: u64,
     /// With fewer free bytes, commands that [need room](Command::needs_room) are refused.
     pub reserve: u64,

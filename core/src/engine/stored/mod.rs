@@ -164,29 +164,26 @@ impl Engine for StoredEngine {
     }
 
     fn ping(&self) -> Reply<'_, ()> {
-        self.store.read(|tx| Ok(drop(catalog::objects_in(tx, ""))))
+        self.store.apply(Command::Ping)
     }
 
     fn durability(&self) -> Reply<'_, Durability> {
-        Box::pin(ready(self.store.backend.disk().map(|disk| {
-            let persistence = match disk {
+        Box::pin(async {
+            let persistence = match self.store.backend.disk().await? {
                 None => Persistence::Off,
                 Some(disk) if disk.flushes => Persistence::SyncedLog,
                 Some(_) => Persistence::Log,
             };
-            Durability {
-                persistence,
-                replicas: Some(0),
-                confirmed_by: 0,
-                eviction: Some("noeviction".to_owned()),
-            }
-        })))
+            let eviction = Some("noeviction".to_owned());
+            Ok(Durability { persistence, replicas: Some(0), confirmed_by: 0, eviction })
+        })
     }
 
     fn check(&self) -> Reply<'_, Vec<Finding>> {
-        Box::pin(ready(
-            self.store.backend.disk().map(|disk| disk.iter().flat_map(finding::of_disk).collect()),
-        ))
+        Box::pin(async {
+            let Some(disk) = self.store.backend.disk().await? else { return Ok(Vec::new()) };
+            Ok(finding::of_disk(&disk, self.ping().await.err()))
+        })
     }
 
     fn objects(&self) -> Reply<'_, Listing> {

@@ -1,6 +1,6 @@
 //! What every write to a map means: [`eval`] is the one definition.
 //!
-//! The memory engine runs it, every script of the Redis engine is tested against it with random operations,
+//! The machine of the store runs it, every script of the Redis engine is tested against it with random operations,
 //! and the documentation of each method points to it. Sizes and names are checked before a call becomes an
 //! [`Op`]; what is left to decide depends on the entry that is there.
 

@@ -1,4 +1,4 @@
-//! Requests to the log of a stream, and its answers. The rules are in `machine/log.rs` of the crate `ponos-store`.
+//! Requests to the log of a stream, and its answers. The rules are in `machine/publish.rs` of the crate `ponos-store`.
 
 use std::sync::Arc;
 

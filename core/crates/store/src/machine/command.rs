@@ -48,6 +48,8 @@ pub enum Command {
     Reply(String, Bytes),
     /// Deletes some rows of dropped tables. Answers whether more are left.
     Sweep,
+    /// Changes nothing. Its answer shows that commands are taken.
+    Ping,
 }
 
 /// A change of a stream.
@@ -135,14 +137,14 @@ impl Command {
             | Self::DestroyPool(object) => Some(object.scope()),
             Self::Step(step, _) => Some(&step.scope),
             Self::Import(scope, ..) => Some(scope),
-            Self::Reply(..) | Self::Sweep => None,
+            Self::Reply(..) | Self::Sweep | Self::Ping => None,
         }
     }
 
     /// Whether it is lost without harm if the machine goes down: a heartbeat or a reply. It needs no flush, and goes first.
     #[must_use]
     pub const fn is_transient(&self) -> bool {
-        matches!(self, Self::RenewWorker(..) | Self::Group(_, _, GroupCommand::Renew(_)) | Self::Reply(..))
+        matches!(self, Self::RenewWorker(..) | Self::Group(_, _, GroupCommand::Renew(_)) | Self::Reply(..) | Self::Ping)
     }
 
     /// Whether a store that is nearly full refuses it. The others finish or delete work, so that the store can drain.
@@ -158,7 +160,7 @@ impl Command {
             | Self::RenewWorker(..)
             | Self::DestroyPool(_)
             | Self::Reply(..)
-            | Self::Sweep => false,
+            | Self::Sweep | Self::Ping => false,
         }
     }
 }

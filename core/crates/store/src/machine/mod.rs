@@ -52,6 +52,7 @@ pub fn apply(
             tx.notify(Notice::Reply(address.clone(), reply.clone()));
             Ok(().into())
         }
+        Command::Ping => Ok(().into()),
         Command::Sweep => {
             import::drop_abandoned(tx);
             Ok(catalog::sweep(tx).into())

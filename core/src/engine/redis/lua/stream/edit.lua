@@ -20,7 +20,7 @@ if kind == 'samples' then
   return 1
 end
 
--- The parts without their versions, by their fields. codec/group.rs has their layout.
+-- The parts without their versions, by their fields. records/group.rs of the store has their layout.
 local stored, fields, parts = redis.call('HGETALL', group), {}, {}
 for at = 1, #stored, 2 do
   if string.find(stored[at], '^[lm]') then fields[#fields + 1], parts[stored[at]] = stored[at], string.sub(stored[at + 1], 9) end

@@ -1,4 +1,4 @@
--- Publishes what has conditions, ids or delays; the same decisions as model/stream/log.rs, which the tests compare with it.
+-- Publishes what has conditions, ids or delays; the same decisions as machine/publish.rs of the store, by the tests.
 --
 -- ARGV, after those of every publish: the number of requests, then each: its head (flags, the last number it expects,
 -- the event after which it may have been done before, the number of its events) and for each event its id, its delay

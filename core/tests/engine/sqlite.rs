@@ -1,0 +1,162 @@
+//! What only a SQLite file has: notices between its clients, large rows, copies, and dropped tables.
+
+use std::time::Duration;
+
+use ponos::stream::{Item, ReaderOptions, Start};
+use ponos::{ErrorKind, Ponos, Result, SetOptions};
+use ponos_test_support::{SqliteFile, soon, until};
+
+/// Runs SQL on the file beside its clients, and returns the number that it selects, if any.
+fn sql(file: &SqliteFile, statement: &str) -> Option<i64> {
+    let connection = rusqlite::Connection::open(file.path()).unwrap();
+    let mut statement = connection.prepare(statement).unwrap();
+    statement.query_map([], |row| row.get(0)).unwrap().next().transpose().unwrap()
+}
+
+#[tokio::test]
+async fn a_value_changes_between_small_and_large_and_leaves_nothing_behind() -> Result<()> {
+    let file = SqliteFile::new();
+    let client = Ponos::open(&file.url()).await?;
+    let other = Ponos::open(&file.url()).await?;
+    let map = client.map("m").await?;
+    let copy = other.map("m").await?;
+    for size in [10, 5_000, 0, 1 << 20, 2_000, 10, 5_000] {
+        map.set("k", vec![7; size]).await?;
+        until("the other client has it", || copy.get("k").is_some_and(|value| value.len() == size)).await;
+        let stored = other.scope("m").map_entries("m", Default::default()).await?;
+        assert_eq!(stored.entries[0].1.value.len(), size);
+    }
+    let count = "SELECT (SELECT count(*) FROM large) - (SELECT count(*) FROM rows WHERE value IS NULL)";
+    assert_eq!(sql(&file, count), Some(0));
+    map.destroy().await?;
+    until("its rows are swept", || sql(&file, "SELECT count(*) FROM rows") == Some(1)).await;
+    assert_eq!(sql(&file, "SELECT count(*) FROM large"), Some(0));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_row_that_cannot_be_read_fails_its_command_and_is_not_taken_for_missing() -> Result<()> {
+    let file = SqliteFile::new();
+    let client = Ponos::open(&file.url()).await?;
+    let map = client.map("m").await?;
+    map.set("k", vec![b'1'; 5_000]).await?;
+    sql(&file, "DELETE FROM large");
+    let error = map.incr("k", 1).await.expect_err("the value is gone");
+    assert_eq!((error.kind(), error.maybe_applied()), (ErrorKind::Internal, false));
+    assert!(error.message().contains("is damaged"), "{error}");
+    assert_eq!(client.scope("m").map_info("m").await?.position.revision, 1);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_client_that_has_missed_notices_finds_the_delayed_event_among_them() -> Result<()> {
+    let file = SqliteFile::new();
+    let client = Ponos::open(&file.url()).await?;
+    let stream = client.stream("s").await?;
+    let publisher = Ponos::open(&file.url()).await?;
+    // Notices that cannot be read count as missed.
+    sql(&file, "CREATE TRIGGER garble AFTER INSERT ON commits BEGIN UPDATE commits SET notices = x'3f'; END");
+    let options = ponos::stream::PublishOptions::default().delay(Duration::from_millis(300));
+    publisher.stream("s").await?.publish_with("t", "late", options).await?;
+    publisher.close().await;
+    sql(&file, "DROP TRIGGER garble");
+    let mut reader = stream.reader_with(ReaderOptions::default().from(Start::First)).await?;
+    assert!(matches!(soon("the event", reader.next()).await, Some(Ok(Item::Event(_)))));
+    Ok(())
+}
+
+#[tokio::test]
+async fn positions_and_revisions_from_behind_a_restored_backup_name_nothing_new() -> Result<()> {
+    let file = SqliteFile::new();
+    let backup = file.folder().join("backup.db");
+    let client = Ponos::open(&file.url()).await?;
+    let stream = client.stream("s").await?;
+    let map = client.map("m").await?;
+    stream.publish("t", "kept").await?;
+    map.set("k", "kept").await?;
+    client.backup(&backup).await?;
+    stream.publish("t", "lost").await?;
+    let lost_event = stream.info().await?.and_then(|info| info.last).unwrap();
+    map.set("k", "lost").await?;
+    let lost_revision = map.entry("k").unwrap().revision;
+    client.close().await;
+    std::fs::copy(&backup, file.path()).unwrap();
+
+    let client = Ponos::open(&file.url()).await?;
+    let map = client.map("m").await?;
+    assert_eq!(map.get("k").unwrap(), "kept");
+    map.set("k", "new").await?;
+    let stale = map.set_with("k", "stale", SetOptions::default().if_revision(lost_revision)).await;
+    assert_eq!(stale.map(drop).map_err(|error| error.kind()), Err(ErrorKind::Conflict));
+    let stream = client.stream("s").await?;
+    stream.publish("t", "new").await?;
+    let mut reader = stream.reader_with(ReaderOptions::default().from(Start::Behind(lost_event))).await?;
+    assert!(matches!(soon("the gap", reader.next()).await, Some(Ok(Item::Gap(_)))));
+    assert!(matches!(soon("the event", reader.next()).await, Some(Ok(Item::Event(event))) if event.payload() == "new"));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_restart_of_the_machine_begins_a_generation_only_after_unflushed_writes() -> Result<()> {
+    for (parameters, begins) in [("", false), ("?sync=normal", true)] {
+        let file = SqliteFile::new();
+        let mut generations = Vec::new();
+        for has_restarted in [false, false, true] {
+            if has_restarted {
+                sql(&file, "UPDATE state SET unflushed_boot = 'earlier' WHERE unflushed_boot NOT NULL");
+            }
+            let client = Ponos::open(&format!("{}{parameters}", file.url())).await?;
+            let stream = client.stream("s").await?;
+            stream.publish("t", "x").await?;
+            generations.push(stream.info().await?.and_then(|info| info.last).unwrap().generation);
+            client.close().await;
+        }
+        assert_eq!([generations[1] > generations[0], generations[2] > generations[1]], [false, begins]);
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_client_stops_writing_when_a_later_release_has_migrated_the_file() -> Result<()> {
+    let file = SqliteFile::new();
+    let map = Ponos::open(&file.url()).await?.map("m").await?;
+    map.set("k", "1").await?;
+    sql(&file, "PRAGMA user_version = 2");
+    let error = map.set("k", "2").await.expect_err("the format is newer");
+    assert!(error.message().contains("has format 2") && !error.maybe_applied(), "{error}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_export_says_which_objects_have_changed_meanwhile() -> Result<()> {
+    /// Writes to a map when the export has come to another object.
+    struct Meddler(Vec<u8>, Option<ponos::Map>);
+
+    impl std::io::Write for Meddler {
+        fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+            if let Some(map) = self.1.take_if(|_| bytes.windows(4).any(|part| part == b"m:b:")) {
+                let write = || tokio::runtime::Handle::current().block_on(map.set("k", "changed"));
+                tokio::task::block_in_place(write).unwrap();
+            }
+            self.0.write(bytes)
+        }
+
+        fn flush(&mut self) -> std::io::Result<()> {
+            Ok(())
+        }
+    }
+
+    let file = SqliteFile::new();
+    let client = Ponos::open(&file.url()).await?;
+    let scope = client.scope("shop");
+    for name in ["a", "b"] {
+        scope.map(name).await?.set("k", "v").await?;
+    }
+    let mut export = Meddler(Vec::new(), Some(scope.map("a").await?));
+    let changed = scope.export(&mut export).await?.changed;
+    assert_eq!(changed.iter().map(|object| &*object.name).collect::<Vec<_>>(), ["a"]);
+    let refused = client.scope("copy").import(&mut &export.0[..], Default::default()).await;
+    assert!(refused.is_err_and(|error| error.message().contains("changed during the export")));
+    assert_eq!(client.objects().await?.objects.len(), 2);
+    Ok(())
+}
