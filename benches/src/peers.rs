@@ -39,6 +39,7 @@ pub fn all(root: &Path, work: Work, plan: &Plan) -> Vec<Peer> {
         }
         Work::Queues => ["ponos node", "bullmq", "ponos go", "asynq"].map(|name| queue(&root, name)).into(),
         Work::Durable => durable(&root),
+        Work::Sqlite => sqlite(&root),
         Work::Apps if !plan.apps.is_empty() => return apps(&root, plan),
         Work::Apps => apps(&root, plan),
         Work::Rings => vec![raw_redis(&root, work), olric(&root)],
@@ -147,25 +148,39 @@ fn python_queue(root: &Path, name: &'static str) -> Peer {
     Peer { needs: (folder.join(name), "tools/bench.sh"), ..peer }
 }
 
+/// A program in a folder of `benches`, on the installed Python package.
+fn our_python(root: &Path, folder: &str, name: &'static str, arguments: &[&str]) -> Peer {
+    let python = root.join("target/installed/python/bin/python");
+    let peer = Peer::new(name, &python, &root.join("benches").join(folder), arguments);
+    Peer { needs: (python, "make package"), ..peer }
+}
+
+/// The program of a peer in such a folder, on the packages that are installed for that peer.
+fn their_python(root: &Path, folder: &str, name: &'static str) -> Peer {
+    let packages = root.join("target/peers").join(name);
+    let environment = vec![("PYTHONPATH".to_owned(), packages.display().to_string())];
+    let program = format!("with_{name}.py");
+    let peer = Peer::new(name, Path::new("python3"), &root.join("benches").join(folder), &[&program]);
+    Peer { needs: (packages, "tools/bench.sh"), environment, ..peer }
+}
+
 /// Durable functions. Each program starts the server that it needs.
 fn durable(root: &Path) -> Vec<Peer> {
-    let folder = root.join("benches/durable");
-    let python = root.join("target/installed/python/bin/python");
-    let ours = |name, arguments: &[&str]| Peer {
-        needs: (python.clone(), "make package"),
-        ..Peer::new(name, &python, &folder, arguments)
-    };
-    let theirs = |name, program: &str| {
-        let packages = root.join("target/peers").join(name);
-        let environment = vec![("PYTHONPATH".to_owned(), packages.display().to_string())];
-        let peer = Peer::new(name, Path::new("python3"), &folder, &[program]);
-        Peer { needs: (packages, "tools/bench.sh"), environment, ..peer }
-    };
     vec![
-        ours("ponos python", &["with_ponos.py"]),
-        ours("ponos python, fsync", &["with_ponos.py", "--fsync"]),
-        theirs("temporal", "with_temporal.py"),
-        theirs("dbos", "with_dbos.py"),
+        our_python(root, "durable", "ponos python", &["with_ponos.py"]),
+        our_python(root, "durable", "ponos python, fsync", &["with_ponos.py", "--fsync"]),
+        their_python(root, "durable", "temporal"),
+        their_python(root, "durable", "dbos"),
+    ]
+}
+
+/// Tasks on a SQLite file. Each program makes the files that it needs.
+fn sqlite(root: &Path) -> Vec<Peer> {
+    let unflushed = ["with_ponos.py", "--sync", "normal", "--parts", "enqueue", "process"];
+    vec![
+        their_python(root, "sqlite", "huey"),
+        our_python(root, "sqlite", "ponos python", &["with_ponos.py"]),
+        our_python(root, "sqlite", "ponos python, sync=normal", &unflushed),
     ]
 }
 

@@ -13,6 +13,8 @@ pub enum Work {
     Queues,
     /// Durable functions, through Python.
     Durable,
+    /// Tasks on a SQLite file, through Python.
+    Sqlite,
     /// Rings of peers.
     Rings,
     /// The limiter, pub/sub and the sidecar of a ring.
@@ -29,12 +31,13 @@ pub enum Work {
 
 impl Work {
     /// All of them, in their order.
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::Maps,
         Self::Streams,
         Self::Pools,
         Self::Queues,
         Self::Durable,
+        Self::Sqlite,
         Self::Rings,
         Self::Apps,
         Self::Calls,
@@ -52,6 +55,7 @@ impl Work {
             Self::Pools => "pool",
             Self::Queues => "queue",
             Self::Durable => "durable",
+            Self::Sqlite => "sqlite",
             Self::Rings => "ring",
             Self::Apps => "apps",
             Self::Calls => "calls",
@@ -70,6 +74,7 @@ impl Work {
             Self::Pools => "pools",
             Self::Queues => "queues",
             Self::Durable => "durable",
+            Self::Sqlite => "sqlite",
             Self::Rings => "rings",
             Self::Apps => "apps",
             Self::Calls => "calls",
@@ -108,7 +113,7 @@ impl Plan {
         self.apps.is_empty() || self.apps.iter().any(|named| named == app)
     }
 
-    /// Reads `maps`, `streams`, `pools`, `queues`, `durable`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
+    /// Reads `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
     /// number of rounds (default 5), in any order.
     ///
     /// # Errors
@@ -125,7 +130,7 @@ impl Plan {
                 (None, Ok(rounds @ 1..)) => plan.rounds = rounds,
                 _ => {
                     return Err(format!(
-                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `durable`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator`, `tables`, a language or a number of rounds"
+                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator`, `tables`, a language or a number of rounds"
                     ));
                 }
             }

@@ -10,6 +10,7 @@ mod pool;
 mod queue;
 mod ring;
 mod servers;
+mod sqlite;
 mod stream;
 
 use crate::work::Work;
@@ -42,6 +43,7 @@ pub(crate) fn of(work: Work) -> &'static [Bar] {
         Work::Pools => pool::BARS,
         Work::Queues => queue::BARS,
         Work::Durable => durable::BARS,
+        Work::Sqlite => sqlite::BARS,
         Work::Rings => ring::BARS,
         Work::Apps => apps::BARS,
         Work::Calls => calls::BARS,
