@@ -2306,7 +2306,7 @@ func (s *Stream[T]) Request(ctx context.Context, topic string, payload T, timeou
 
 // Reply replies to an event that was published by Request. Returns whether the reply could be delivered: on Redis,
 // whether the client that asked is still connected, even if the request has timed out; in memory, whether the call
-// still waits.
+// still waits; on SQLite, true if another client has asked.
 //
 // Errors: [ErrInvalid] if the event is not a request, or for a payload over max_value.
 // Cost: one round trip.

@@ -908,7 +908,7 @@ type Finding struct {
 	// Server: the server's address.
 	Server string
 	// Subject: what was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server
-	// refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence" and "disk".
+	// refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes".
 	Subject string
 	// Severity: how bad it is.
 	Severity Severity

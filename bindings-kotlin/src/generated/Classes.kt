@@ -5321,7 +5321,7 @@ public class Stream<T : Any> internal constructor(
     /**
      * Replies to an event that was published by `request`. Returns whether the reply could be delivered:
      * on Redis, whether the client that asked is still connected, even if the request has timed out; in
-     * memory, whether the call still waits.
+     * memory, whether the call still waits; on SQLite, true if another client has asked.
      *
      * Errors: [PonosException.Invalid] if the event is not a request, or for a payload over `maxValue`.
      *

@@ -572,7 +572,8 @@ public data class Finding internal constructor(
     val server: String,
     /**
      * What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the
-     * server refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence" and "disk".
+     * server refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and
+     * "writes".
      */
     val subject: String,
     /** How bad it is. */

@@ -626,7 +626,7 @@ export interface Finding {
   readonly server: string;
   /**
    * What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server
-   * refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence" and "disk".
+   * refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes".
    */
   readonly subject: string;
   /** How bad it is. */

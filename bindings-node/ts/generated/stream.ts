@@ -89,7 +89,7 @@ export class Stream<T> extends Named<T> {
   /**
    * Replies to an event that was published by `request`. Returns whether the reply could be delivered: on
    * Redis, whether the client that asked is still connected, even if the request has timed out; in memory,
-   * whether the call still waits.
+   * whether the call still waits; on SQLite, true if another client has asked.
    *
    * *Errors*: `invalid` if the event is not a request, or for a payload over `max_value`.
    * *Cost*: one round trip.

@@ -335,7 +335,7 @@ class Finding(Data):
     """The server's address."""
     subject: str
     """What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server refuses
-    them, and "shard" if it does not answer. Of a SQLite file: "persistence" and "disk".
+    them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes".
     """
     severity: Literal["ok", "unknown", "warning", "danger"]
     """How bad it is."""

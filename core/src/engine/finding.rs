@@ -78,7 +78,11 @@ pub(super) fn of_disk(disk: &Disk, refusal: Option<Error>) -> Vec<Finding> {
     };
     let room = format!("there is room for {} MiB", disk.free >> 20);
     let space = match disk.free / disk.reserve.max(1) {
-        0 => (Severity::Danger, format!("{room}, so new tasks, events and keys are refused"), "free some of the disk"),
+        0 => (
+            Severity::Danger,
+            format!("{room}, so new tasks, events and keys are refused"),
+            "free some of the disk",
+        ),
         1..4 => (Severity::Warning, format!("{room}, so the disk is nearly full"), "free some of the disk"),
         _ => (Severity::Ok, room, ""),
     };
@@ -139,7 +143,10 @@ impl Facts {
             ("replicas", self.replicas()),
         ];
         let writes = self.write_stop.map(|cause| ("writes", cause.judgement()));
-        judgements.into_iter().chain(writes).map(|(subject, judgement)| Finding::new(&self.server, subject, judgement))
+        judgements
+            .into_iter()
+            .chain(writes)
+            .map(|(subject, judgement)| Finding::new(&self.server, subject, judgement))
     }
 
     fn version(&self) -> Judgement {

@@ -22,14 +22,15 @@ async fn a_value_changes_between_small_and_large_and_leaves_nothing_behind() -> 
     let copy = other.map("m").await?;
     for size in [10, 5_000, 0, 1 << 20, 2_000, 10, 5_000] {
         map.set("k", vec![7; size]).await?;
-        until("the other client has it", || copy.get("k").is_some_and(|value| value.len() == size)).await;
+        until("the other client has it", async || copy.get("k").is_some_and(|value| value.len() == size))
+            .await;
         let stored = other.scope("m").map_entries("m", Default::default()).await?;
-        assert_eq!(stored.entries[0].1.value.len(), size);
+        assert_eq!(stored.entries[0].value.len(), size);
     }
     let count = "SELECT (SELECT count(*) FROM large) - (SELECT count(*) FROM rows WHERE value IS NULL)";
     assert_eq!(sql(&file, count), Some(0));
     map.destroy().await?;
-    until("its rows are swept", || sql(&file, "SELECT count(*) FROM rows") == Some(1)).await;
+    until("its rows are swept", async || sql(&file, "SELECT count(*) FROM rows") == Some(1)).await;
     assert_eq!(sql(&file, "SELECT count(*) FROM large"), Some(0));
     Ok(())
 }
@@ -92,7 +93,9 @@ async fn positions_and_revisions_from_behind_a_restored_backup_name_nothing_new(
     stream.publish("t", "new").await?;
     let mut reader = stream.reader_with(ReaderOptions::default().from(Start::Behind(lost_event))).await?;
     assert!(matches!(soon("the gap", reader.next()).await, Some(Ok(Item::Gap(_)))));
-    assert!(matches!(soon("the event", reader.next()).await, Some(Ok(Item::Event(event))) if event.payload() == "new"));
+    assert!(
+        matches!(soon("the event", reader.next()).await, Some(Ok(Item::Event(event))) if event.payload() == "new")
+    );
     Ok(())
 }
 

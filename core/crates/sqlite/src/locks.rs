@@ -103,7 +103,13 @@ impl Guards {
 }
 
 fn open_or_create(path: &Path) -> io::Result<File> {
-    OpenOptions::new().custom_flags(libc::O_NOFOLLOW).read(true).write(true).create(true).truncate(false).open(path)
+    OpenOptions::new()
+        .custom_flags(libc::O_NOFOLLOW)
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .open(path)
 }
 
 /// The lock file, by which writers take turns. SQLite's own way is to sleep and try again, which starves a light writer.

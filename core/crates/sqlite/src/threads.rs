@@ -192,7 +192,12 @@ impl Backend for Sqlite {
     fn disk(&self) -> Reply<'_, Option<Disk>> {
         Box::pin(async {
             let (free, reserve) = self.on_reader(|reader| reader.with(|sql| room(sql, &reader.path))).await?;
-            Ok(Some(Disk { place: self.shared.path.display().to_string(), flushes: self.flushes, free, reserve }))
+            Ok(Some(Disk {
+                place: self.shared.path.display().to_string(),
+                flushes: self.flushes,
+                free,
+                reserve,
+            }))
         })
     }
 

@@ -144,7 +144,10 @@ impl Command {
     /// Whether it is lost without harm if the machine goes down: a heartbeat or a reply. It needs no flush, and goes first.
     #[must_use]
     pub const fn is_transient(&self) -> bool {
-        matches!(self, Self::RenewWorker(..) | Self::Group(_, _, GroupCommand::Renew(_)) | Self::Reply(..) | Self::Ping)
+        matches!(
+            self,
+            Self::RenewWorker(..) | Self::Group(_, _, GroupCommand::Renew(_)) | Self::Reply(..) | Self::Ping
+        )
     }
 
     /// Whether a store that is nearly full refuses it. The others finish or delete work, so that the store can drain.
@@ -160,7 +163,8 @@ impl Command {
             | Self::RenewWorker(..)
             | Self::DestroyPool(_)
             | Self::Reply(..)
-            | Self::Sweep | Self::Ping => false,
+            | Self::Sweep
+            | Self::Ping => false,
         }
     }
 }
