@@ -2,13 +2,13 @@
 # Runs the departures demo: tools/demo.sh [--lang rust|python|node|go|all] [--url URL] [arguments of the program…]
 #
 # Every language has the same program with the same arguments:
-#   --url URL                    the engine
+#   --url URL                    the engine; a SQLite file is used only if it is new, and is kept
 #   --role feed|count|board|all  feed: publish departures; count: add them up, as one of several consumers;
 #                                board: show the totals and compare them with the file; all: all in one process
 #   --data DIR                   where the flights are
 #   --pace N                     flights a second
 #   --kills N                    with "all": how many consumers are killed on the way and replaced
-# With "all" languages, processes share one server: Node publishes, a consumer in each language counts, each is killed
+# With "all" languages, processes share one engine: Node publishes, a consumer in each language counts, each is killed
 # (kill -9) in the middle of its work and another takes its place, Rust has the board. Without --url a redis-server of
 # our own runs for as long as the demo does. Fails unless the totals are exactly those of the file.
 # With --ring it is the other demo: four peers in four languages write the same flights to a ring, without a server.
@@ -31,6 +31,8 @@ example=departures
 
 # What runs, by name: none of it outlives us.
 declare -A running=()
+# The folder of our own SQLite files, if there are any.
+scratch=
 
 finish() {
     local pid
@@ -38,6 +40,7 @@ finish() {
         kill "$pid" 2>/dev/null || true
         wait "$pid" 2>/dev/null || true
     done
+    if [ -n "$scratch" ]; then rm -r "$scratch"; fi
 }
 trap finish EXIT
 
@@ -119,11 +122,33 @@ own_server() {
     exit 1
 }
 
+# The file of a sqlite:// URL.
+file_of() {
+    local path=${1#*:}
+    path=${path%%\?*}
+    path=${path#//}
+    case $path in /./* | /../* | /\~/*) path=${path#/} ;; esac
+    path=${path/#\~\//$HOME/}
+    # Decodes %20 and the like.
+    printf '%b' "$(sed -E 's/\\/\\\\/g; s/%([[:xdigit:]]{2})/\\x\1/g' <<<"$path")"
+}
+
+# SQLite has no prefix. So a file that exists is left alone, and the run gets one that is deleted at the end.
+own_file() {
+    local file parameters=${url#"${url%%\?*}"}
+    if [ ! -e "$(file_of "$url")" ]; then return; fi
+    scratch=${scratch:-$(mktemp -d target/demo/sqlite-XXXXXX)}
+    file=$scratch/$(date +%s%N).db
+    echo "demo: $(file_of "$url") exists and stays as it is; this run uses $file"
+    url=sqlite://$file$parameters
+}
+
 # Names of its own for each run: what one left that was interrupted is not counted by the next.
 own_names() {
     local prefix
     prefix=prefix=departures-$(date +%s%N):
     case $url in
+    sqlite:* | sqlite3:*) own_file ;;
     memory:* | *prefix=*) ;;
     *\?*) url=$url\&$prefix ;;
     *) url=$url?$prefix ;;
@@ -176,7 +201,7 @@ all_languages() {
     case $url in
     "") own_server ;;
     memory:*)
-        echo "demo: memory:// is inside one process; give a redis:// URL, or none" >&2
+        echo "demo: memory:// is inside one process; give a sqlite:// or redis:// URL, or none" >&2
         exit 2
         ;;
     esac
@@ -222,9 +247,9 @@ pools() {
     fi
     for language in "${languages[@]}"; do
         for engine in "${engines[@]}"; do
+            echo "demo: $language on ${engine%%:*}"
             url=$engine
             own_names
-            echo "demo: $language on ${engine%%:*}"
             (program "$language" "$url" "$data")
         done
     done

@@ -126,13 +126,15 @@ test_parity() { target/debug/parity; }
 test_readme() { target/debug/readme; }
 
 # One stage, because the demos share their folders. It needs the programs of examples/rust.
-# The two that kill processes need them to be still at work then, which depends on the machine's pace.
+# Those that kill processes need them to be still at work then, which depends on the machine's pace.
 test_demos() {
     export PONOS_BUILT=1 PONOS_PROFILE=dev
     tools/demo.sh
     tools/demo.sh --pool --lang all
     if [ "${PONOS_FULL:-}" = 1 ]; then
         tools/demo.sh --lang all
+        rm -f target/demo/flights.db*
+        tools/demo.sh --lang all --url sqlite://target/demo/flights.db
         tools/demo.sh --ring
     else
         echo "skipped the demos that kill processes: bounds in real time, for PONOS_FULL=1"

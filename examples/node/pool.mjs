@@ -36,7 +36,7 @@ function count(job) {
 
 const client = await open(url);
 const pool = await client.pool("flights", { codec: json() });
-// On Redis, any number of other processes could do this.
+// On SQLite or Redis, any number of other processes could do this.
 await pool.work({ count }, { concurrency: 8, onError: (error) => console.log(`${error}; it is retried`) });
 
 const tasks = [];

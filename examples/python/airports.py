@@ -145,7 +145,7 @@ async def count(
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0] if __doc__ else None)
-    parser.add_argument("--url", required=True, help="a Redis server, which all workers share")
+    parser.add_argument("--url", required=True, help="a SQLite file or a Redis server, for all workers")
     parser.add_argument("--work", help="be a worker of the pool of this name")
     parser.add_argument("--workers", type=int, default=3)
     parser.add_argument("--kills", type=int, default=3)

@@ -41,7 +41,7 @@ async def main(url: str, folder: Path) -> None:
     tasks, total = [], Counter[str]()
     async with ponos.open(url) as client:
         pool = await client.pool("flights", codec=ponos.json)
-        async with pool.work({"count": count}, concurrency=8):  # on Redis, also in any other process
+        async with pool.work({"count": count}, concurrency=8):  # on SQLite or Redis, in any process
             for (airport, month), delays in reports.items():
                 report = {"airport": airport, "month": month, "delays": delays}
                 task = await pool.enqueue(

@@ -68,7 +68,7 @@ func main() {
 	client := must(ponos.Open(ctx, url))
 	defer client.Close()
 	pool := must(ponos.PoolOf(ctx, client, "flights", ponos.JSON[any]()))
-	// On Redis, any number of other processes could do this.
+	// On SQLite or Redis, any number of other processes could do this.
 	must(pool.Work(ctx, map[string]ponos.TaskHandler[any]{counting.Name: counting.Handler(count)}, ponos.Concurrency(8)))
 
 	var tasks []*ponos.Task[Counts]

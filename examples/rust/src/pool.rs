@@ -69,7 +69,7 @@ async fn main() -> Result<()> {
 
     let client = Ponos::open(url).await?;
     let pool = client.pool("flights").await?;
-    // On Redis, any number of other processes could do this.
+    // On SQLite or Redis, any number of other processes could do this.
     let handlers = Handlers::new().on("count", count);
     let _worker = pool.work_with(handlers, WorkOptions::default().concurrency(8)).await?;
 
