@@ -16,6 +16,8 @@ import pytest
 ROOT = Path(__file__).parents[2]
 PORTS = ["6379", "8000", "7667"]
 PATIENCE = 600
+# Here the reader leaves SQLite.
+STOP_ALL = "Stop the web app, the worker and the dashboard with Ctrl-C."
 
 
 @pytest.fixture
@@ -79,10 +81,13 @@ class Reader:
         pieces = [re.escape(piece.strip()) for piece in " ".join(wanted.split()).split("…")]
         assert not wanted or re.fullmatch(".*".join(pieces), " ".join(done.stdout.split())), done.stdout
 
+    def stop(self, terminal: str) -> None:
+        self.terminals[terminal].send_signal(signal.SIGINT)
+        self.terminals[terminal].wait(PATIENCE)
+
     def start(self, terminal, command):
         if terminal in self.terminals:
-            self.terminals[terminal].send_signal(signal.SIGINT)
-            self.terminals[terminal].wait(PATIENCE)
+            self.stop(terminal)
         script = ["bash", "-ec", f"{self.preparation}exec {command}"]
         self.terminals[terminal] = subprocess.Popen(script, cwd=self.folder, env=self.environment)
         if port := re.search(r"--port (\d+)", command):
@@ -99,11 +104,18 @@ class Reader:
         elif terminal := re.fullmatch(r"# Terminal (\d)\n(.*\n)", text):
             self.start(*terminal.groups())
         elif "export PONOS_URL" in text:
-            self.preparation = text
-        elif text.startswith(("curl", "ponos")):
+            self.preparation += text
+        elif text.startswith(("curl", "ponos")) and wanted:
             until(lambda: self.run(text, wanted))
         else:
             self.run(text, wanted)
+
+    def read(self, part: str) -> None:
+        for step in re.findall(r"(?s)```(\w+)\n(.*?)```\n(?:\n```text\n(.*?)```)?", part):
+            self.follow(*step)
+
+    def busy_terminals(self) -> list[str]:
+        return sorted(terminal for terminal, process in self.terminals.items() if process.poll() is None)
 
     def close(self):
         for process in self.terminals.values():
@@ -124,12 +136,16 @@ def test_each_step_does_what_the_page_says(language, ports, tmp_path, request):
     page = page_in(language, ports)
     reader = Reader(tmp_path)
     request.addfinalizer(reader.close)
-    steps = re.findall(r"(?s)```(\w+)\n(.*?)```\n(?:\n```text\n(.*?)```)?", page)
-    for step in steps:
-        reader.follow(*step)
+    on_sqlite, on_redis = page.split(STOP_ALL)
 
-    assert sorted(reader.terminals) == ["2", "3", "4", "5"]
-    assert [process.poll() for process in reader.terminals.values()] == [None] * 4
+    reader.read(on_sqlite)
+    assert reader.busy_terminals() == ["2", "3", "4"]
     dashboard = re.search(r"Open <(.*?)>", page)[1]
     assert b"Ponos" in until(lambda: urllib.request.urlopen(dashboard, timeout=PATIENCE).read())
+
+    for terminal in reader.busy_terminals():
+        reader.stop(terminal)
+    assert (tmp_path / "signups.db").exists()
+    reader.read(on_redis)
+    assert reader.busy_terminals() == ["2", "3", "4"]
     subprocess.run(type_check(language, tmp_path), cwd=tmp_path, check=True)
