@@ -3,7 +3,8 @@
  *
  * A **map** is replicated: every process reads its own copy with no round trip, writes are atomic operations,
  * and changes arrive in order, with data, without gaps. A **stream** is a log of events: readers see all of it, and
- * sinks share the work and answer for each event. The same program runs embedded or on Redis, by changing a URL.
+ * sinks share the work and answer for each event. The same program runs in memory, on SQLite or on Redis,
+ * by changing a URL.
  *
  * @example
  * import { json, open } from "@ponos/ponos";

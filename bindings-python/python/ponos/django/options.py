@@ -30,7 +30,7 @@ class BackendOptions:
     """The keys of `OPTIONS`. Only `url` is required."""
 
     url: Annotated[str, _NAME]
-    """The server, such as `redis://localhost:6379`: see `ponos.open`."""
+    """The engine, such as `redis://localhost:6379` or `sqlite://tasks.db`: see `ponos.open`."""
     pool: Annotated[str, _NAME] = "django"
     """The name of the pool. Projects that share a server need different names."""
     enqueue_on_commit: bool = True

@@ -61,7 +61,7 @@ def _backend(alias: str) -> PonosBackend:
         raise ImproperlyConfigured(f"TASKS[{alias!r}]['BACKEND'] is not 'ponos.django.PonosBackend'")
     if backend.settings.url.startswith("memory:"):
         raise ImproperlyConfigured(
-            "a worker cannot reach the memory:// of another process: use a redis:// url"
+            "a worker cannot reach the memory:// of another process: use a sqlite:// or redis:// url"
         )
     return backend
 
