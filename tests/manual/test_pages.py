@@ -40,6 +40,7 @@ def test_the_reference_has_each_command():
     ("opener", "url"),
     [
         (ponos.sync.open, "memory://"),
+        (ponos.sync.open, "sqlite://unopened.db"),
         (ponos.sync.open, "rediss+sentinel://127.0.0.1:1/primary"),
         (ponos.sync.join_ring, "ring://127.0.0.1:0/shop"),
         (ponos.sync.connect_ring, "ring://127.0.0.1:1/shop"),

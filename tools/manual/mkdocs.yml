@@ -62,7 +62,9 @@ nav:
           - testing.md
           - deploys.md
           - production.md
+          - engines.md
           - connecting.md
+          - sqlite.md
           - redis.md
           - operating.md
           - monitoring.md

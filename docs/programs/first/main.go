@@ -15,7 +15,7 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	client, err := ponos.Open(ctx, "memory://") // redis://host:6379 runs the same program
+	client, err := ponos.Open(ctx, "memory://") // or sqlite://app.db, or redis://host:6379
 	if err != nil {
 		return err
 	}

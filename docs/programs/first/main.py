@@ -8,7 +8,7 @@ async def send(job: ponos.Job[str]) -> str:
 
 
 async def main() -> None:
-    async with ponos.open("memory://") as client:  # redis://host:6379 runs the same program
+    async with ponos.open("memory://") as client:  # or sqlite://app.db, or redis://host:6379
         prices = await client.map("prices", codec=ponos.json)
         await prices.set("btc", 64_000)
         print("btc", prices["btc"])  # the local copy: no await, no round trip
@@ -25,7 +25,7 @@ async def main() -> None:
             await billed.wait()
 
         mails = await client.pool("mails", codec=ponos.text)
-        async with mails.work({"send": send}):  # on Redis, any process can be the worker
+        async with mails.work({"send": send}):  # on SQLite or Redis, any process can be the worker
             task = await mails.enqueue("send", "ann", retries=3)
             print(await task.result())
 
