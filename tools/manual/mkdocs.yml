@@ -124,6 +124,8 @@ nav:
       - internals/pool.md
       - internals/handlers.md
       - internals/ring.md
+      - internals/store.md
+      - internals/sqlite.md
       - internals/redis.md
       - internals/time.md
       - internals/formats.md

@@ -22,15 +22,16 @@ async fn a_value_changes_between_small_and_large_and_leaves_nothing_behind() -> 
     let copy = other.map("m").await?;
     for size in [10, 5_000, 0, 1 << 20, 2_000, 10, 5_000] {
         map.set("k", vec![7; size]).await?;
-        until("the other client has it", async || copy.get("k").is_some_and(|value| value.len() == size))
-            .await;
+        let has_it = || copy.get("k").is_some_and(|value| value.len() == size);
+        until("the other client has it", async || Result::<_>::Ok(has_it())).await?;
         let stored = other.scope("m").map_entries("m", Default::default()).await?;
         assert_eq!(stored.entries[0].value.len(), size);
     }
     let count = "SELECT (SELECT count(*) FROM large) - (SELECT count(*) FROM rows WHERE value IS NULL)";
     assert_eq!(sql(&file, count), Some(0));
     map.destroy().await?;
-    until("its rows are swept", async || sql(&file, "SELECT count(*) FROM rows") == Some(1)).await;
+    let is_swept = || sql(&file, "SELECT count(*) FROM rows") == Some(1);
+    until("its rows are swept", async || Result::<_>::Ok(is_swept())).await?;
     assert_eq!(sql(&file, "SELECT count(*) FROM large"), Some(0));
     Ok(())
 }
