@@ -135,7 +135,7 @@ impl Case {
         let calm = chance.percent(5);
         let mut faults = Vec::new();
         let (mut at, mut clock_set) = (1_000, None);
-        while at < active && !calm && climate.has_servers() {
+        while at < active && !calm && climate != Climate::Embedded {
             let fault = Fault::random(&mut chance, clients, climate);
             // Between two jumps of a clock those who are there must have seen the first.
             let is_clock = matches!(fault, Fault::Clock(_));

@@ -1,9 +1,9 @@
 //! Clients on a real SQLite file in simulated time. Each has a connection of its own, as a process does, and a task in place of the
-//! writer's thread. Commits are late by chance, so commands share them, and some ring no bell.
+//! writer's thread. Commits are late by chance, so commands share them. A silence stops all that a client does on the file.
 #![allow(clippy::disallowed_methods, reason = "a simulation's clock is that of its paused runtime")]
 
 use std::collections::BTreeMap;
-use std::future::ready;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,7 +17,9 @@ use ponos_test_support::{Chance, SqliteFile};
 use tokio::sync::{Notify, oneshot, watch};
 use tokio::time::{Instant, sleep};
 
+use crate::case::Case;
 use crate::deployment::BEGINNING;
+use crate::fault::Fault;
 
 type Job = (Command, oneshot::Sender<Result<Answer>>);
 
@@ -28,6 +30,9 @@ pub(crate) struct Disk {
     began: Instant,
     bell: watch::Sender<()>,
     chance: Mutex<Chance>,
+    faults: Vec<(u64, Fault)>,
+    /// When all faults end.
+    quiet: u64,
     /// The latest process of each client.
     processes: Mutex<BTreeMap<usize, Arc<Process>>>,
 }
@@ -39,6 +44,8 @@ struct Process {
     jobs: Mutex<Vec<Job>>,
     alarm: Notify,
     began: Instant,
+    /// In milliseconds since `began`, by their start.
+    silences: Vec<Range<u64>>,
 }
 
 impl std::fmt::Debug for Process {
@@ -48,12 +55,14 @@ impl std::fmt::Debug for Process {
 }
 
 impl Disk {
-    pub(crate) fn new(seed: u64) -> Self {
+    pub(crate) fn new(case: &Case) -> Self {
         Self {
             file: SqliteFile::new(),
             began: Instant::now(),
             bell: watch::Sender::new(()),
-            chance: Mutex::new(Chance::new(seed)),
+            chance: Mutex::new(Chance::new(case.seed)),
+            faults: case.faults.clone(),
+            quiet: case.active,
             processes: Mutex::default(),
         }
     }
@@ -62,7 +71,9 @@ impl Disk {
         let (settings, deployment) = Settings::with_deployment(&self.file.url(), &OpenOptions::default())?;
         let hub = Arc::new(Hub::default());
         let database = Database::open(&deployment.sqlite.expect("the url of a file"), hub.clone())?;
+        let own = self.faults.iter().filter(|(_, fault)| fault.client() == Some(client));
         let process = Arc::new(Process {
+            silences: own.map(|(at, fault)| *at..self.quiet.min(at + fault.length())).collect(),
             database: Mutex::new(Some(database)),
             jobs: Mutex::default(),
             alarm: Notify::new(),
@@ -89,6 +100,16 @@ fn gone() -> Error {
 }
 
 impl Process {
+    fn elapsed(&self) -> u64 {
+        self.began.elapsed().as_millis() as u64
+    }
+
+    async fn end_of_silence(&self) {
+        while let Some(silence) = self.silences.iter().find(|silence| silence.contains(&self.elapsed())) {
+            sleep(Duration::from_millis(silence.end - self.elapsed())).await;
+        }
+    }
+
     async fn serve(self: Arc<Self>, hub: Arc<Hub>, bell: watch::Sender<()>, mut chance: Chance) {
         let mut rings = bell.subscribe();
         loop {
@@ -98,7 +119,8 @@ impl Process {
                 _ = rings.changed(), if hub.is_listening() => {}
                 () = sleep(Duration::from_secs(1)) => {}
             }
-            sleep(Duration::from_millis(*chance.pick(&[0, 0, 0, 1, 2, 30]))).await;
+            sleep(Duration::from_millis(*chance.pick(&[0, 0, 0, 1, 2, 5]))).await;
+            self.end_of_silence().await;
             rings.mark_unchanged();
             let jobs = std::mem::take(&mut *self.jobs.lock());
             let Some(database) = &mut *self.database.lock() else { return };
@@ -108,7 +130,7 @@ impl Process {
             }
             let answers = database.commit(|| jobs.iter().map(|(command, _)| command).collect());
             assert_eq!(answers.len(), jobs.len(), "a turn takes no simulated time");
-            if !jobs.iter().all(|(command, _)| command.is_transient()) && !chance.percent(2) {
+            if !jobs.iter().all(|(command, _)| command.is_transient()) {
                 bell.send_replace(());
                 rings.mark_unchanged();
             }
@@ -121,7 +143,7 @@ impl Process {
 
 impl Backend for Process {
     fn now(&self) -> u64 {
-        BEGINNING + self.began.elapsed().as_millis() as u64
+        BEGINNING + self.elapsed()
     }
 
     fn apply(&self, command: Command) -> Reply<'_, Answer> {
@@ -134,9 +156,10 @@ impl Backend for Process {
     }
 
     fn read(&self, query: Query) -> Reply<'_, Found> {
-        Box::pin(ready(
-            self.database.lock().as_ref().ok_or_else(gone).and_then(|database| database.read(&query)),
-        ))
+        Box::pin(async move {
+            self.end_of_silence().await;
+            self.database.lock().as_ref().ok_or_else(gone)?.read(&query)
+        })
     }
 
     fn listen(&self) {

@@ -140,7 +140,7 @@ pub enum Climate {
     Lossy,
     /// There is no server: the clients share the memory engine. Clients and workers end and come back.
     Embedded,
-    /// The same on a SQLite file, where a client that is killed leaves its work behind.
+    /// The same on a SQLite file, where a client may be cut off from the file, and one that is killed leaves its work behind.
     OnDisk,
 }
 
@@ -186,6 +186,9 @@ impl Fault {
         let client = chance.below(clients as u64) as usize;
         let which = *chance.pick(&[Which::All, Which::Newest, Which::Oldest]);
         let time = |chance: &mut Chance| *chance.pick(&[50, 300, 1_000, 3_000, 8_000, 20_000]);
+        if climate == Climate::OnDisk {
+            return Self::Silence(client, Which::All, time(chance));
+        }
         match chance.below(if climate == Climate::Lossy { 25 } else { 21 }) {
             0..=2 => Self::Cut(client, which),
             3..=6 => {

@@ -141,7 +141,7 @@ fn play(case: &Case, pulse: Arc<Pulse>, recorded: bool) -> (Report, Vec<Asked>) 
         }
         let (history, log) = (Shared::default(), Log::capture());
         let number = RUNS.fetch_add(1, Ordering::Relaxed);
-        let disk = (case.climate == Climate::OnDisk).then(|| Arc::new(Disk::new(case.seed)));
+        let disk = (case.climate == Climate::OnDisk).then(|| Arc::new(Disk::new(case)));
         let stage =
             Stage { number, case: Arc::new(case.clone()), net, disk, history, players: Arc::default() };
         if beside(&mut world, conduct(&stage)).await.is_none() {

@@ -15,6 +15,8 @@ const OVERHEAD: i64 = 32;
 /// A commit is kept until this many bytes have followed it, and at least this many milliseconds.
 const KEPT_BYTES: i64 = 1 << 20;
 const KEPT_TIME: i64 = 2_000;
+/// With this many bytes behind it, it goes however young it is.
+const MOST_BYTES: i64 = 16 << 20;
 /// The clock stands still while the machine's is behind it by less than this. Further back, it follows.
 const HELD: u64 = 60_000;
 
@@ -69,8 +71,8 @@ impl Commits {
         sql.prepare_cached("INSERT INTO commits VALUES (?1, ?2, ?3)")?
             .execute(params![number, now, notices])?;
         if number / (KEPT_BYTES / 16) > self.last / (KEPT_BYTES / 16) {
-            let trim = "DELETE FROM commits WHERE number < ?1 AND abs(?2 - at) > ?3";
-            sql.prepare_cached(trim)?.execute([number - KEPT_BYTES, now, KEPT_TIME])?;
+            let trim = "DELETE FROM commits WHERE number < ?1 AND (abs(?2 - at) > ?3 OR number < ?4)";
+            sql.prepare_cached(trim)?.execute([number - KEPT_BYTES, now, KEPT_TIME, number - MOST_BYTES])?;
         }
         Ok(number)
     }
