@@ -1,4 +1,4 @@
-"""Saved data of a Redis server, as text."""
+"""Saved data: that of a Redis server as text, and SQLite files."""
 
 import json
 import os
@@ -89,15 +89,15 @@ def connect(port: int, deadline: float) -> Server:
             time.sleep(0.01)
 
 
-def fill(server: Server, python: str) -> None:
+def fill(url: str, python: str) -> None:
     """Runs `write.py`: as text, so that the stored tracebacks name no folder."""
-    subprocess.run([python, "-c", (HERE / "write.py").read_text(), server.url], check=True, timeout=120)
+    subprocess.run([python, "-c", (HERE / "write.py").read_text(), url], check=True, timeout=120)
 
 
 def written_by(python: str) -> Keys:
     """What `write.py` leaves on a server."""
     with running() as server:
-        fill(server, python)
+        fill(server.url, python)
         return server.dump()
 
 
@@ -105,6 +105,13 @@ def releases() -> list[str]:
     """The releases that `make record` has saved."""
     found = sorted(file.stem for file in RELEASES.glob("*.json"))
     assert found, f"{RELEASES} has no saved data"
+    return found
+
+
+def sqlite_files() -> list[str]:
+    """The saved files of each format and each release, by their paths in this folder."""
+    found = sorted(str(file.relative_to(HERE)) for file in HERE.rglob("*.db"))
+    assert found, f"{HERE} has no saved SQLite file"
     return found
 
 

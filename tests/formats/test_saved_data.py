@@ -7,35 +7,37 @@ import time
 
 import fixture
 import ponos
-import ponos.sync
 import pytest
-
-
-def restore(server: fixture.Server, version: int | str, is_export: bool) -> None:
-    keys = fixture.load(version)
-    if not is_export:
-        server.restore(keys)
-        return
-    server.restore({key: value for key, value in keys.items() if "{shop}" not in key})
-    with ponos.sync.open(server.url) as client:
-        client.import_scope("shop", fixture.RELEASES / f"{version}.ponos")
+import sources
 
 
 def on_saved_data(*formats):
-    """Runs a story on the saved data of each of these formats, and on the data and the export of each release on record."""
-    sources = [(version, "data") for version in formats]
-    sources += itertools.product(fixture.releases(), ("data", "export"))
+    """Runs a story on the saved data of these formats and of each release on record, by each of the ways in `sources.py`.
+
+    The runs go side by side, because some stories wait for the lease of a worker that is gone.
+    """
 
     def decorate(story):
-        @pytest.mark.parametrize(("version", "source"), sources)
-        def test(version, source):
-            async def main(url):
-                async with ponos.open(url) as client:
+        async def run(name, url):
+            try:
+                async with ponos.open(url, timeout=60) as client:
                     await asyncio.wait_for(story(client), 60)
+            except Exception as error:
+                error.add_note(f"on the saved data {name}")
+                raise
 
-            with fixture.running() as server:
-                restore(server, version, is_export=source == "export")
-                asyncio.run(main(server.url))
+        async def run_all(urls):
+            async with asyncio.TaskGroup() as runs:
+                for name, url in urls.items():
+                    runs.create_task(run(name, url))
+
+        def test(tmp_path_factory):
+            with contextlib.ExitStack() as engines:
+                urls = {}
+                for version, source in sources.of(formats):
+                    engine = source(version, tmp_path_factory.mktemp("saved"))
+                    urls[f"{version} ({source.__name__})"] = engines.enter_context(engine)
+                asyncio.run(run_all(urls))
 
         return test
 

@@ -1,0 +1,135 @@
+"""The ways in which saved data reaches an engine. Each takes a version and an empty folder, and gives the URL of the engine."""
+
+import itertools
+import shutil
+import tempfile
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from functools import cache
+from pathlib import Path
+
+import fixture
+import ponos.sync
+
+Version = int | str
+Source = Callable[[Version, Path], AbstractContextManager[str]]
+#: The export of each scope, and what its engine has reported about it.
+Exports = dict[str, tuple[bytes, ponos.Transfer]]
+
+
+def sqlite_in(folder: Path) -> str:
+    return f"sqlite:///{folder}/app.db"
+
+
+def export_all(url: str) -> Exports:
+    exports = {}
+    with ponos.sync.open(url) as client, tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "scope.ponos")
+        for scope in sorted({each.scope for each in client.objects().objects}):
+            exported = client.export_scope(scope, file)
+            exports[scope] = file.read_bytes(), exported
+            file.unlink()
+    return exports
+
+
+def import_all(exports: Exports, url: str) -> None:
+    with ponos.sync.open(url) as client, tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "scope.ponos")
+        for scope, (data, exported) in exports.items():
+            file.write_bytes(data)
+            assert client.import_scope(scope, file) == exported
+
+
+@cache
+def exports_of(source: Source, version: Version) -> Exports:
+    with tempfile.TemporaryDirectory() as folder, source(version, Path(folder)) as url:
+        return export_all(url)
+
+
+def import_saved_export(version: Version, url: str) -> None:
+    with ponos.sync.open(url) as client:
+        client.import_scope("shop", fixture.RELEASES / f"{version}.ponos")
+
+
+@contextmanager
+def redis(version: Version, folder: Path) -> Iterator[str]:
+    with fixture.running() as server:
+        server.restore(fixture.load(version))
+        yield server.url
+
+
+@contextmanager
+def migrated_redis(version: Version, folder: Path) -> Iterator[str]:
+    """Only Redis can migrate the streams of format 1 and the pools of format 2. It does when a program opens them."""
+    with redis(version, folder) as url:
+        with ponos.sync.open(url) as client:
+            for each in client.objects().objects:
+                scope = client.scope(each.scope)
+                if (version, each.kind) == (1, "stream"):
+                    scope.stream(each.name, codec=ponos.json if each.scope == "shop" else ponos.text)
+                elif (version, each.kind) == (2, "pool"):
+                    scope.pool(each.name, codec=ponos.json, slots=4)
+        yield url
+
+
+@contextmanager
+def export_on_redis(version: Version, folder: Path) -> Iterator[str]:
+    with fixture.running() as server:
+        server.restore({key: value for key, value in fixture.load(version).items() if "{shop}" not in key})
+        import_saved_export(version, server.url)
+        yield server.url
+
+
+@contextmanager
+def export_on_sqlite(version: Version, folder: Path) -> Iterator[str]:
+    others = {
+        scope: export for scope, export in exports_of(migrated_redis, version).items() if scope != "shop"
+    }
+    import_all(others, sqlite_in(folder))
+    import_saved_export(version, sqlite_in(folder))
+    yield sqlite_in(folder)
+
+
+@contextmanager
+def redis_to_sqlite(version: Version, folder: Path) -> Iterator[str]:
+    import_all(exports_of(migrated_redis, version), sqlite_in(folder))
+    yield sqlite_in(folder)
+
+
+@contextmanager
+def redis_to_sqlite_and_back(version: Version, folder: Path) -> Iterator[str]:
+    with fixture.running() as server:
+        import_all(exports_of(redis_to_sqlite, version), server.url)
+        yield server.url
+
+
+@contextmanager
+def redis_to_memory(version: Version, folder: Path) -> Iterator[str]:
+    url = f"memory://{folder.name}"
+    # The data lasts as long as a client is open.
+    with ponos.sync.open(url):
+        import_all(exports_of(migrated_redis, version), url)
+        yield url
+
+
+@contextmanager
+def sqlite(file: Version, folder: Path) -> Iterator[str]:
+    shutil.copy(fixture.HERE / str(file), folder / "app.db")
+    yield sqlite_in(folder)
+
+
+@contextmanager
+def sqlite_to_redis(file: Version, folder: Path) -> Iterator[str]:
+    with fixture.running() as server:
+        import_all(exports_of(sqlite, file), server.url)
+        yield server.url
+
+
+def of(formats: tuple[int, ...]) -> list[tuple[Version, Source]]:
+    """The sources of a story that holds for these formats of Redis, and for all that came later."""
+    moves = [redis_to_sqlite, redis_to_sqlite_and_back, redis_to_memory]
+    return [
+        *itertools.product(formats, [redis, redis_to_sqlite]),
+        *itertools.product(fixture.releases(), [redis, export_on_redis, export_on_sqlite, *moves]),
+        *itertools.product(fixture.sqlite_files(), [sqlite, sqlite_to_redis]),
+    ]
