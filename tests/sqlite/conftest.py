@@ -1,0 +1,57 @@
+"""A file in a folder of its own, the disk that it is on, and processes that end with their test."""
+
+import itertools
+import shutil
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+pytest.register_assert_rewrite("disk", "ledger", "processes")
+
+from disk import Disk, url_of
+from processes import HERE, Command, Process
+
+
+@pytest.fixture
+def file(tmp_path: Path) -> Iterator[Path]:
+    folder = tmp_path / "data"
+    folder.mkdir()
+    yield folder / "app.db"
+    # Some files are large, and pytest keeps the folders of several runs.
+    shutil.rmtree(folder)
+
+
+@pytest.fixture
+def url(file: Path) -> str:
+    return url_of(file)
+
+
+@pytest.fixture(scope="session")
+def disk_library(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    if sys.platform != "linux":
+        pytest.skip("disk.c needs Linux")
+    library = tmp_path_factory.mktemp("disk") / "disk.so"
+    subprocess.run(["cc", "-shared", "-fPIC", "-Wall", "-o", library, HERE / "disk.c"], check=True)
+    return library
+
+
+@pytest.fixture
+def disk(file: Path, tmp_path: Path, disk_library: Path) -> Disk:
+    return Disk(tmp_path, disk_library)
+
+
+@pytest.fixture
+def start(file: Path, tmp_path: Path) -> Iterator[Callable[..., Process]]:
+    numbers = itertools.count()
+    with ExitStack() as endings:
+
+        def start(command: Command, on: Disk | None = None) -> Process:
+            process = Process(command, tmp_path / f"output-{next(numbers)}", on.environment if on else {})
+            endings.callback(process.end)
+            return process
+
+        yield start
