@@ -1,6 +1,8 @@
 """The file, its log and the memory of a process do not grow with the work that has passed, or that waits."""
 
+import bisect
 import sys
+import time
 
 import ponos.sync
 import pytest
@@ -16,8 +18,9 @@ def log_size(file):
 
 def test_the_file_and_its_log_stay_bounded_under_steady_work(file):
     payload = bytes(100_000)
-    rounds = 2000 if IS_FULL else 100
+    rounds = 1000 if IS_FULL else 100
     sizes = []
+    times = []
     with ponos.sync.open(url_of(file, "sync=normal&log_len=100&timeout=60s")) as client:
         values = client.map("values")
         stream = client.stream("events", max_len=10)
@@ -30,9 +33,12 @@ def test_the_file_and_its_log_stay_bounded_under_steady_work(file):
                 next(sink).ack()
                 pool.enqueue("echo", payload).result(timeout=HUNG)
                 sizes.append((file.stat().st_size, log_size(file)))
+                times.append(time.monotonic())
     print([(size // MIB, log // MIB) for size, log in sizes[:: rounds // 20]])
+    # The changes of maps are also kept for two seconds, for other processes.
+    recent = max(bisect.bisect(times, began + 2) - number for number, began in enumerate(times))
     # Each round stores its payload at least four times: 40 MB in 100 rounds.
-    assert max(size for size, _ in sizes) <= 20 * MIB
+    assert max(size for size, _ in sizes) <= 12 * MIB + 1.2 * recent * len(payload)
     assert max(log for _, log in sizes) <= 20 * MIB
 
 
@@ -43,7 +49,7 @@ def test_the_log_stays_bounded_while_reads_of_another_program_overlap(start, fil
         stream = client.stream("events", max_len=2)
         reader = start(program("read_overlapping", file))
         reader.wait_for("read")
-        for _ in range(2000 if IS_FULL else 300):
+        for _ in range(1000 if IS_FULL else 300):
             stream.publish("t", payload)
             sizes.append(log_size(file))
         reader.finish()

@@ -4,7 +4,7 @@ import signal
 
 import ponos.sync
 import pytest
-from disk import assert_sound, sql, url_of
+from disk import assert_sound, url_of
 from processes import ponos_command, program, until
 
 
@@ -17,11 +17,15 @@ def counts_in(file):
 def test_no_commit_is_lost_when_a_process_opens_and_closes_its_own_file(start, file, how):
     """That ends SQLite's locks in the process, so a visitor would take itself for the last user and delete the log."""
     owner = start(program("touch_own_file", file, how))
-    visits = [lambda: sql(file, "SELECT count(*) FROM sqlite_schema"), lambda: counts_in(file)]
-    for number, visit in enumerate(visits, 1):
-        owner.wait_for("touched", number)
-        assert visit()
-        owner.tell()
+    owner.wait_for("touched")
+    index = file.with_name(f"{file.name}-shm")
+    header = index.read_bytes()[:48]
+    assert_sound(file)
+    assert index.read_bytes()[:48] == header, "the visitor has cleared the index that the owner has mapped"
+    owner.tell()
+    owner.wait_for("touched", 2)
+    assert counts_in(file) == {"n": 40}
+    owner.tell()
     owner.wait_for("touched", 3)
     owner.kill()
     assert counts_in(file) == {"n": 60}
