@@ -34,8 +34,9 @@ def test_nothing_is_lost_or_doubled_under_kills_pauses_and_a_full_disk(start, di
         running[language].child.send_signal(signal.SIGCONT)
 
     def fill_disk(language):
-        # A client that closes empties the log. Otherwise many more writes would fit into it.
-        ponos.sync.open(url, timeout=60).close()
+        # A client that has written empties the log when it closes. Otherwise many more writes would fit into it.
+        with ponos.sync.open(url, timeout=60) as client:
+            client.map("visits").incr("n")
         with disk.full():
             running[language].wait_for_more("refused", 3)
 

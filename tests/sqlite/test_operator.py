@@ -37,7 +37,7 @@ def test_why_names_the_pause_that_the_command_has_set(client, url):
 def test_check_says_what_a_power_cut_loses_and_how_much_room_is_left(client, file, sync, said):
     ended = ponos_command("check", "--url", url_of(file, f"sync={sync}"))
     assert said in ended.stdout, ended.stderr
-    assert "MiB free" in ended.stdout
+    assert "there is room for" in ended.stdout
 
 
 def test_the_dashboard_shows_the_tasks_of_a_file(client):

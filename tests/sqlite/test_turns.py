@@ -67,12 +67,15 @@ def test_a_writer_that_is_stopped_in_a_commit_is_named_by_the_others(start, disk
         assert sorted(later) == ["later", "n"]
 
 
-def test_opening_names_a_writer_that_is_stopped_in_a_commit(start, disk, url):
+def test_a_file_that_a_stopped_writer_holds_can_be_opened_for_reading(start, disk, url):
     holder = start(program("count", url), disk)
     holder.wait_for("n")
     assert disk.stop_in_flush(holder)
+    with ponos.sync.open(url) as client:
+        assert client.map("counts", codec=ponos.json)["n"] == int(holder.said("n")[-1])
+    # Such a client notes in the file that it does not flush, so it needs a turn.
     with pytest.raises(ponos.UnavailableError, match=f"held by process {holder.pid},"):
-        ponos.sync.open(url, timeout=0.5)
+        ponos.sync.open(f"{url}?sync=normal", timeout=0.5)
 
 
 def test_a_transaction_of_another_program_never_shows_as_a_locked_database(start, file):
