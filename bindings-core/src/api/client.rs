@@ -177,7 +177,7 @@ impl Client {
     /// map has another codec, or if this client has it open with other options; `Closed`, `Timeout`,
     /// `Unavailable`. *Consistency*: the map shows at least every write that had returned in any process.
     /// *Cost*: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500
-    /// to 1,000 if the engine is embedded), plus its key and value.
+    /// to 1,000 on "memory://"), plus its key and value (twice on "memory://").
     pub async fn map(self, name: String, codec: String, options: MapOptions) -> Result<Map> {
         let scope = options.scope.clone();
         let options = options.core(codec);

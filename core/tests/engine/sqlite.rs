@@ -5,12 +5,13 @@ use std::time::Duration;
 use ponos::stream::{Item, ReaderOptions, Start};
 use ponos::{ErrorKind, Ponos, Result, SetOptions};
 use ponos_test_support::{SqliteFile, soon, until};
+use rusqlite::OptionalExtension;
 
 /// Runs SQL on the file beside its clients, and returns the number that it selects, if any.
 fn sql(file: &SqliteFile, statement: &str) -> Option<i64> {
-    let connection = rusqlite::Connection::open(file.path()).unwrap();
-    let mut statement = connection.prepare(statement).unwrap();
-    statement.query_map([], |row| row.get(0)).unwrap().next().transpose().unwrap()
+    let connection = rusqlite::Connection::open(file.path()).expect("the file opens");
+    let mut statement = connection.prepare(statement).expect("valid SQL");
+    statement.query_row([], |row| row.get(0)).optional().expect("it runs")
 }
 
 #[tokio::test]

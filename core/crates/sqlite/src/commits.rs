@@ -1,4 +1,4 @@
-//! The latest commits, with their times and notices. Other processes read their notices here.
+//! The latest commits that have notices, with their times. Other processes read the notices here.
 //!
 //! A commit has its place in the bytes of all notices as its number. So a reader sees a hole, and the table is trimmed by size.
 
@@ -77,9 +77,9 @@ impl Commits {
         Ok(number)
     }
 
-    /// Takes in a commit of this process.
-    pub(crate) fn committed(&mut self, number: i64, now: u64, notices: Vec<Notice>) {
-        self.last = number;
+    /// Takes in a commit of this process, with its number if it was stored.
+    pub(crate) fn committed(&mut self, number: Option<i64>, now: u64, notices: Vec<Notice>) {
+        self.last = number.unwrap_or(self.last);
         self.at = now;
         self.has_written = true;
         self.unsent.extend(notices);

@@ -138,11 +138,13 @@ impl Database {
             }
             rows.write(&batch.writes)?;
             let notices = notice::encode(&batch.notices);
-            let number = commits.write(sql, moment.now, &notices)?;
+            // Most commits of a lone producer have no notices, and so flush one page less.
+            let number =
+                (!notices.is_empty()).then(|| commits.write(sql, moment.now, &notices)).transpose()?;
             is_committing = true;
             execute(sql, "COMMIT")?;
             commits.committed(number, moment.now, batch.notices);
-            if !notices.is_empty() {
+            if number.is_some() {
                 turns.ring();
             }
             Ok(Ok(batch.answers))

@@ -17,6 +17,9 @@ use crate::path::sibling;
 /// The start and the length of a range of bytes.
 type Bytes = (i64, i64);
 
+/// The device and the inode of a file.
+type FileId = (u64, u64);
+
 /// SQLite's shared lock on the database. Without any, a connection that closes deletes the log.
 const SHARED: Bytes = (0x4000_0002, 510);
 /// Its shared lock on the index of the log. Without any, a connection that opens clears the index.
@@ -65,7 +68,7 @@ pub(crate) struct Guards {
 impl Guards {
     /// The guards of a file, which is created if it is missing.
     pub(crate) fn of(path: &Path, _pass: &Pass) -> io::Result<Arc<Self>> {
-        static OPEN: Mutex<Vec<((u64, u64), Weak<Guards>)>> = Mutex::new(Vec::new());
+        static OPEN: Mutex<Vec<(FileId, Weak<Guards>)>> = Mutex::new(Vec::new());
         let mut open = OPEN.lock().unwrap_or_else(PoisonError::into_inner);
         open.retain(|(_, guards)| guards.strong_count() > 0);
         let wanted = path.metadata().ok().map(|found| (found.dev(), found.ino()));

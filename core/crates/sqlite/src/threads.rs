@@ -172,9 +172,9 @@ impl Backend for Sqlite {
             queue.added += 1;
             let job = Job { number: queue.added, command, answer: sender };
             if job.command.is_transient() {
-                queue.jobs.push_front(job)
+                queue.jobs.push_front(job);
             } else {
-                queue.jobs.push_back(job)
+                queue.jobs.push_back(job);
             }
             queue.added
         });

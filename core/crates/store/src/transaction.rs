@@ -91,9 +91,14 @@ impl<'a> Transaction<'a> {
     }
 
     pub(crate) fn get(&self, table: Table, key: &[u8]) -> Option<Bytes> {
+        self.read(table, key, Bytes::clone)
+    }
+
+    /// Decodes a value without a copy. The first clone of a value would allocate its counter.
+    pub(crate) fn read<T>(&self, table: Table, key: &[u8], decode: impl FnOnce(&Bytes) -> T) -> Option<T> {
         match self.buffer.slot(table, key) {
-            Some(slot) => slot.clone(),
-            None => self.checked(self.base?.get(table, key)),
+            Some(slot) => slot.as_ref().map(decode),
+            None => self.checked(self.base?.get(table, key)).as_ref().map(decode),
         }
     }
 

@@ -5,6 +5,7 @@
 use bytes::{Buf, BufMut, Bytes};
 use ponos_model::error::Result;
 use ponos_model::format;
+use smol_str::SmolStr;
 
 use crate::notice::Notice;
 use crate::object::{Kind, Object};
@@ -91,51 +92,46 @@ impl Counters {
 #[derive(Debug, Default)]
 pub(super) struct Entry<H> {
     pub(super) tables: [Table; TABLES],
-    pub(super) codec: Bytes,
+    pub(super) codec: SmolStr,
     pub(super) head: H,
 }
 
 impl<H: Numbers> Entry<H> {
     pub(super) fn find(tx: &Transaction<'_>, object: &Object) -> Result<Option<Self>> {
-        let decode = |row| Self::decode(row).ok_or_else(|| corrupt("the head of an object"));
-        tx.get(CATALOG, object.key()).map(decode).transpose()
+        let decode = |row: &[u8]| Self::decode(row).ok_or_else(|| corrupt("the head of an object"));
+        tx.read(CATALOG, object.key(), |row| decode(row)).transpose()
     }
 
-    fn decode(mut row: Bytes) -> Option<Self> {
+    fn decode(mut row: &[u8]) -> Option<Self> {
         let mut tables = [Table::default(); TABLES];
         for table in &mut tables {
             *table = Table(row.try_get_u64().ok()?);
         }
         let length = row.try_get_u8().ok()?.into();
-        let head = H::read(row.get(length..)?)?;
-        row.truncate(length);
-        Some(Self { tables, codec: row, head })
+        let (codec, head) = row.split_at_checked(length)?;
+        Some(Self { tables, codec: str::from_utf8(codec).ok()?.into(), head: H::read(head)? })
     }
 
     /// An object with new tables. The caller saves it.
     pub(super) fn create(tx: &mut Transaction<'_>, object: &Object) -> Self {
         let first = allocate(tx, TABLES as u64);
         let tables = std::array::from_fn(|index| Table(first + index as u64));
-        Self { tables, codec: object.codec().to_owned().into(), head: H::default() }
+        Self { tables, codec: object.codec().into(), head: H::default() }
     }
 
     pub(super) fn save(&self, tx: &mut Transaction<'_>, object: &Object) {
         let mut row = Vec::with_capacity(8 * TABLES + 1 + self.codec.len() + size_of::<H>());
         self.tables.iter().for_each(|table| row.put_u64(table.0));
         row.put_u8(self.codec.len() as u8);
-        row.put_slice(&self.codec);
+        row.put_slice(self.codec.as_bytes());
         self.head.write(&mut row);
         tx.put(CATALOG, object.key(), row);
-    }
-
-    pub(super) fn codec(&self) -> &str {
-        str::from_utf8(&self.codec).unwrap_or_default()
     }
 
     /// Refuses a caller that has another codec than the object.
     pub(super) fn check_codec(&self, object: &Object) -> Result<()> {
         let kind = if object.kind() == Kind::Map { "map" } else { "stream" };
-        format::check_codec(kind, self.codec(), object.codec())
+        format::check_codec(kind, &self.codec, object.codec())
     }
 
     /// Empties one of its tables, whatever its size.
@@ -174,7 +170,7 @@ pub(super) fn new_generation(tx: &Transaction<'_>) -> u64 {
 pub(super) fn destroy(tx: &mut Transaction<'_>, object: &Object, generation: u64) -> bool {
     let Some(row) = tx.get(CATALOG, object.key()) else { return false };
     tx.delete(CATALOG, object.key());
-    for table in Entry::<()>::decode(row).iter().flat_map(|entry| entry.tables) {
+    for table in Entry::<()>::decode(&row).iter().flat_map(|entry| entry.tables) {
         discard(tx, table);
     }
     let counters = Counters::load(tx);

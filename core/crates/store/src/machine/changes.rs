@@ -9,7 +9,7 @@ use ponos_model::op_id::OpId;
 use super::entries::{CHANGES, Map};
 use crate::calls::{Log, Verdict};
 use crate::records::map::{Keep, decode_message, encode_message};
-use crate::rows::Range;
+use crate::rows::{Key, Range};
 use crate::transaction::{Limit, Transaction};
 
 /// The most bytes of a log: large values leave it fewer changes than `log_len`.
@@ -45,9 +45,14 @@ impl Map {
             if head.log_rows <= 1 || (head.log_rows <= log_len && head.log_bytes <= LOG_BYTES) {
                 return;
             }
-            let Some((key, oldest)) = tx.first(self.tables[CHANGES], &[]) else { return };
+            let mut oldest = None;
+            tx.scan(self.tables[CHANGES], Range::default(), |key, message| {
+                oldest = Some((Key::from_slice(key), message.len()));
+                false
+            });
+            let Some((key, size)) = oldest else { return };
             head.log_rows -= 1;
-            head.log_bytes = head.log_bytes.saturating_sub(oldest.len() as u64);
+            head.log_bytes = head.log_bytes.saturating_sub(size as u64);
             tx.delete(self.tables[CHANGES], &key);
         }
     }

@@ -118,7 +118,7 @@ impl Output<'_> {
         head.put_slice(&encode_id(map.last_id()));
         head.put_u32(map.head.log_bytes.checked_div(map.head.log_rows).unwrap_or(0) as u32);
         head.put_u32(tx.count(map.tables[entries::SEGMENTS], Range::default()) as u32);
-        head.put_slice(&map.codec);
+        head.put_slice(map.codec.as_bytes());
         self.add("h", [Bytes::new(), head.into()]);
         self.add("h", [copy(RUN_FIELD), FOREIGN_RUN.to_string().into()]);
     }
@@ -143,7 +143,7 @@ impl Output<'_> {
         let position = [head.generation, head.last, head.total_bytes, stream.first(), head.trimmed_bytes];
         let rest = [head.window, head.total_bytes, latest, head.life, FOREIGN_RUN, latest];
         let numbers = position.into_iter().chain(rest).flat_map(u64::to_be_bytes);
-        self.add("i", [Bytes::new(), numbers.chain(stream.codec.iter().copied()).collect()]);
+        self.add("i", [Bytes::new(), numbers.chain(stream.codec.bytes()).collect()]);
         for (name, group) in group::all(tx, stream)? {
             self.add("i", [name.into(), group.floor().to_string().into()]);
         }

@@ -134,7 +134,7 @@ fn stage_map(tx: &mut Transaction<'_>, map: &mut Map, key: &KeyName<'_>, item: &
             tx.put(map.tables[entries::ENTRIES], &row, entry.to_vec());
         }
         ("h", [field, items]) if is_segment(field) => {
-            tx.put(map.tables[entries::SEGMENTS], field, items.to_vec())
+            tx.put(map.tables[entries::SEGMENTS], field, items.to_vec());
         }
         ("h", [_optional, _]) => {}
         ("log", [_, _, message]) => {
@@ -159,7 +159,7 @@ fn stage_stream(
         ("g", Some(name), [field, value]) => Rows::of(stream, name).put(tx, field, value.to_vec()),
         ("i", None, [field, head]) if field.is_empty() => stage_stream_head(stream, key.name, head)?,
         ("i", None, [field, begins]) if field == "\u{1}" => {
-            tx.put(tables[log::LINEAGE], &[], begins.to_vec())
+            tx.put(tables[log::LINEAGE], &[], begins.to_vec());
         }
         // Consumers, the floors of groups and the marks of the log are not needed here.
         ("p", Some(_), _) | ("i" | "b", None, _) => {}
@@ -189,7 +189,7 @@ fn stage_stream_head(stream: &mut Stream, name: &str, head: &Bytes) -> Result<()
         return Err(other_format(name));
     }
     let codec = format::read_codec(head, batch::STREAM_HEAD).map_err(|why| why.error("the stream"))?;
-    stream.codec = codec.to_owned().into();
+    stream.codec = codec.into();
     let [generation, last, total_bytes, first, _, window, _, _, life] =
         std::array::from_fn(|index| u64_at(head, 8 * index).unwrap_or(0));
     let trimmed = first.saturating_sub(1).min(last);

@@ -216,7 +216,7 @@ pub fn tail(tx: &Transaction<'_>, object: &Object) -> Result<Option<(Tail, bool)
         first: stream.first(),
         bytes: stream.bytes(),
         due: Some(stream.head.due).filter(|due| *due != 0),
-        codec: stream.codec().to_owned(),
+        codec: stream.codec.to_string(),
     };
     Ok(Some((tail, stream.head.run != tx.run)))
 }

@@ -157,7 +157,7 @@ fn or_empty(tx: &Transaction<'_>, object: &Object) -> Result<Map> {
 
 /// The newest position; `None` if the map does not exist.
 pub fn tip(tx: &Transaction<'_>, object: &Object) -> Result<Option<Tip>> {
-    let tip = |map: Map| Tip { position: map.position(), id: map.last_id(), codec: map.codec().to_owned() };
+    let tip = |map: Map| Tip { position: map.position(), id: map.last_id(), codec: map.codec.to_string() };
     Ok(Map::find(tx, object)?.map(tip))
 }
 
