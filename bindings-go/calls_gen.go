@@ -3075,8 +3075,8 @@ func (k TaskKind[P, R]) Dispatch(ctx context.Context, pool *Pool[any], key strin
 // Errors: [ErrInvalid] for a bad name (empty, over 200 bytes, with control characters or braces), if the map has
 // another codec, or if this client has it open with other options; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: the map shows at least every write that had returned in any process.
-// Cost: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500 to 1,000 if the
-// engine is embedded), plus its key and value.
+// Cost: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500 to 1,000 on
+// "memory://"), plus its key and value (twice on "memory://").
 //
 // Options:
 //   - [Ordered]: keeps the keys sorted in a second index. Then Prefix and Range do not have to search all keys, but each

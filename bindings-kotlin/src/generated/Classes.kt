@@ -359,7 +359,7 @@ public class Client internal constructor(
      * Consistency: the map shows at least every write that had returned in any process.
      *
      * Cost: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500
-     * to 1,000 if the engine is embedded), plus its key and value.
+     * to 1,000 on "memory://"), plus its key and value (twice on "memory://").
      *
      * @param ordered Keeps the keys sorted in a second index. Then `prefix` and `range` do not have to
      * search all keys, but each change takes about 3 µs longer.

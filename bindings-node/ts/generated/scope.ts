@@ -18,7 +18,7 @@ export class Scope extends Opener {
    * has another codec, or if this client has it open with other options; `closed`, `timeout`, `unavailable`.
    * *Consistency*: the map shows at least every write that had returned in any process.
    * *Cost*: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500 to
-   * 1,000 if the engine is embedded), plus its key and value.
+   * 1,000 on "memory://"), plus its key and value (twice on "memory://").
    *
    * @example
    * const prices = await client.map("prices", { codec: json<number>() });

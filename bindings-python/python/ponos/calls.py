@@ -142,7 +142,7 @@ class ScopeCalls(Held[Any]):
         `UnavailableError`.
         Consistency: the map shows at least every write that had returned in any process.
         Cost: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500 to 1,000
-        if the engine is embedded), plus its key and value.
+        on "memory://"), plus its key and value (twice on "memory://").
 
             client = await ponos.open("memory://")
             raw = await client.map("raw")
@@ -178,7 +178,7 @@ class ScopeCalls(Held[Any]):
         `UnavailableError`.
         Consistency: the map shows at least every write that had returned in any process.
         Cost: a few round trips, and one for each 1,000 keys; 250 to 650 bytes of memory for each entry (500 to 1,000
-        if the engine is embedded), plus its key and value.
+        on "memory://"), plus its key and value (twice on "memory://").
 
             client = await ponos.open("memory://")
             raw = await client.map("raw")

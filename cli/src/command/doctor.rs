@@ -62,8 +62,8 @@ impl Doctor {
     }
 
     async fn of_server(&self, context: &Context) -> Outcome<Vec<Problem>> {
-        // A SQLite file answers reads also while it takes no writes.
-        context.client().await?.ping().await?;
+        let is_file = doctor::is_file(context.url()?);
+        let findings = if is_file { context.client().await?.check().await? } else { Vec::new() };
         let mut listing = context.listing().await?;
         if listing.objects.is_empty() && listing.unreachable.is_empty() {
             terminal::note(
@@ -72,7 +72,7 @@ impl Doctor {
         }
         listing.objects.retain(|object| object.kind != ObjectKind::Map);
         let survey = survey(context.client().await?, &listing.objects, Some(self.patience)).await?;
-        Ok([doctor::unreachable(&listing.unreachable), survey.problems].concat())
+        Ok([doctor::of_file(&findings), doctor::unreachable(&listing.unreachable), survey.problems].concat())
     }
 }
 

@@ -109,9 +109,29 @@ pub(crate) fn sort(problems: &mut [Problem]) {
     problems.sort_by_key(|problem| (problem.severity, rank(problem.cause), Reverse(problem.age)));
 }
 
+const FREE_FILE: &str = "resume or end the process that holds the file, or check its disk";
+
+pub(crate) fn is_file(url: &str) -> bool {
+    url.starts_with("sqlite")
+}
+
+/// The problems of a SQLite file, which answers reads also while it takes no writes.
+pub(crate) fn of_file(findings: &[ponos::Finding]) -> Vec<Problem> {
+    let problem = |finding: &ponos::Finding| {
+        let (severity, cause, remedy) = match (&*finding.subject, finding.severity) {
+            ("writes", _) => (Severity::Critical, "unreachable", FREE_FILE),
+            ("disk", ponos::Severity::Danger) => (Severity::Critical, "disk_full", &*finding.remedy),
+            ("disk", ponos::Severity::Warning) => (Severity::Warning, "disk_full", &*finding.remedy),
+            _ => return None,
+        };
+        Some(Problem::new(severity, cause, finding.message.clone(), remedy).about(json!({ "type": "file" })))
+    };
+    findings.iter().filter_map(problem).collect()
+}
+
 pub(crate) fn server_down(reason: String, url: &str) -> Problem {
-    let (kind, remedy) = if url.starts_with("sqlite") {
-        ("file", "resume or end the process that holds the file, or check its disk")
+    let (kind, remedy) = if is_file(url) {
+        ("file", FREE_FILE)
     } else {
         ("server", "start the server, or check the URL and the network")
     };

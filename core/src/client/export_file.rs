@@ -37,12 +37,26 @@ impl Ponos {
     pub async fn backup(&self, path: &Path) -> Result<()> {
         let copy = async {
             let _pass = self.enter()?;
+            refuse_old_log(path)?;
             let file = PartialFile::create(path, &|_| {}).map_err(|error| unusable(path, error))?;
             self.inner.engine.backup(&file.path).await?;
             file.finish(path).map_err(|error| unusable(path, error))
         };
         copy.await.map_err(|error| error.at("client.backup", ""))
     }
+}
+
+/// SQLite would apply the log of an earlier file with this name to the copy.
+fn refuse_old_log(path: &Path) -> Result<()> {
+    let mut log = path.as_os_str().to_owned();
+    log.push("-wal");
+    if fs::metadata(&log).is_ok_and(|log| log.len() > 0) {
+        return Err(unusable(
+            path,
+            io::Error::other("its -wal is left from an earlier file; choose a new name"),
+        ));
+    }
+    Ok(())
 }
 
 fn unusable(path: &Path, error: io::Error) -> Error {

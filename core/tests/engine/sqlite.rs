@@ -1,10 +1,12 @@
 //! What only a SQLite file has: notices between its clients, large rows, copies, and dropped tables.
 
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt;
 use std::time::Duration;
 
 use ponos::stream::{Item, ReaderOptions, Start};
 use ponos::{ErrorKind, Ponos, Result, SetOptions};
-use ponos_test_support::{SqliteFile, soon, until};
+use ponos_test_support::{RedisServer, SqliteFile, soon, until};
 use rusqlite::OptionalExtension;
 
 /// Runs SQL on the file beside its clients, and returns the number that it selects, if any.
@@ -68,36 +70,102 @@ async fn a_client_that_has_missed_notices_finds_the_delayed_event_among_them() -
     Ok(())
 }
 
-#[tokio::test]
-async fn positions_and_revisions_from_behind_a_restored_backup_name_nothing_new() -> Result<()> {
-    let file = SqliteFile::new();
-    let backup = file.folder().join("backup.db");
-    let client = Ponos::open(&file.url()).await?;
-    let stream = client.stream("s").await?;
-    let map = client.map("m").await?;
-    stream.publish("t", "kept").await?;
-    map.set("k", "kept").await?;
-    client.backup(&backup).await?;
-    stream.publish("t", "lost").await?;
-    let lost_event = stream.info().await?.and_then(|info| info.last).unwrap();
-    map.set("k", "lost").await?;
-    let lost_revision = map.entry("k").unwrap().revision;
+/// Writes, takes a copy, and writes more. Then it restores the copy and writes again: the lost positions must name nothing new.
+async fn restore(
+    url: &str,
+    copy: impl AsyncFnOnce(Ponos) -> Result<()>,
+    put_back: impl AsyncFnOnce() -> Result<()>,
+) -> Result<()> {
+    let write = async |value: &'static str| -> Result<_> {
+        let client = Ponos::open(url).await?;
+        let map = client.map("s").await?;
+        let stream = client.stream("s").await?;
+        map.set("k", value).await?;
+        stream.publish("t", value).await?;
+        Ok((client, map, stream))
+    };
+    copy(write("kept").await?.0).await?;
+    let (client, map, stream) = write("lost").await?;
+    let lost_event = stream.info().await?.and_then(|info| info.last).expect("an event");
+    let lost_revision = map.entry("k").expect("an entry").revision;
     client.close().await;
-    std::fs::copy(&backup, file.path()).unwrap();
+    put_back().await?;
 
-    let client = Ponos::open(&file.url()).await?;
-    let map = client.map("m").await?;
-    assert_eq!(map.get("k").unwrap(), "kept");
-    map.set("k", "new").await?;
+    let (_client, map, stream) = write("new").await?;
     let stale = map.set_with("k", "stale", SetOptions::default().if_revision(lost_revision)).await;
     assert_eq!(stale.map(drop).map_err(|error| error.kind()), Err(ErrorKind::Conflict));
-    let stream = client.stream("s").await?;
-    stream.publish("t", "new").await?;
     let mut reader = stream.reader_with(ReaderOptions::default().from(Start::Behind(lost_event))).await?;
     assert!(matches!(soon("the gap", reader.next()).await, Some(Ok(Item::Gap(_)))));
-    assert!(
-        matches!(soon("the event", reader.next()).await, Some(Ok(Item::Event(event))) if event.payload() == "new")
-    );
+    let next = soon("the event", reader.next()).await;
+    assert!(matches!(next, Some(Ok(Item::Event(event))) if event.payload() == "new"));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_restored_file_begins_new_generations() -> Result<()> {
+    for (is_backup, keeps_lock_file) in [(true, true), (false, true), (false, false)] {
+        let file = SqliteFile::new();
+        let saved = file.folder().join("saved.db");
+        let copy = async |client: Ponos| {
+            if is_backup {
+                client.backup(&saved).await?;
+            }
+            client.close().await;
+            if !is_backup {
+                std::fs::copy(file.path(), &saved).unwrap();
+            }
+            Ok(())
+        };
+        let put_back = async || {
+            std::fs::copy(&saved, file.path()).unwrap();
+            if !keeps_lock_file {
+                std::fs::remove_file(file.folder().join("ponos.db-lock")).unwrap();
+            }
+            Ok(())
+        };
+        restore(&file.url(), copy, put_back).await?;
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_imported_scope_begins_new_generations_on_every_engine() -> Result<()> {
+    let server = RedisServer::start();
+    let file = SqliteFile::new();
+    for (number, url) in ["memory://restored".to_owned(), file.url(), server.url()].into_iter().enumerate() {
+        let operator = Ponos::open(&url).await?;
+        let scope = operator.scope("s");
+        let saved = file.folder().join(format!("{number}.ponos"));
+        let copy = async |_| scope.export_file(&saved, &|_| {}).await.map(drop);
+        let put_back = async || {
+            scope.destroy_map("s").await?;
+            scope.destroy_stream("s").await?;
+            scope.import(&mut std::fs::File::open(&saved).unwrap(), Default::default()).await.map(drop)
+        };
+        restore(&url, copy, put_back).await?;
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn no_file_is_used_with_the_log_of_another_or_under_two_names() -> Result<()> {
+    let file = SqliteFile::new();
+    let named = |name: &str| file.folder().join(name);
+    let refusal =
+        async |name| Ponos::open(&format!("sqlite:///{}", named(name).display())).await.unwrap_err();
+    let client = Ponos::open(&file.url()).await?;
+    client.map("m").await?.set("k", "v").await?;
+    std::fs::set_permissions(file.path(), Permissions::from_mode(0o600)).unwrap();
+    client.backup(&named("copy.db")).await?;
+    assert_eq!(named("copy.db").metadata().unwrap().permissions().mode() & 0o777, 0o600);
+
+    for log in ["copy.db-wal", "gone.db-wal"] {
+        std::fs::copy(named("ponos.db-wal"), named(log)).unwrap();
+    }
+    assert!(refusal("copy.db").await.message().contains("belong to an earlier file"));
+    assert!(client.backup(&named("gone.db")).await.unwrap_err().message().contains("its -wal is left"));
+    std::fs::hard_link(file.path(), named("link.db")).unwrap();
+    assert!(refusal("link.db").await.message().contains("in use under another name"));
     Ok(())
 }
 

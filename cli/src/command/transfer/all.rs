@@ -65,7 +65,7 @@ pub(super) async fn import(context: &Context, folder: &Path, force: bool) -> Out
             "the export lacks {lacking}: export again, or import the rest with --force"
         )));
     }
-    context.client().await?;
+    context.connect(true).await?;
     let mut failed = 0;
     let mut occupied = 0;
     let mut total = Transfer::default();

@@ -91,11 +91,6 @@ impl Export {
 impl Import {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
-        // A mistyped source must not leave an empty SQLite file behind.
-        let source = self.file.as_ref().or(self.all.as_ref());
-        if source.is_some_and(|source| source == Path::new("-") || source.exists()) {
-            context.connect(true).await?;
-        }
         let Some((scope, file)) = self.name.zip(self.file) else {
             return all::import(context, &self.all.unwrap_or_default(), self.force).await;
         };

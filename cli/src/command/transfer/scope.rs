@@ -33,14 +33,16 @@ pub(super) async fn import_file(
     path: &Path,
     force: bool,
 ) -> Outcome<Transfer> {
-    let scope = context.client().await?.scope(scope);
+    // Opened first, so that a mistyped name leaves no empty SQLite file behind.
+    let file = (path != Path::new("-")).then(|| File::open(path)).transpose();
+    let file = file.map_err(|error| unusable(path, &error))?;
+    let scope = context.connect(true).await?.scope(scope);
     let mut options = ImportOptions::default();
     options.force = force;
-    if path == Path::new("-") {
-        return Ok(scope.import(&mut Metered::new(io::stdin(), 0), options).await?);
-    }
-    let file = File::open(path).map_err(|error| unusable(path, &error))?;
-    Ok(scope.import(&mut Metered::new(&file, file.metadata()?.len()), options).await?)
+    Ok(match file {
+        Some(file) => scope.import(&mut Metered::new(&file, file.metadata()?.len()), options).await?,
+        None => scope.import(&mut Metered::new(io::stdin(), 0), options).await?,
+    })
 }
 
 pub(super) fn refuse_changes(done: &Transfer) -> Outcome {

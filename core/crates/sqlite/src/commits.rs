@@ -24,13 +24,11 @@ const HELD: u64 = 60_000;
 #[derive(Default)]
 pub(crate) struct Commits {
     /// The number and the time of the last one.
-    last: i64,
+    pub(crate) last: i64,
     at: u64,
     /// The notices that the subscriber lacks, and whether some are lost.
     unsent: Vec<Notice>,
     has_hole: bool,
-    /// Whether one of them was its own.
-    pub(crate) has_written: bool,
 }
 
 impl Commits {
@@ -64,8 +62,12 @@ impl Commits {
         if self.at.saturating_sub(wall) < HELD { wall.max(self.at) } else { wall }
     }
 
-    /// Stores the next commit, and returns its number.
-    pub(crate) fn write(&self, sql: &Connection, now: u64, notices: &[u8]) -> Result<i64> {
+    /// Stores the notices of the next commit, and returns its number. Without any it stores nothing, and so flushes one page less.
+    pub(crate) fn write(&self, sql: &Connection, now: u64, notices: &[Notice]) -> Result<i64> {
+        let notices = notice::encode(notices);
+        if notices.is_empty() {
+            return Ok(self.last);
+        }
         let number = self.last + OVERHEAD + notices.len() as i64;
         let now = now as i64;
         sql.prepare_cached("INSERT INTO commits VALUES (?1, ?2, ?3)")?
@@ -77,11 +79,10 @@ impl Commits {
         Ok(number)
     }
 
-    /// Takes in a commit of this process, with its number if it was stored.
-    pub(crate) fn committed(&mut self, number: Option<i64>, now: u64, notices: Vec<Notice>) {
-        self.last = number.unwrap_or(self.last);
+    /// Takes in a commit of this process.
+    pub(crate) fn committed(&mut self, number: i64, now: u64, notices: Vec<Notice>) {
+        self.last = number;
         self.at = now;
-        self.has_written = true;
         self.unsent.extend(notices);
     }
 

@@ -1,6 +1,6 @@
 //! A connection to the file, and the checks that make sure the file is one of Ponos.
 
-use std::os::unix::fs::{FileExt, MetadataExt};
+use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,19 +10,21 @@ use ponos_model::error::{ErrorKind, Result};
 use ponos_store::backend::{Found, Query};
 use ponos_store::records::u32_at;
 use ponos_store::transaction::Moment;
+use rusqlite::OpenFlags;
 use rusqlite::config::DbConfig;
-use rusqlite::{OpenFlags, params};
 
 use crate::errors::{about, damaged, of_io, of_sqlite};
 use crate::locks::Guards;
 use crate::path::sibling;
 use crate::rows::{self, Rows};
-use crate::{commits, fork};
+use crate::{commits, fork, run};
 
 /// The format of the file, as its `user_version`.
 const FORMAT: u32 = 1;
 /// The `application_id` of the file.
 const APPLICATION: u32 = u32::from_be_bytes(*b"Pnos");
+/// The version of the format in the header of a file that has no write-ahead log.
+const WITHOUT_LOG: u8 = 1;
 /// Older versions of SQLite can lose commits in a checkpoint.
 const OLDEST_SQLITE: i32 = 3_051_003;
 /// The first process checks all pages of a file up to this size. Damage in a larger one is found when it is read.
@@ -32,11 +34,10 @@ const RESERVE: u64 = 64 << 20;
 /// How long SQLite waits for the lock of another program, before the caller decides again.
 const BUSY_WAIT: Duration = Duration::from_millis(100);
 
-/// `run` rises when the file has another `inode`, as a copy has, or when the machine has restarted since `unflushed_boot`, in which
-/// commits went without a flush.
-const STATE: &str = "
-    CREATE TABLE state (run INTEGER NOT NULL, inode INTEGER NOT NULL, unflushed_boot TEXT);
-    INSERT INTO state VALUES (0, 0, NULL);";
+/// The settings of a writer. The log is moved into the file at 2,000 pages, and cut back to 16 MiB.
+const SETTINGS: &str = "
+    PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA cache_size = -8192;
+    PRAGMA wal_autocheckpoint = 2000; PRAGMA journal_size_limit = 16777216;";
 
 pub(crate) struct Connection {
     sql: Option<rusqlite::Connection>,
@@ -68,7 +69,7 @@ impl Connection {
     }
 
     /// The first connection of a client. It creates the tables of an empty file. The caller has the turn, or the file is in use.
-    pub(crate) fn prepare(path: &Path, guards: Arc<Guards>, flushes: bool, is_first: bool) -> Result<Self> {
+    pub(crate) fn prepare(path: &Path, guards: Arc<Guards>, is_first: bool) -> Result<Self> {
         if rusqlite::version_number() < OLDEST_SQLITE {
             let what = format!("needs SQLite 3.51.3 or later, and this build has {}", rusqlite::version());
             return Err(about(path, ErrorKind::Invalid, &what));
@@ -78,7 +79,7 @@ impl Connection {
             // They are those of a deleted file, which other processes may still have open.
             ["wal", "shm"].into_iter().for_each(|suffix| drop(std::fs::remove_file(sibling(path, suffix))));
         }
-        let mut connection = Self::new(path, guards, 0)?;
+        let connection = Self::new(path, guards, 0)?;
         let format = connection
             .with(|sql| format(sql).and_then(|format| if format == 0 { create(sql) } else { Ok(format) }))?;
         check_format(path, format)?;
@@ -89,9 +90,7 @@ impl Connection {
                 return Err(damaged(path, verdict.lines().last().unwrap_or_default()));
             }
         }
-        let boot = boot_id();
-        connection.run = connection.with(|sql| begin_run(sql, file.ino(), boot, flushes))?;
-        connection.guards.lock(path, &fork::enter()).map_err(|error| of_io(path, error))?;
+        connection.with(|sql| sql.execute_batch(SETTINGS))?;
         Ok(connection)
     }
 
@@ -119,13 +118,30 @@ impl Connection {
     /// Copies one snapshot into an empty file.
     pub(crate) fn back_up(&self, copy: &Path) -> Result<()> {
         let copy = std::path::absolute(copy).map_err(|error| of_io(copy, error))?;
+        // Some file systems have no permissions.
+        drop(
+            self.guards
+                .database
+                .metadata()
+                .and_then(|file| std::fs::set_permissions(&copy, file.permissions())),
+        );
         let write = |sql: &rusqlite::Connection| {
             sql.execute("VACUUM INTO CAST(?1 AS TEXT)", [copy.as_os_str().as_encoded_bytes()])?;
-            // The copy begins another run, also if it is written back over the file.
+            // The copy begins another run, wherever it is put.
             rusqlite::Connection::open(&copy)?
                 .execute_batch("UPDATE state SET inode = 0; DELETE FROM commits")
         };
-        self.with(|sql| Ok(write(sql)))?.map_err(|error| of_sqlite(&copy, error))
+        self.with(|sql| Ok(write(sql)))?.map_err(|error| {
+            drop(std::fs::remove_file(sibling(&copy, "journal")));
+            match of_sqlite(&self.path, error) {
+                full if full.kind() == ErrorKind::Limited => about(
+                    &self.path,
+                    ErrorKind::Limited,
+                    "does not fit on the disk of its backup: choose another place",
+                ),
+                other => other,
+            }
+        })
     }
 }
 
@@ -170,11 +186,18 @@ pub(crate) fn check_format(path: &Path, format: u32) -> Result<()> {
 pub(crate) fn check_header(path: &Path, guards: &Guards) -> Result<()> {
     let mut header = [0; 100];
     let length = guards.database.read_at(&mut header, 0).map_err(|error| of_io(path, error))?;
+    let is_ours = u32_at(&header, 68) == Some(APPLICATION);
+    let size = |suffix| sibling(path, suffix).metadata().map(|file| file.len()).ok();
     let what = match &header[..length] {
         [] => return Ok(()),
-        _ if u32_at(&header, 68) == Some(APPLICATION) => {
-            return check_format(path, u32_at(&header, 60).unwrap_or(0));
+        // A backup has its log off until it is opened.
+        _ if is_ours && header[18] == WITHOUT_LOG && size("wal") > Some(0) && !guards.is_in_use() => {
+            "is a backup, and the files -wal and -shm beside it belong to an earlier file: move them away"
         }
+        _ if is_ours && guards.is_in_use() && size("shm").is_none() => {
+            "is in use under another name, or its -shm was deleted: use no hard link, and mount its whole folder"
+        }
+        _ if is_ours => return check_format(path, u32_at(&header, 60).unwrap_or(0)),
         start if start.starts_with(b"ponos export") => {
             "is an export: load it into a new file with `ponos import`"
         }
@@ -190,43 +213,7 @@ pub(crate) fn check_header(path: &Path, guards: &Guards) -> Result<()> {
 fn create(sql: &rusqlite::Connection) -> rusqlite::Result<u32> {
     let marks = format!("PRAGMA application_id = {APPLICATION}; PRAGMA user_version = {FORMAT};");
     sql.execute_batch(
-        &["BEGIN IMMEDIATE;", &marks, rows::SCHEMA, commits::SCHEMA, STATE, "COMMIT"].concat(),
+        &["BEGIN IMMEDIATE;", &marks, rows::SCHEMA, commits::SCHEMA, run::SCHEMA, "COMMIT"].concat(),
     )?;
     Ok(FORMAT)
-}
-
-/// Sets the writer's connection up, and returns the run of the file.
-fn begin_run(sql: &rusqlite::Connection, inode: u64, boot: String, flushes: bool) -> rusqlite::Result<u64> {
-    sql.execute_batch(
-        "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA cache_size = -8192;
-         PRAGMA wal_autocheckpoint = 2000; PRAGMA journal_size_limit = 16777216;",
-    )?;
-    let state =
-        || sql.query_row("SELECT * FROM state", [], |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)));
-    let (mut run, known_inode, mut unflushed_boot): (i64, i64, Option<String>) = state()?;
-    let before = (run, unflushed_boot.clone());
-    let has_restarted = unflushed_boot.take_if(|earlier| *earlier != boot).is_some();
-    run += i64::from(has_restarted || known_inode != inode as i64);
-    if !flushes {
-        unflushed_boot = Some(boot);
-    }
-    if before != (run, unflushed_boot.clone()) {
-        sql.execute(
-            "UPDATE state SET run = ?1, inode = ?2, unflushed_boot = ?3",
-            params![run, inode as i64, unflushed_boot],
-        )?;
-    }
-    Ok(run as u64)
-}
-
-/// A text that changes when the machine restarts.
-fn boot_id() -> String {
-    #[cfg(target_os = "linux")]
-    let id = std::fs::read("/proc/sys/kernel/random/boot_id");
-    #[cfg(not(target_os = "linux"))]
-    let id = std::process::Command::new("/usr/sbin/sysctl")
-        .args(["-n", "kern.bootsessionuuid"])
-        .output()
-        .map(|said| said.stdout);
-    String::from_utf8_lossy(&id.unwrap_or_default()).trim().to_owned()
 }

@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos_base::time;
+use ponos_base::time::{self, Instant};
 use ponos_base::url::SqliteUrl;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_store::backend::{Found, Query, Subscriber};
 use ponos_store::machine::{self, Answer, Command};
-use ponos_store::notice::{self, Notice};
+use ponos_store::notice::Notice;
 use ponos_store::rows::Buffer;
 use ponos_store::transaction::Moment;
 
@@ -22,11 +22,15 @@ use crate::fork;
 use crate::locks::{Guards, Turn, Turns};
 use crate::path::{self, sibling};
 use crate::rows::Rows;
+use crate::run::{self, Origin};
 
 /// After this long a transaction takes no more commands, so that other processes get their turn.
 const TURN: Duration = Duration::from_millis(10);
 /// Whenever the log has grown by this much, the writer waits a moment for readers, and then empties it.
 const LOG_STEP: u64 = 32 << 20;
+
+/// This long after its last write, a client moves the log into the file. Then a copy of the file alone lacks little after a kill.
+const QUIET: Duration = Duration::from_secs(5);
 
 /// A file that is open for writing. Its calls block.
 pub struct Database {
@@ -41,6 +45,8 @@ pub struct Database {
     files: Vec<(PathBuf, u64)>,
     /// The size of the log at which it is emptied by force.
     log_limit: u64,
+    /// When it has last stored something, unless it has moved the log into the file since.
+    wrote: Option<Instant>,
 }
 
 /// The commands of a transaction that have run.
@@ -66,8 +72,17 @@ impl Database {
         let may_write = !guards.is_in_use() || !url.flushes;
         let turn = may_write.then(|| turns.take()).transpose().map_err(unusable)?;
         let is_first = turn.is_some() && !guards.is_in_use();
-        let connection = Connection::prepare(&path, guards, url.flushes, is_first)?;
+        let mut connection = Connection::prepare(&path, guards.clone(), is_first)?;
         let commits = connection.with(Commits::at_end)?;
+        let inode = guards.database.metadata().map_err(unusable)?.ino();
+        let is_restored = turns.last_commit().is_none_or(|noted| noted > commits.last);
+        let origin = is_first.then_some(Origin { inode, is_restored });
+        let boot = run::boot_id();
+        connection.run = connection.with(|sql| run::join(sql, origin, boot, url.flushes))?;
+        if is_first {
+            turns.ring(commits.last);
+        }
+        guards.lock(&path, &fork::enter()).map_err(unusable)?;
         let files = [path.clone(), sibling(&path, "wal"), sibling(&path, "shm")].into_iter();
         let files = files.map(|file| file.metadata().map(|found| (file, found.ino())).map_err(unusable));
         Ok(Self {
@@ -79,6 +94,7 @@ impl Database {
             flushes: url.flushes,
             is_flushing: true,
             log_limit: LOG_STEP,
+            wrote: None,
         })
     }
 
@@ -111,49 +127,50 @@ impl Database {
 
     fn commit_in(&mut self, turn: &Turn, commands: &[&Command]) -> Result<Vec<Result<Answer>>> {
         self.limit_log(turn, self.check_files()?);
-        let flushes = self.flushes && !commands.iter().all(|command| command.is_transient());
-        if flushes != self.is_flushing {
-            let pragma = if flushes { "PRAGMA synchronous = FULL" } else { "PRAGMA synchronous = NORMAL" };
-            self.connection.with(|sql| sql.execute_batch(pragma))?;
-            self.is_flushing = flushes;
-        }
-        let Self { connection, commits, turns, .. } = self;
+        // A later release may have migrated the file.
+        connection::check_format(self.path(), self.connection.with(connection::format)?)?;
+        let is_durable = !commands.iter().all(|command| command.is_transient());
+        self.set_flushing(self.flushes && is_durable)?;
+        let Self { connection, commits, turns, wrote, .. } = self;
         let mut is_committing = false;
         let committed = connection.with(|sql| {
             match execute(sql, "BEGIN IMMEDIATE") {
-                Err(error) if errors::is_busy(&error) => return Ok(Ok(Vec::new())),
+                Err(error) if errors::is_busy(&error) => return Ok(Vec::new()),
                 begun => begun?,
-            }
-            // A later release may have migrated the file.
-            if let Err(newer) = connection::check_format(&connection.path, connection::format(sql)?) {
-                return Ok(Err(newer));
             }
             commits.read(sql)?;
             let moment = Moment { now: commits.now(time::wall_ms()), run: connection.run };
             let rows = Rows { sql, path: &connection.path };
             let (free, reserve) = connection::room(sql, rows.path)?;
-            let batch = run(&rows, moment, commands, free >= reserve);
+            let batch = run_commands(&rows, moment, commands, free >= reserve);
             if batch.writes.is_empty() && batch.notices.is_empty() {
-                return Ok(Ok(batch.answers));
+                return Ok(batch.answers);
             }
             rows.write(&batch.writes)?;
-            let notices = notice::encode(&batch.notices);
-            // Most commits of a lone producer have no notices, and so flush one page less.
-            let number =
-                (!notices.is_empty()).then(|| commits.write(sql, moment.now, &notices)).transpose()?;
+            let number = commits.write(sql, moment.now, &batch.notices)?;
             is_committing = true;
             execute(sql, "COMMIT")?;
-            commits.committed(number, moment.now, batch.notices);
-            if number.is_some() {
-                turns.ring();
+            if number != commits.last {
+                turns.ring(number);
             }
-            Ok(Ok(batch.answers))
+            commits.committed(number, moment.now, batch.notices);
+            *wrote = is_durable.then(time::machine).or(*wrote);
+            Ok(batch.answers)
         });
         // A full disk refuses a page before the commit is marked. After any other error, the mark may be in the log.
         committed.map_err(|error| {
             let maybe_applied = is_committing && error.kind() != ErrorKind::Limited;
             error.with_maybe_applied(maybe_applied)
-        })?
+        })
+    }
+
+    fn set_flushing(&mut self, flushes: bool) -> Result<()> {
+        if flushes != self.is_flushing {
+            let pragma = if flushes { "PRAGMA synchronous = FULL" } else { "PRAGMA synchronous = NORMAL" };
+            self.connection.with(|sql| sql.execute_batch(pragma))?;
+            self.is_flushing = flushes;
+        }
+        Ok(())
     }
 
     /// Refuses to write to files that no other process would find. Returns the size of the log.
@@ -196,10 +213,22 @@ impl Database {
         self.connection.with(checkpoint).is_ok_and(|is_blocked: bool| !is_blocked)
     }
 
+    /// Moves the log into the file, if this client has written and then been quiet.
+    pub(crate) fn settle(&mut self) {
+        if self.wrote.take_if(|wrote| *wrote + QUIET <= time::machine()).is_some() {
+            self.checkpoint();
+        }
+    }
+
     /// Closes the file. If no process writes afterwards, the file alone has all data.
     pub fn close(self) {
-        if self.commits.has_written
-            && let Ok(turn) = self.turns.take()
+        if self.wrote.is_some() {
+            self.checkpoint();
+        }
+    }
+
+    fn checkpoint(&self) {
+        if let Ok(turn) = self.turns.take()
             && self.check_files().is_ok_and(|log| log > 0)
         {
             self.empty_log(&turn);
@@ -208,7 +237,7 @@ impl Database {
 }
 
 /// Runs commands until the turn is over.
-fn run(rows: &Rows<'_>, moment: Moment, commands: &[&Command], has_room: bool) -> Batch {
+fn run_commands(rows: &Rows<'_>, moment: Moment, commands: &[&Command], has_room: bool) -> Batch {
     let end = time::machine() + TURN;
     let mut batch = Batch::default();
     for command in commands {

@@ -20,7 +20,11 @@ pub(crate) fn full(path: &Path) -> Error {
 }
 
 pub(crate) fn damaged(path: &Path, why: &str) -> Error {
-    about(path, ErrorKind::Internal, &format!("is damaged ({why}): restore it from a backup"))
+    about(
+        path,
+        ErrorKind::Internal,
+        &format!("is damaged ({why}): restore it from a backup, without its old -wal and -shm"),
+    )
 }
 
 pub(crate) fn is_busy(error: &rusqlite::Error) -> bool {

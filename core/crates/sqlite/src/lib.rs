@@ -12,6 +12,7 @@ mod fork;
 mod locks;
 mod path;
 mod rows;
+mod run;
 mod threads;
 
 pub use database::Database;

@@ -145,10 +145,16 @@ impl Turns {
         turn
     }
 
-    /// Changes the file, which rings the [bell](crate::bell) of each process.
-    pub(crate) fn ring(&self) {
+    /// Notes the number of the last commit. The change rings the [bell](crate::bell) of each process.
+    pub(crate) fn ring(&self, commit: i64) {
         // If this fails, they find the commit within a second.
-        drop(self.file().write_at(&[0], 0));
+        drop(self.file().write_at(&commit.to_be_bytes(), 0));
+    }
+
+    /// The number that was noted last.
+    pub(crate) fn last_commit(&self) -> Option<i64> {
+        let mut number = [0; 8];
+        self.file().read_exact_at(&mut number, 0).ok().map(|()| i64::from_be_bytes(number))
     }
 
     /// The pid of the process that others wait for, as it is in its own container.

@@ -257,6 +257,7 @@ fn serve(mut database: Database, shared: &Shared, subscriber: &dyn Subscriber) {
             commit_waiting(&mut database, &shared.queue);
             true
         };
+        database.settle();
         let mut queue = shared.queue.lock();
         if !queue.jobs.is_empty() {
             continue;

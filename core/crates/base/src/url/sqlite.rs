@@ -47,6 +47,7 @@ pub(super) fn read<'a>(
 /// The path behind the scheme, and whether it is ambiguous.
 fn file_path(written: &str) -> Result<(String, bool)> {
     let path = written.strip_prefix("//").unwrap_or(written);
+    refuse_slips(path)?;
     let path = percent_decode_str(path).decode_utf8().unwrap_or_else(|_| path.into());
     let bare = path.trim_start_matches('/');
     if bare.is_empty() || bare == ":memory:" {
@@ -64,6 +65,23 @@ fn file_path(written: &str) -> Result<(String, bool)> {
         1 if is_relative => (bare.to_owned(), false),
         _ => (format!("/{bare}"), slashes == 1 && written.starts_with("///")),
     })
+}
+
+/// Refuses what is a valid name of a file, but would create an empty one by mistake. A percent escape still allows such a name.
+fn refuse_slips(path: &str) -> Result<()> {
+    let is_parameter = |part: &str| {
+        part.split_once('=').is_some_and(|(name, _)| [COMMON, PARAMETERS].concat().contains(&name))
+    };
+    let slip = if path.split(['&', ';']).skip(1).any(is_parameter) {
+        "has a parameter: put a ? in front of the first one"
+    } else if path.contains("${") || path.starts_with('$') {
+        "has a variable that nothing has replaced: write the path itself"
+    } else if path.trim_start_matches('/').starts_with("file:") {
+        "begins with file:, which is not needed: write sqlite://app.db"
+    } else {
+        return Ok(());
+    };
+    Err(Error::invalid(format!("the path of the sqlite url {slip}")))
 }
 
 /// Whether a parameter has the first of its two values, if it is given.
@@ -117,6 +135,10 @@ mod tests {
             ("sqlite::memory:", "use memory://"),
             ("sqlite:///:memory:", "use memory://"),
             ("sqlite://a%00b", "control character"),
+            ("sqlite://a.db&create=false", "put a ?"),
+            ("sqlite://a.db;sync=normal", "put a ?"),
+            ("sqlite://${DB}", "has a variable"),
+            ("sqlite:///file:a.db", "begins with file:"),
             ("sqlite://a?sync=off", "must be \"full\" or \"normal\""),
             ("sqlite://a@b?mode=rwc", "known are timeout, max_value, log_len, sync, create"),
         ] {

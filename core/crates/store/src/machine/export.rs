@@ -10,16 +10,13 @@ use super::pool;
 use super::{catalog, group};
 use crate::object::{Kind, Object};
 use crate::records::batch::{self, HEAD};
-use crate::records::export::{KeyName, KeyType, Page};
+use crate::records::export::{KeyName, KeyType, NO_RUN, Page};
 use crate::records::map::{RUN_FIELD, encode_id};
 use crate::records::{self, u64_at};
 use crate::rows::{Key, Range};
 use crate::transaction::{Limit, Transaction};
 
 const PAGE: Limit = Limit { rows: 400, bytes: 256 << 10 };
-
-/// A run that no server has, so that the importing one begins a new generation.
-const FOREIGN_RUN: u64 = 1;
 
 /// The parts of a pool's keys, in the order of its tables.
 pub(super) const POOL_PARTS: [&str; 6] = ["t", "m", "l", "r", "i", "h"];
@@ -120,7 +117,7 @@ impl Output<'_> {
         head.put_u32(tx.count(map.tables[entries::SEGMENTS], Range::default()) as u32);
         head.put_slice(map.codec.as_bytes());
         self.add("h", [Bytes::new(), head.into()]);
-        self.add("h", [copy(RUN_FIELD), FOREIGN_RUN.to_string().into()]);
+        self.add("h", [copy(RUN_FIELD), NO_RUN.to_string().into()]);
     }
 
     fn map_rows(&mut self, table: usize, rows: Vec<(Key, Bytes)>) {
@@ -141,7 +138,7 @@ impl Output<'_> {
         let head = stream.head;
         let latest = stream.batch_at(tx, head.last)?.map_or(head.window, |batch| batch.head.at);
         let position = [head.generation, head.last, head.total_bytes, stream.first(), head.trimmed_bytes];
-        let rest = [head.window, head.total_bytes, latest, head.life, FOREIGN_RUN, latest];
+        let rest = [head.window, head.total_bytes, latest, head.life, NO_RUN, latest];
         let numbers = position.into_iter().chain(rest).flat_map(u64::to_be_bytes);
         self.add("i", [Bytes::new(), numbers.chain(stream.codec.bytes()).collect()]);
         for (name, group) in group::all(tx, stream)? {

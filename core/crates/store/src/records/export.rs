@@ -3,7 +3,14 @@
 use bytes::Bytes;
 use ponos_model::error::Error;
 
+use super::batch::{STREAM_HEAD, is_format_1};
+use super::map::RUN_FIELD;
 use crate::object::Kind;
+
+/// A run that no Redis server has.
+pub(crate) const NO_RUN: u64 = 1;
+/// Where the head of a stream has the run.
+const RUN_AT: usize = 72;
 
 /// Some items of one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,6 +21,34 @@ pub struct Page {
     pub key: String,
     /// The words of the items.
     pub items: Vec<Bytes>,
+}
+
+impl Page {
+    /// Gives the head of a map or stream on this page a run that no server has. The copy may be older than positions that clients
+    /// have stored, so it has to begin a new generation.
+    pub fn end_run(&mut self) {
+        let Some(key) = KeyName::parse(&self.key).filter(|_| self.key_type == KeyType::Hash) else { return };
+        let is_map = match (key.kind, key.part) {
+            (Kind::Map, "h") => true,
+            (Kind::Stream, "i") => false,
+            _ => return,
+        };
+        let mut items = Vec::with_capacity(self.items.len() + 2);
+        for [field, value] in self.items.as_chunks().0 {
+            match &field[..] {
+                RUN_FIELD if is_map => {}
+                [] if is_map => {
+                    items.extend([field.clone(), value.clone(), RUN_FIELD.into(), NO_RUN.to_string().into()])
+                }
+                [] if value.len() >= STREAM_HEAD && !is_format_1(value) => {
+                    let head = [&value[..RUN_AT], &NO_RUN.to_be_bytes(), &value[RUN_AT + 8..]].concat();
+                    items.extend([field.clone(), head.into()]);
+                }
+                _ => items.extend([field.clone(), value.clone()]),
+            }
+        }
+        self.items = items;
+    }
 }
 
 /// The types of key that Ponos writes.

@@ -87,9 +87,15 @@ impl Import<'_> {
     async fn stage(&mut self, archive: &mut Archive<impl Read>) -> Result<Vec<String>> {
         loop {
             let (Page { key_type, key, items }, ttl) = match archive.next_frame()? {
-                Frame::Page(page, ttl) => (page, ttl),
+                Frame::Page(mut page, ttl) => {
+                    page.end_run();
+                    (page, ttl)
+                }
                 Frame::End(changed) => return Ok(changed),
             };
+            if items.is_empty() {
+                continue;
+            }
             let (staging, mut args) = (self.staging(&key), Args::default());
             args.push(key_type.name());
             args.push_number(u8::from(self.staged.contains_key(&key)));

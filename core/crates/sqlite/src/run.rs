@@ -1,0 +1,57 @@
+//! The run of a file: a number that rises when the file may lack commits that somebody has seen.
+
+use rusqlite::{Connection, Result, params};
+
+/// `unflushed_boot` names the boot of the machine in which commits went without a flush.
+pub(crate) const SCHEMA: &str = "
+    CREATE TABLE state (run INTEGER NOT NULL, inode INTEGER NOT NULL, unflushed_boot TEXT);
+    INSERT INTO state VALUES (0, 0, NULL);";
+
+#[derive(Clone, PartialEq)]
+struct State {
+    run: i64,
+    inode: i64,
+    unflushed_boot: Option<String>,
+}
+
+/// The facts that only the first client of a file judges. The run must not change under the others.
+pub(crate) struct Origin {
+    /// A copy has another one.
+    pub(crate) inode: u64,
+    /// Whether the lock file is new, or knows of later commits. Then the file may be an older copy of itself.
+    pub(crate) is_restored: bool,
+}
+
+/// Notes a client that opens the file, and returns the run.
+pub(crate) fn join(sql: &Connection, origin: Option<Origin>, boot: String, flushes: bool) -> Result<u64> {
+    let read = |row: &rusqlite::Row<'_>| {
+        Ok(State { run: row.get(0)?, inode: row.get(1)?, unflushed_boot: row.get(2)? })
+    };
+    let before = sql.query_row("SELECT run, inode, unflushed_boot FROM state", [], read)?;
+    let mut state = before.clone();
+    if let Some(origin) = origin {
+        let has_restarted = state.unflushed_boot.take_if(|earlier| *earlier != boot).is_some();
+        state.inode = origin.inode as i64;
+        state.run += i64::from(has_restarted || origin.is_restored || state.inode != before.inode);
+    }
+    if !flushes {
+        state.unflushed_boot.get_or_insert(boot);
+    }
+    if state != before {
+        let values = params![state.run, state.inode, state.unflushed_boot];
+        sql.execute("UPDATE state SET run = ?1, inode = ?2, unflushed_boot = ?3", values)?;
+    }
+    Ok(state.run as u64)
+}
+
+/// A text that changes when the machine restarts.
+pub(crate) fn boot_id() -> String {
+    #[cfg(target_os = "linux")]
+    let id = std::fs::read("/proc/sys/kernel/random/boot_id");
+    #[cfg(not(target_os = "linux"))]
+    let id = std::process::Command::new("/usr/sbin/sysctl")
+        .args(["-n", "kern.bootsessionuuid"])
+        .output()
+        .map(|said| said.stdout);
+    String::from_utf8_lossy(&id.unwrap_or_default()).trim().to_owned()
+}
