@@ -162,6 +162,11 @@ impl Backend for Process {
         })
     }
 
+    /// Which client an id belongs to is not known here, so every reply is sent.
+    fn has_subscriber(&self, _id: u64) -> bool {
+        true
+    }
+
     fn listen(&self) {
         self.alarm.notify_one();
     }

@@ -81,6 +81,12 @@ async fn a_copy_has_the_same_data_and_a_bad_file_leaves_nothing() -> Result<()> 
     .map(|(server, line)| run(&server.url(), &format!("{line} '{path}'")).code);
     std::fs::remove_file(path).unwrap();
     assert_eq!(codes, [3, 0, 1, 0, 1], "neither a file nor a scope is overwritten");
+    // Only the runs in the heads differ, so that the copy begins new generations.
+    let end_runs = r"
+        redis.call('HSET', 'ponos:{shop}:m:prices:h', '\255\0\0\0\0run', '1')
+        local head = redis.call('HGET', 'ponos:{shop}:s:orders:i', '')
+        redis.call('HSET', 'ponos:{shop}:s:orders:i', '', head:sub(1, 72) .. struct.pack('>I8', 1) .. head:sub(81))";
+    source.command(&["EVAL", end_runs, "0"]);
     assert_eq!(target.run("DEBUG DIGEST"), source.run("DEBUG DIGEST"));
     Ok(())
 }

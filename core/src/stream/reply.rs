@@ -77,8 +77,8 @@ impl Stream {
     }
 
     /// Replies to an event that was published by [`Stream::request`]. Returns whether the reply could be
-    /// delivered: on Redis, whether the client that asked is still connected, even if the request has timed
-    /// out; in memory, whether the call still waits; on SQLite, true if another client has asked.
+    /// delivered: on Redis and SQLite, whether the client that asked is still connected, even if the request has timed
+    /// out; in memory, whether the call still waits.
     ///
     /// *Errors*: `Invalid` if the event is not a request, or for a payload over `max_value`; `Closed`,
     /// `Timeout`, `Unavailable`. *Cost*: one round trip.

@@ -67,7 +67,8 @@ impl Database {
         let unusable = |error| of_io(&path, error);
         let guards = Guards::of(&path, &fork::enter()).map_err(unusable)?;
         connection::check_header(&path, &guards)?;
-        let turns = Turns::open(&path, &guards.database, &fork::enter()).map_err(unusable)?;
+        let turns =
+            Turns::open(&path, &guards.database, subscriber.id(), &fork::enter()).map_err(unusable)?;
         // Otherwise opening writes nothing. So a tool can read a file whose turn a stopped process has.
         let may_write = !guards.is_in_use() || !url.flushes;
         let turn = may_write.then(|| turns.take()).transpose().map_err(unusable)?;

@@ -31,6 +31,12 @@ const READY: Bytes = (0x4000_1000, 1);
 /// Where the locks of the next writer and of the current one begin in the lock file. Each is as long as the pid of its holder.
 const NEXT: i64 = 0;
 const CURRENT: i64 = 1 << 32;
+/// Behind them, each client locks a byte for as long as it lives.
+const CLIENTS: i64 = 2 << 32;
+
+const fn byte_of(client: u64) -> Bytes {
+    (CLIENTS + (client >> 2) as i64, 1)
+}
 
 fn fcntl(
     file: &File,
@@ -122,12 +128,13 @@ pub(crate) struct Turns(Option<File>);
 pub(crate) struct Turn(Arc<Turns>);
 
 impl Turns {
-    pub(crate) fn open(path: &Path, like: &File, pass: &Pass) -> io::Result<Arc<Self>> {
+    pub(crate) fn open(path: &Path, like: &File, client: u64, pass: &Pass) -> io::Result<Arc<Self>> {
         let file = open_or_create(&sibling(path, "lock"))?;
         // As SQLite does for its other files, so that all users of the database may use it. Only the owner can.
         let database = like.metadata()?;
         drop(file.set_permissions(database.permissions()));
         drop(std::os::unix::fs::fchown(&file, Some(database.uid()), Some(database.gid())));
+        fcntl(&file, F_OFD_SETLK, F_RDLCK, byte_of(client))?;
         pass.close_in_child(file.as_raw_fd(), true);
         Ok(Arc::new(Self(Some(file))))
     }
@@ -157,6 +164,10 @@ impl Turns {
         self.file().read_exact_at(&mut number, 0).ok().map(|()| i64::from_be_bytes(number))
     }
 
+    pub(crate) fn has_client(path: &Path, client: u64) -> bool {
+        File::open(sibling(path, "lock")).is_ok_and(|file| foreign_lock(&file, byte_of(client)).is_some())
+    }
+
     /// The pid of the process that others wait for, as it is in its own container.
     pub(crate) fn holder(path: &Path) -> Option<u64> {
         let file = File::open(sibling(path, "lock")).ok()?;
@@ -174,6 +185,6 @@ impl Drop for Turns {
 
 impl Drop for Turn {
     fn drop(&mut self) {
-        drop(fcntl(self.0.file(), F_OFD_SETLK, F_UNLCK, (CURRENT, 0)));
+        drop(fcntl(self.0.file(), F_OFD_SETLK, F_UNLCK, (CURRENT, CLIENTS - CURRENT)));
     }
 }

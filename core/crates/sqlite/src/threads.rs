@@ -189,6 +189,10 @@ impl Backend for Sqlite {
         drop(self.wake(|_| ()));
     }
 
+    fn has_subscriber(&self, id: u64) -> bool {
+        Turns::has_client(&self.shared.path, id)
+    }
+
     fn disk(&self) -> Reply<'_, Option<Disk>> {
         Box::pin(async {
             let (free, reserve) = self.on_reader(|reader| reader.with(|sql| room(sql, &reader.path))).await?;

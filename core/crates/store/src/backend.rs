@@ -46,6 +46,11 @@ pub trait Backend: Send + Sync {
     /// The subscriber has begun to [listen](Subscriber::is_listening).
     fn listen(&self) {}
 
+    /// Whether the [subscriber](Subscriber::id) of another client has the store open.
+    fn has_subscriber(&self, _id: u64) -> bool {
+        false
+    }
+
     /// Where the data is, unless it is in memory.
     fn disk(&self) -> Reply<'_, Option<Disk>> {
         Box::pin(async { Ok(None) })
@@ -66,6 +71,9 @@ pub trait Backend: Send + Sync {
 
 /// Gets the notices of a backend. Its methods are called in order, and must not wait or call the backend.
 pub trait Subscriber: Send + Sync {
+    /// A random number that tells it from all others.
+    fn id(&self) -> u64;
+
     /// These were committed.
     fn notify(&self, notices: &[Notice]);
 

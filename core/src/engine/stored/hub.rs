@@ -81,8 +81,7 @@ struct Listeners {
 pub struct Hub {
     listeners: Mutex<Listeners>,
     mailbox: Arc<Mailbox>,
-    /// Tells this mailbox from those of other processes.
-    mailbox_name: String,
+    id: u64,
     has_asked: AtomicBool,
     /// Rows are left to sweep.
     pub(super) garbage: Notify,
@@ -95,7 +94,7 @@ impl Default for Hub {
         Self {
             listeners: Mutex::default(),
             mailbox: Arc::default(),
-            mailbox_name: format!("{:016x}", time::random_u64()),
+            id: time::random_u64(),
             has_asked: AtomicBool::new(false),
             garbage: Notify::new(),
             missed: Notify::new(),
@@ -149,17 +148,27 @@ impl Hub {
 
     pub(super) fn address(&self, waits: oneshot::Sender<Bytes>) -> Address {
         self.has_asked.store(true, Ordering::SeqCst);
-        self.mailbox.address(&self.mailbox_name, waits)
+        self.mailbox.address(&format!("{:016x}", self.id), waits)
     }
 
     /// Hands a reply over, and returns whether a call waited for it; `None` if the address is not of this mailbox.
     pub(super) fn deliver(&self, address: &str, reply: &Bytes) -> Option<bool> {
-        let (_, number) = Address::parse(address).filter(|(mailbox, _)| *mailbox == self.mailbox_name)?;
+        let (_, number) = parse_address(address).filter(|(hub, _)| *hub == self.id)?;
         Some(self.mailbox.deliver(number, reply.clone()))
     }
 }
 
+/// The id of a hub, and the number of a call in its mailbox.
+pub(super) fn parse_address(address: &str) -> Option<(u64, u64)> {
+    let (hub, number) = Address::parse(address)?;
+    Some((u64::from_str_radix(hub, 16).ok()?, number))
+}
+
 impl Subscriber for Hub {
+    fn id(&self) -> u64 {
+        self.id
+    }
+
     fn notify(&self, notices: &[Notice]) {
         for notice in notices {
             match notice {

@@ -23,7 +23,7 @@ use tokio::sync::oneshot;
 
 pub use self::handle::Store;
 pub use self::hub::Hub;
-use self::hub::Listener;
+use self::hub::{Listener, parse_address};
 use super::pool::{PoolEngine, PoolId, PoolSink};
 use super::reply::Address;
 use super::step::{Outcome, Step};
@@ -155,11 +155,14 @@ impl Engine for StoredEngine {
     fn reply(&self, address: String, reply: Bytes) -> Reply<'_, bool> {
         Box::pin(async move {
             let store = self.store()?;
-            match store.hub.deliver(&address, &reply) {
-                Some(was_awaited) => Ok(was_awaited),
-                None if !self.is_shared || Address::parse(&address).is_none() => Ok(false),
-                None => store.apply(Command::Reply(address, reply)).await.map(|()| true),
+            if let Some(was_awaited) = store.hub.deliver(&address, &reply) {
+                return Ok(was_awaited);
             }
+            let is_open = parse_address(&address).is_some_and(|(hub, _)| store.backend.has_subscriber(hub));
+            if is_open {
+                store.apply::<()>(Command::Reply(address, reply)).await?;
+            }
+            Ok(is_open)
         })
     }
 
