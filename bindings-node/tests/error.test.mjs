@@ -20,7 +20,10 @@ const failed = async (promise) => {
 
 test("a URL that is wrong says what is right", async () => {
   const wrong = [
-    ["memry://", /unknown scheme "memry"; known are memory:\/\/, redis:\/\/, rediss:\/\/, .* and unix:\/\//],
+    [
+      "memry://",
+      /unknown scheme "memry"; known are memory:\/\/, sqlite:\/\/, redis:\/\/, rediss:\/\/, .* and unix:\/\//,
+    ],
     ["memory", /the url cannot be read/],
     ["", /the url cannot be read/],
     [

@@ -1,5 +1,6 @@
 //! The client: opens an engine by URL and gives out handles by name.
 
+mod backup;
 mod destroy;
 mod export_file;
 mod inspect;

@@ -1,10 +1,10 @@
-//! An export or a backup, written to a file that gets its name only when it is whole.
+//! An export to a file that gets its name only when it is whole.
 
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::{Ponos, Scope};
+use super::Scope;
 use crate::engine::{Transfer, paged};
 use crate::error::{Error, Result, quoted};
 use crate::time;
@@ -27,59 +27,27 @@ impl Scope {
     }
 }
 
-impl Ponos {
-    /// Copies the whole SQLite file to a new one, as it was at one moment. Other processes go on meanwhile. Open the copy with
-    /// `sqlite://`.
-    ///
-    /// *Errors*: `Invalid` if the new file exists or cannot be written, or if the engine is another; `Limited` if its disk is
-    /// full; `Closed`. *Cost*: it reads the whole file, and has no time limit.
-    #[boxed]
-    pub async fn backup(&self, path: &Path) -> Result<()> {
-        let copy = async {
-            let _pass = self.enter()?;
-            refuse_old_log(path)?;
-            let file = PartialFile::create(path, &|_| {}).map_err(|error| unusable(path, error))?;
-            self.inner.engine.backup(&file.path).await?;
-            file.finish(path).map_err(|error| unusable(path, error))
-        };
-        copy.await.map_err(|error| error.at("client.backup", ""))
-    }
-}
-
-/// SQLite would apply the log of an earlier file with this name to the copy.
-fn refuse_old_log(path: &Path) -> Result<()> {
-    let mut log = path.as_os_str().to_owned();
-    log.push("-wal");
-    if fs::metadata(&log).is_ok_and(|log| log.len() > 0) {
-        return Err(unusable(
-            path,
-            io::Error::other("its -wal is left from an earlier file; choose a new name"),
-        ));
-    }
-    Ok(())
-}
-
-fn unusable(path: &Path, error: io::Error) -> Error {
+pub(super) fn unusable(path: &Path, error: io::Error) -> Error {
     let message = format!("the file {} cannot be used: {error}", quoted(&path.to_string_lossy()));
     Error::invalid(message).with_source(error)
 }
 
 /// A file under a temporary name, which is removed when this is dropped.
-struct PartialFile<'a> {
+pub(super) struct PartialFile<'a> {
     file: File,
-    path: PathBuf,
+    pub(super) path: PathBuf,
     written: u64,
     progress: &'a (dyn Fn(u64) + Sync),
 }
 
 impl<'a> PartialFile<'a> {
-    fn create(target: &Path, progress: &'a (dyn Fn(u64) + Sync)) -> io::Result<Self> {
+    pub(super) fn create(target: &Path, progress: &'a (dyn Fn(u64) + Sync)) -> io::Result<Self> {
         refuse_existing(target)?;
         let path = target.with_file_name(format!("export-{:08x}.partial", time::random_u64() as u32));
         Ok(Self { file: File::create_new(&path)?, path, written: 0, progress })
     }
 
-    fn finish(self, target: &Path) -> io::Result<()> {
+    pub(super) fn finish(self, target: &Path) -> io::Result<()> {
         self.file.sync_all()?;
         // A link never replaces a file, but not every file system has links.
         if fs::hard_link(&self.path, target).is_err() {

@@ -39,6 +39,7 @@ const RUST_FILES: &[&str] = &[
     "../../cli/src/dashboard/mod",
     "../../cli/src/exporter",
     "client",
+    "client/backup",
     "client/destroy",
     "client/inspect",
     "client/metrics",

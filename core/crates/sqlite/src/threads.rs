@@ -114,10 +114,13 @@ impl Sqlite {
 
     /// Changes the queue, and wakes the writer.
     fn wake<T>(&self, change: impl FnOnce(&mut Queue) -> T) -> Result<T> {
-        let mut queue = (!self.is_inherited())
-            .then(|| self.shared.queue.lock())
-            .filter(|queue| !queue.is_closed)
-            .ok_or_else(closed)?;
+        if self.is_inherited() {
+            return Err(closed());
+        }
+        let mut queue = self.shared.queue.lock();
+        if queue.is_closed {
+            return Err(closed());
+        }
         let changed = change(&mut queue);
         let was_asleep = std::mem::take(&mut queue.is_asleep);
         drop(queue);
@@ -130,10 +133,10 @@ impl Sqlite {
     async fn wait(&self, number: u64, mut answer: oneshot::Receiver<Result<Answer>>) -> Result<Answer> {
         let mut patience = self.patience;
         loop {
-            if let Ok(answer) =
-                time::within(time::after(patience), "", async { Ok((&mut answer).await) }).await
-            {
-                return answer.map_err(|_| closed())?;
+            tokio::select! {
+                biased;
+                answer = &mut answer => return answer.map_err(|_| closed())?,
+                () = time::sleep(patience) => {}
             }
             let mut queue = self.shared.queue.lock();
             let is_waiting = queue.jobs.iter().any(|job| job.number == number);

@@ -38,7 +38,7 @@ impl Page {
             match &field[..] {
                 RUN_FIELD if is_map => {}
                 [] if is_map => {
-                    items.extend([field.clone(), value.clone(), RUN_FIELD.into(), NO_RUN.to_string().into()])
+                    items.extend([field.clone(), value.clone(), RUN_FIELD.into(), NO_RUN.to_string().into()]);
                 }
                 [] if value.len() >= STREAM_HEAD && !is_format_1(value) => {
                     let head = [&value[..RUN_AT], &NO_RUN.to_be_bytes(), &value[RUN_AT + 8..]].concat();
