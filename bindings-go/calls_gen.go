@@ -2304,9 +2304,9 @@ func (s *Stream[T]) Request(ctx context.Context, topic string, payload T, timeou
 	return s.of("stream.request").Decode(reply)
 }
 
-// Reply replies to an event that was published by Request. Returns whether the reply could be delivered: on Redis,
-// whether the client that asked is still connected, even if the request has timed out; in memory, whether the call
-// still waits; on SQLite, true if another client has asked.
+// Reply replies to an event that was published by Request. Returns whether the reply could be delivered: on Redis and
+// SQLite, whether the client that asked is still connected, even if the request has timed out; in memory, whether the
+// call still waits.
 //
 // Errors: [ErrInvalid] if the event is not a request, or for a payload over max_value.
 // Cost: one round trip.

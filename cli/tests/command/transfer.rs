@@ -86,7 +86,7 @@ async fn a_copy_has_the_same_data_and_a_bad_file_leaves_nothing() -> Result<()> 
         redis.call('HSET', 'ponos:{shop}:m:prices:h', '\255\0\0\0\0run', '1')
         local head = redis.call('HGET', 'ponos:{shop}:s:orders:i', '')
         redis.call('HSET', 'ponos:{shop}:s:orders:i', '', head:sub(1, 72) .. struct.pack('>I8', 1) .. head:sub(81))";
-    source.command(&["EVAL", end_runs, "0"]);
+    let _ = source.command(&["EVAL", end_runs, "0"]);
     assert_eq!(target.run("DEBUG DIGEST"), source.run("DEBUG DIGEST"));
     Ok(())
 }

@@ -4107,9 +4107,9 @@ class Stream(Held[V]):
         return (do(self._ask, "stream.request", topic, self._encode(payload), [timeout])).decoded()
 
     def reply(self, event: StreamEvent[Any], payload: V) -> bool:
-        """Replies to an event that was published by `request`. Returns whether the reply could be delivered: on Redis,
-        whether the client that asked is still connected, even if the request has timed out; in memory, whether the
-        call still waits; on SQLite, true if another client has asked.
+        """Replies to an event that was published by `request`. Returns whether the reply could be delivered: on Redis
+        and SQLite, whether the client that asked is still connected, even if the request has timed out; in memory,
+        whether the call still waits.
 
         Errors: `InvalidError` if the event is not a request, or for a payload over `max_value`.
         Cost: one round trip.
