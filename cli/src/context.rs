@@ -39,12 +39,12 @@ impl Context {
         })
     }
 
-    /// Connects at the first call. It creates no SQLite file: a wrong path would look like an empty engine.
+    /// Connects at the first call. It creates no SQLite file and no schema of Postgres: a wrong URL would look like an empty engine.
     pub(crate) async fn client(&self) -> Outcome<&Ponos> {
         self.connect(false).await
     }
 
-    /// The same, and says whether a missing SQLite file is created.
+    /// The same, and says whether a missing file or schema is created.
     #[boxed]
     pub(crate) async fn connect(&self, creates: bool) -> Outcome<&Ponos> {
         let mut options = OpenOptions::default();

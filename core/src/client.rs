@@ -27,7 +27,7 @@ use crate::pool::{self, Pool, PoolOptions};
 use crate::rt::{Gate, Pass, set};
 use crate::stream::{self, Stream, StreamOptions};
 use crate::time;
-use crate::url::{Callers, EngineUrl, OpenOptions, Settings};
+use crate::url::{Callers, Deployment, EngineUrl, OpenOptions, Settings};
 
 /// A scope and a name in it.
 type ObjectName = (String, String);
@@ -65,6 +65,7 @@ impl Ponos {
     /// Opens a client of the engine that `url` names. `memory://name` keeps the data in this process; it
     /// lasts until the last client of that name is closed, or dropped with all its maps and streams.
     /// `sqlite://app.db` is a file that the processes of one machine share (with the feature `sqlite`).
+    /// `postgres://user:password@host:5432/database` is read as libpq reads it (with the feature `postgres`).
     /// `redis://user:password@host:6379/0` is a Redis server; use `rediss://` for TLS, and
     /// `unix:///run/redis.sock?db=0&password=…` for a socket. The address of any node of a Redis Cluster opens the cluster;
     /// `redis+sentinel://host1,host2/name` follows the primary that sentinels name.
@@ -72,12 +73,12 @@ impl Ponos {
     /// The URL can have parameters after `?`: `timeout` (of each call, default `5s`), `max_value` (bytes,
     /// default 1 MiB) and `log_len` (log entries that the engine keeps for each map, default 10,000); for
     /// memory also `clock=test`, see [`Ponos::advance`]; for SQLite also `sync=normal` and
-    /// `create=false`; for Redis also `prefix` (of every key and channel,
+    /// `create=false`; for Postgres also `schema`, `migrate=false` and `listen_url`; for Redis also `prefix` (of every key and channel,
     /// default `ponos:`) and `connect_timeout` (default `5s`); for `rediss` also `ca`, `cert` and `key` (PEM
     /// files). With `confirm=replica` a write returns when a replica has it.
     ///
     /// *Errors*: `Invalid` for a bad URL, an unknown parameter or a refused login; `Unavailable` or `Timeout`
-    /// if the engine does not answer within `connect_timeout`. *Cost*: two connections to Redis, however many
+    /// if the engine does not answer within `connect_timeout`. *Cost*: two connections to a server, however many
     /// maps and streams are opened.
     ///
     /// ```
@@ -117,20 +118,28 @@ impl Ponos {
         if settings.test_clock {
             time::settable::turn_on();
         }
-        let engine: Arc<dyn Engine> = match (&settings.engine, &deployment.sqlite) {
+        let engine: Arc<dyn Engine> = match (&settings.engine, &deployment) {
+            #[cfg(feature = "postgres")]
+            (_, Deployment { postgres: Some(database), .. }) => {
+                Arc::new(crate::engine::postgres::open(database, &settings).await?)
+            }
+            #[cfg(not(feature = "postgres"))]
+            (_, Deployment { postgres: Some(_), .. }) => return Err(lacks_engine("postgres")),
             #[cfg(feature = "sqlite")]
-            (_, Some(file)) => Arc::new(crate::engine::sqlite::open(file, &settings).await?),
+            (_, Deployment { sqlite: Some(file), .. }) => {
+                Arc::new(crate::engine::sqlite::open(file, &settings).await?)
+            }
             #[cfg(not(feature = "sqlite"))]
-            (_, Some(_)) => return Err(lacks_engine("sqlite")),
-            (EngineUrl::Memory { name }, None) => Arc::new(
+            (_, Deployment { sqlite: Some(_), .. }) => return Err(lacks_engine("sqlite")),
+            (EngineUrl::Memory { name }, _) => Arc::new(
                 memory::open(name, settings.max_value, settings.log_len).replaying(deployment.replays),
             ),
             #[cfg(feature = "redis")]
-            (EngineUrl::Redis(_), None) => {
+            (EngineUrl::Redis(_), _) => {
                 Arc::new(crate::engine::redis::Redis::connect(&settings, deployment, None).await?)
             }
             #[cfg(not(feature = "redis"))]
-            (EngineUrl::Redis(_), None) => return Err(lacks_engine("redis")),
+            (EngineUrl::Redis(_), _) => return Err(lacks_engine("redis")),
         };
         Ok(Self::with_engine(settings, engine))
     }
@@ -538,7 +547,7 @@ impl Scope {
     }
 }
 
-#[cfg(not(all(feature = "redis", feature = "sqlite")))]
+#[cfg(not(all(feature = "postgres", feature = "redis", feature = "sqlite")))]
 fn lacks_engine(name: &str) -> Error {
     Error::invalid(format!("this build has no {name} engine: enable the feature {name:?}"))
 }

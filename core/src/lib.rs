@@ -51,9 +51,11 @@ use ponos_model::{error, limits};
 pub use ponos_ring::ring;
 
 pub use client::{MetricsOptions, Ponos, Scope};
+#[cfg(feature = "postgres")]
+pub use engine::postgres::postgres_schema;
 pub use engine::{
     ClientStatus, Durability, Finding, ImportOptions, Listing, ObjectInfo, ObjectKind, Persistence, Severity,
-    Transfer,
+    Statement, Transfer,
 };
 pub use error::{Error, ErrorKind, Result};
 #[cfg(feature = "json")]

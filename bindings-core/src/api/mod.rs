@@ -91,8 +91,8 @@ pub use ponos::stream::{
     ServeCounts, Start, StreamInfo,
 };
 pub use ponos::{
-    Counted, Durability, Event as MapEvent, Finding, Listing, ObjectInfo, Persistence, Severity, Transfer,
-    TxnDone, Why, Written,
+    Counted, Durability, Event as MapEvent, Finding, Listing, ObjectInfo, Persistence, Severity, Statement,
+    Transfer, TxnDone, Why, Written,
 };
 
 #[cfg_attr(apigen, go_prefix = "Client")]
@@ -159,6 +159,7 @@ mod ring_pubsub;
 mod ring_state;
 mod serve;
 mod sink;
+mod statement;
 mod stream;
 mod stream_operator;
 mod telemetry;

@@ -18,6 +18,7 @@ mod ring;
 mod schedules;
 mod serve;
 mod signal;
+mod sql;
 mod stream;
 mod subject;
 mod task;
@@ -100,6 +101,8 @@ pub(crate) enum Command {
     Import(transfer::Import),
     /// Copy a SQLite file while it is in use
     Backup(transfer::Backup),
+    /// Print the SQL that creates the schema in Postgres, for a tool that runs migrations
+    Sql(sql::Sql),
     /// Print the metrics of the server or ring, or serve them for Prometheus
     Metrics(metrics::Metrics),
     /// Print the script that completes commands and options in a shell
@@ -149,6 +152,7 @@ impl Command {
             Self::Export(command) => command.run(context).await,
             Self::Import(command) => command.run(context).await,
             Self::Backup(command) => command.run(context).await,
+            Self::Sql(command) => command.run(),
             Self::Metrics(command) => command.run(context).await,
             Self::Completions(command) => command.run(grammar),
         }

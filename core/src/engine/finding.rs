@@ -43,6 +43,7 @@ pub struct Finding {
     pub server: String,
     /// What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server refuses
     /// them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes".
+    /// Of Postgres: "version", "persistence", "replicas", "vacuum", "notifications", "isolation" and "requests".
     pub subject: String,
     /// How bad it is.
     pub severity: Severity,
@@ -53,7 +54,7 @@ pub struct Finding {
 }
 
 impl Finding {
-    fn new(server: &str, subject: &str, (severity, message, remedy): Judgement) -> Self {
+    pub(super) fn new(server: &str, subject: &str, (severity, message, remedy): Judgement) -> Self {
         Self { server: server.into(), subject: subject.into(), severity, message, remedy: remedy.into() }
     }
 
@@ -126,7 +127,7 @@ pub(super) struct Facts {
 }
 
 /// A severity, a message and a remedy.
-type Judgement = (Severity, String, &'static str);
+pub(super) type Judgement = (Severity, String, &'static str);
 
 fn untold(remedy: &'static str) -> Judgement {
     (Severity::Unknown, "the server does not tell this user".into(), remedy)

@@ -31,6 +31,7 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 pub use ponos_store::backend::Reply;
 pub use ponos_store::calls::{Log, MapId, Request, Tip, Verdict};
+use ponos_store::machine::requests;
 use tokio::sync::oneshot;
 
 use crate::error::{Error, Result};
@@ -41,6 +42,7 @@ use crate::model::op_id::OpId;
 pub use self::durability::{Durability, Persistence};
 pub use self::finding::{Finding, Severity};
 pub use self::object::{ImportOptions, Listing, ObjectInfo, ObjectKind, Transfer};
+pub use self::statement::Statement;
 pub use self::status::ClientStatus;
 pub use crate::model::map::replica::Source;
 use paged::{Cursor, EntryPage};
@@ -56,11 +58,14 @@ pub mod memory;
 mod object;
 pub mod paged;
 pub mod pool;
+#[cfg(feature = "postgres")]
+pub mod postgres;
 #[cfg(feature = "redis")]
 pub mod redis;
 pub mod reply;
 #[cfg(feature = "sqlite")]
 pub mod sqlite;
+mod statement;
 mod status;
 pub mod step;
 pub mod stored;
@@ -71,6 +76,10 @@ pub mod testkit;
 /// The reply of an engine that lacks an optional operation.
 fn unsupported<'a, T: Send + 'a>(what: &str) -> Reply<'a, T> {
     Box::pin(ready(Err(Error::invalid(format!("this engine cannot {what}")))))
+}
+
+fn no_users() -> Error {
+    Error::invalid("this engine has no users: there is nothing to log in to")
 }
 
 /// Entries that are made when they are asked for: so the next step of a scan can be on its way to the server before
@@ -191,6 +200,11 @@ pub trait Engine: Send + Sync {
         unsupported("write a backup, only sqlite:// can: export its scopes")
     }
 
+    /// The statement by which a user's own transaction makes a request.
+    fn statement(&self, _request: &requests::Request) -> Result<Statement> {
+        Err(statement::unsupported())
+    }
+
     /// The objects that this client uses, and how often the engine has lost writes to each.
     fn losses(&self) -> Vec<(ObjectInfo, u64)> {
         Vec::new()
@@ -198,7 +212,7 @@ pub trait Engine: Send + Sync {
 
     /// Logs in again. An engine without users refuses it.
     fn authenticate(&self, _user: String, _password: String) -> Reply<'_, ()> {
-        Box::pin(ready(Err(Error::invalid("this engine has no users: there is nothing to log in to"))))
+        Box::pin(ready(Err(no_users())))
     }
 
     /// Whether it is in reach, as far as is known. Never [`ClientStatus::Closed`].

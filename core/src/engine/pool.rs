@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+pub use ponos_store::notice::Topic;
 
 use super::Reply;
 use crate::error::Error;
@@ -27,29 +28,6 @@ pub struct PoolId {
     pub scope: String,
     /// Its name inside the scope.
     pub name: String,
-}
-
-/// The receivers of a notice.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Topic {
-    /// All workers.
-    Workers,
-    /// One worker.
-    Worker(WorkerId),
-    /// Callers that wait for tasks.
-    Callers,
-}
-
-impl Topic {
-    /// The topic of a notice.
-    #[must_use]
-    pub const fn of(notice: &Notice) -> Self {
-        match notice {
-            Notice::Wake(worker) | Notice::Standby(worker) => Self::Worker(*worker),
-            Notice::Members(()) | Notice::Due(_) => Self::Workers,
-            Notice::Changed(_) => Self::Callers,
-        }
-    }
 }
 
 /// A subscriber of one pool. Its methods must not wait or call the engine.

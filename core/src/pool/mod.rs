@@ -55,6 +55,7 @@ mod resume;
 mod scan;
 mod schedule;
 mod shared;
+mod statements;
 mod task;
 mod waiters;
 mod whose;

@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use ponos_store::machine::requests::Request;
 use tracing::Instrument;
 
 use super::Stream;
 use super::options::{PublishOptions, millis};
 use super::reply::REPLY_TO;
+use crate::engine::Statement;
 use crate::error::{Error, ErrorKind, Result, quoted};
 use crate::limits::{self, PARTS};
 use crate::model::op_id::OpId;
@@ -106,6 +108,34 @@ impl Stream {
             self.send(request).instrument(span("stream.publish_batch", self.name())).await,
         );
         published.map_err(|error| error.at("stream.publish_batch", self.name()))
+    }
+
+    /// Returns the statement that publishes an event in a Postgres transaction of your own. The event is appended when that commits,
+    /// also to a stream that is full, and not at all if it rolls back.
+    ///
+    /// *Errors*: `Invalid` as for [`Stream::publish_with`], for a condition, and on other engines; `Closed`. *Cost*: none; the
+    /// statement inserts one row.
+    pub fn publish_statement(
+        &self,
+        topic: &str,
+        payload: impl Into<Bytes>,
+        options: PublishOptions,
+    ) -> Result<Statement> {
+        let statement = || {
+            let _pass = self.shared.enter()?;
+            let Publish { items, expect_last: None, if_exists: false, .. } =
+                self.single(topic, &payload.into(), options)?
+            else {
+                return Err(Error::invalid(
+                    "a transaction cannot check expect_last or if_exists: leave them out",
+                ));
+            };
+            let id = &self.shared.id;
+            let request =
+                Request::publish(&id.scope, &id.name, &id.codec, &items[0], &self.shared.options.retention);
+            self.shared.engine.statement(&request)
+        };
+        statement().map_err(|error| error.at("stream.publish_statement", self.name()))
     }
 
     /// Checks an event that is published alone.

@@ -4,8 +4,9 @@
 use ponos::engine::memory;
 use ponos::engine::redis::Redis;
 use ponos::engine::{Engine, testkit};
+use ponos::pool::{Handlers, Job};
 use ponos::{OpenOptions, Settings};
-use ponos_test_support::{Cluster, RedisServer, STEADY, Sentinels, SqliteFile};
+use ponos_test_support::{Cluster, PostgresServer, RedisServer, STEADY, Sentinels, SqliteFile};
 
 #[tokio::test]
 async fn the_memory_engine_conforms() {
@@ -19,6 +20,22 @@ async fn the_sqlite_engine_conforms() -> ponos::Result<()> {
     let (settings, deployment) = Settings::with_deployment(&file.url(), &OpenOptions::default())?;
     let engine = ponos::engine::sqlite::open(&deployment.sqlite.expect("a file"), &settings).await?;
     testkit::run(&engine, "s").await;
+    engine.close().await
+}
+
+#[tokio::test]
+async fn the_postgres_engine_conforms() -> ponos::Result<()> {
+    let server = PostgresServer::start();
+    let (settings, deployment) = Settings::with_deployment(&server.url(), &OpenOptions::default())?;
+    let database = deployment.postgres.expect("a database");
+    let engine = ponos::engine::postgres::open(&database, &settings).await?;
+    testkit::run(&engine, "applier").await;
+    // A client with a worker has the turn, so the commands and answers of the first one go through the inbox.
+    let other = ponos::Ponos::open(&server.url()).await?;
+    let handlers = Handlers::new().on("nothing", async |_: Job| Ok::<_, ponos::Error>(""));
+    let _worker = other.pool("turn").await?.work(handlers).await?;
+    testkit::run(&engine, "sender").await;
+    other.close().await;
     engine.close().await
 }
 

@@ -169,11 +169,15 @@ impl RedisServer {
 ///
 /// # Panics
 /// If there is none.
-#[allow(unsafe_code, reason = "the standard library sends no signals but SIGKILL")]
 pub fn pause(process: u32, stands: bool) {
+    signal(process, if stands { libc::SIGSTOP } else { libc::SIGCONT });
+}
+
+#[allow(unsafe_code, reason = "the standard library sends no signals but SIGKILL")]
+pub(crate) fn signal(process: u32, signal: i32) {
     let pid = i32::try_from(process).expect("a pid");
     // SAFETY: kill has no memory effects, and the pid is that of a child that is not reaped yet.
-    let sent = unsafe { libc::kill(pid, if stands { libc::SIGSTOP } else { libc::SIGCONT }) };
+    let sent = unsafe { libc::kill(pid, signal) };
     assert_eq!(sent, 0, "the signal is sent");
 }
 

@@ -10,7 +10,9 @@ use rustls::crypto::{self, CryptoProvider, WebPkiSupportedAlgorithms};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
-use rustls::{ClientConfig, DigitallySignedStruct, InconsistentKeys, RootCertStore, SignatureScheme};
+use rustls::{
+    CertificateError, ClientConfig, DigitallySignedStruct, InconsistentKeys, RootCertStore, SignatureScheme,
+};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
@@ -25,6 +27,32 @@ pub struct Tls {
     server: ServerName<'static>,
 }
 
+/// What is checked of a server's certificate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Check {
+    Nothing,
+    /// That a trusted authority has signed it.
+    Authority,
+    /// That, and that it has the server's name.
+    AuthorityAndName,
+}
+
+/// Reads the files.
+pub fn client_config(files: &TlsFiles, check: Check) -> Result<ClientConfig> {
+    let provider = Arc::new(crypto::ring::default_provider());
+    let config = ClientConfig::builder_with_provider(provider.clone())
+        .with_safe_default_protocol_versions()
+        .map_err(|error| Error::internal(format!("TLS cannot be set up: {error}")).with_source(error))?
+        .dangerous() // which only says that the verifier is our own
+        .with_custom_certificate_verifier(Arc::new(Verifier::new(files.ca.as_deref(), check, provider)?));
+    Ok(match (&files.cert, &files.key) {
+        (Some(cert), Some(key)) => {
+            config.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity(cert, key)?)))
+        }
+        _ => config.with_no_client_auth(),
+    })
+}
+
 impl Tls {
     /// Reads the files.
     #[cfg(feature = "ring")]
@@ -37,22 +65,7 @@ impl Tls {
         let server = ServerName::try_from(host.to_owned()).map_err(|error| {
             Error::invalid(format!("the host {host:?} cannot be checked by TLS: {error}")).with_source(error)
         })?;
-        let provider = Arc::new(crypto::ring::default_provider());
-        let config = ClientConfig::builder_with_provider(provider.clone())
-            .with_safe_default_protocol_versions()
-            .map_err(|error| Error::internal(format!("TLS cannot be set up: {error}")).with_source(error))?
-            .dangerous() // which only says that the verifier is our own
-            .with_custom_certificate_verifier(Arc::new(Verifier::new(
-                files.ca.as_deref(),
-                verifies,
-                provider,
-            )?));
-        let config = match (&files.cert, &files.key) {
-            (Some(cert), Some(key)) => {
-                config.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity(cert, key)?)))
-            }
-            _ => config.with_no_client_auth(),
-        };
+        let config = client_config(files, if verifies { Check::AuthorityAndName } else { Check::Nothing })?;
         Ok(Self { connector: TlsConnector::from(Arc::new(config)), server })
     }
 
@@ -77,15 +90,16 @@ struct Verifier {
     known: Vec<CertificateDer<'static>>,
     /// None if any certificate is accepted.
     signed: Option<Arc<WebPkiServerVerifier>>,
+    check: Check,
     algorithms: WebPkiSupportedAlgorithms,
 }
 
 impl Verifier {
     /// Trusts what is in `ca`, or else the authorities of the system.
-    fn new(ca: Option<&Path>, verifies: bool, provider: Arc<CryptoProvider>) -> Result<Self> {
+    fn new(ca: Option<&Path>, check: Check, provider: Arc<CryptoProvider>) -> Result<Self> {
         let algorithms = provider.signature_verification_algorithms;
-        if !verifies {
-            return Ok(Self { known: Vec::new(), signed: None, algorithms });
+        if check == Check::Nothing {
+            return Ok(Self { known: Vec::new(), signed: None, check, algorithms });
         }
         let known = ca.map(certificates).transpose()?.unwrap_or_default();
         let roots = if let Some(ca) = ca {
@@ -100,7 +114,7 @@ impl Verifier {
         let signed = WebPkiServerVerifier::builder_with_provider(roots, provider).build();
         let nobody = "this system trusts no certificate authority; name yours with ca=";
         let signed = signed.map_err(|error| Error::invalid(nobody).with_source(error))?;
-        Ok(Self { known, signed: Some(signed), algorithms })
+        Ok(Self { known, signed: Some(signed), check, algorithms })
     }
 
     /// Checks a signature by the bare key of a certificate. Only the parser of authorities reads X.509 version 1, which
@@ -145,9 +159,15 @@ impl ServerCertVerifier for Verifier {
     ) -> std::result::Result<ServerCertVerified, rustls::Error> {
         // Nobody else has its key, so its name and its dates say nothing more.
         let is_pinned = self.known.iter().any(|known| known == server);
-        match &self.signed {
-            Some(signed) if !is_pinned => signed.verify_server_cert(server, others, name, ocsp, now),
-            _ => Ok(ServerCertVerified::assertion()),
+        let Some(signed) = self.signed.as_ref().filter(|_| !is_pinned) else {
+            return Ok(ServerCertVerified::assertion());
+        };
+        match signed.verify_server_cert(server, others, name, ocsp, now) {
+            // The name is checked last.
+            Err(rustls::Error::InvalidCertificate(
+                CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. },
+            )) if self.check == Check::Authority => Ok(ServerCertVerified::assertion()),
+            verdict => verdict,
         }
     }
 

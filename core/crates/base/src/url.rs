@@ -13,6 +13,7 @@ mod address;
 #[cfg(feature = "ring")]
 mod lists;
 mod options;
+mod postgres;
 mod redis;
 #[cfg(feature = "ring")]
 #[allow(missing_docs, reason = "`ponos` re-exports nothing of it")]
@@ -24,6 +25,7 @@ mod sqlite;
 
 pub use options::OpenOptions;
 pub use options::add;
+pub use postgres::{Keywords, PostgresUrl};
 pub use redis::Deployment;
 pub use redis::Sentinels;
 #[cfg(feature = "ring")]
@@ -86,7 +88,7 @@ pub type Blocking = fn(&mut (dyn FnMut() + Send));
 pub enum EngineUrl {
     /// `memory://name`: in this process, shared by all clients that open the same name.
     ///
-    /// This list cannot grow without breaking programs. So a SQLite file is here too, with its URL as the name.
+    /// This list cannot grow without breaking programs. So SQLite and Postgres are here too, with their URLs as the names.
     Memory {
         /// Which one; may be empty.
         name: String,
@@ -166,7 +168,9 @@ impl Settings {
 
     fn read(text: &str, options: &OpenOptions) -> Result<(Self, Deployment)> {
         let file = sqlite::split(text);
+        let database = postgres::split(text);
         let without_path = file.map(|(_, query)| format!("sqlite://file?{query}"));
+        let without_path = without_path.or_else(|| database.map(|(_, query)| postgres::only_query(query)));
         let (standard, other_hosts) = redis::split_hosts(without_path.as_deref().unwrap_or(text));
         let mut url = url::Url::parse(&standard).map_err(|error| {
             Error::invalid(format!(
@@ -178,6 +182,9 @@ impl Settings {
             let (parameters, file) = sqlite::read(path, &url, options)?;
             let engine = EngineUrl::Memory { name: format!("sqlite:{path}") };
             (parameters, engine, Deployment::of_file(file))
+        } else if let Some((place, _)) = database {
+            let (parameters, database) = postgres::read(place, &url, options)?;
+            (parameters, EngineUrl::Memory { name: database.to_string() }, Deployment::of_database(database))
         } else if url.scheme() == "memory" {
             let engine = memory(&url, options)?;
             (Parameters::read(&url, &[COMMON, MEMORY].concat())?, engine, Deployment::default())
@@ -233,7 +240,7 @@ fn unknown_scheme(url: &url::Url) -> Error {
     // Without the slashes, what looks like a scheme may be a password.
     let scheme = if url.has_authority() { format!(" {}", shown(url.scheme())) } else { String::new() };
     Error::invalid(format!(
-        "unknown scheme{scheme}; known are memory://, sqlite://, redis://, rediss://, redis+sentinel://, valkey://, valkeys:// and unix://, \
+        "unknown scheme{scheme}; known are memory://, sqlite://, postgres://, redis://, rediss://, redis+sentinel://, valkey://, valkeys:// and unix://, \
          as in rediss://user:password@host:6379"
     ))
 }
@@ -351,7 +358,9 @@ impl<'a> Parameters<'a> {
 impl fmt::Display for EngineUrl {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Memory { name } if name.starts_with("sqlite:") => out.write_str(name),
+            Self::Memory { name } if name.starts_with("sqlite:") || name.starts_with("postgres://") => {
+                out.write_str(name)
+            }
             Self::Memory { name } => write!(out, "memory://{name}"),
             Self::Redis(url) => {
                 let scheme = if url.tls.is_some() { "rediss" } else { "redis" };

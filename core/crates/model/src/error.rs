@@ -13,6 +13,7 @@ const OBJECT: usize = 200;
 /// The kind of an error: it says what the caller should do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ErrorKind {
     /// The call itself is wrong: a bad name, size, option or URL, or a value of another type. Correct the
     /// call.

@@ -24,3 +24,24 @@ pub mod stream;
 pub mod suspect;
 pub mod topology;
 pub mod why;
+
+/// Implements the traits of serde for a type that has bytes of its own, from the functions that give and read those.
+#[cfg(feature = "serde")]
+#[doc(hidden)]
+#[macro_export]
+macro_rules! serde_as_bytes {
+    ($type:ty, $encode:expr, $decode:expr) => {
+        impl serde::Serialize for $type {
+            fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                serializer.serialize_bytes(&$encode(self))
+            }
+        }
+
+        impl<'de> serde::Deserialize<'de> for $type {
+            fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                let bytes = <bytes::Bytes as serde::Deserialize>::deserialize(deserializer)?;
+                $decode(bytes).ok_or_else(|| serde::de::Error::custom(stringify!($type)))
+            }
+        }
+    };
+}

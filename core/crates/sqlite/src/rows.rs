@@ -7,7 +7,7 @@ use std::path::Path;
 
 use bytes::Bytes;
 use ponos_model::error::Result;
-use ponos_store::rows::{Buffer, Range, Snapshot, Table, Visitor};
+use ponos_store::rows::{Buffer, NO_END, Range, Snapshot, Table, Visitor};
 use rusqlite::{Connection, OptionalExtension, Row, params};
 
 use crate::errors::of_sqlite;
@@ -32,9 +32,6 @@ const DELETE: &str = "DELETE FROM rows WHERE tbl = ?1 AND key = ?2";
 const GET_LARGE: &str = "SELECT value FROM large WHERE tbl = ?1 AND key = ?2";
 const PUT_LARGE: &str = "INSERT OR REPLACE INTO large VALUES (?1, ?2, ?3)";
 const DELETE_LARGE: &str = "DELETE FROM large WHERE tbl = ?1 AND key = ?2";
-
-/// The end of a range that has none. Keys have numbers, text or a hash in front, so none begins like this.
-const NO_END: &[u8] = &[u8::MAX; 32];
 
 /// The rows as an open transaction sees them.
 pub(crate) struct Rows<'a> {

@@ -19,7 +19,7 @@ use std::pin::Pin;
 use ponos_model::error::{Error, Result};
 
 use crate::machine::{Answer, Command};
-use crate::notice::Notice;
+use crate::notice::{Channel, Notice};
 use crate::rows::Snapshot;
 use crate::transaction::Moment;
 
@@ -51,6 +51,16 @@ pub trait Backend: Send + Sync {
         false
     }
 
+    /// Whether users' transactions can add [requests](crate::machine::requests).
+    fn takes_requests(&self) -> bool {
+        false
+    }
+
+    /// Has those applied that were committed before, as far as this client may.
+    fn catch_up(&self) -> Reply<'_, ()> {
+        Box::pin(async { Ok(()) })
+    }
+
     /// Where the data is, unless it is in memory.
     fn disk(&self) -> Reply<'_, Option<Disk>> {
         Box::pin(async { Ok(None) })
@@ -77,8 +87,17 @@ pub trait Subscriber: Send + Sync {
     /// These were committed.
     fn notify(&self, notices: &[Notice]);
 
+    /// The store is out of reach. [`Subscriber::missed`] follows when it is back.
+    fn lost(&self);
+
     /// Some notices are lost.
     fn missed(&self);
+
+    /// The store has lost commits that this process had seen. [`Subscriber::missed`] follows.
+    fn forked(&self);
+
+    /// The channels that it listens to.
+    fn channels(&self) -> Vec<Channel>;
 
     /// Whether it needs the notices of other processes at once. If not, once a second is enough.
     fn is_listening(&self) -> bool;

@@ -14,6 +14,7 @@ use ponos_pool_model::pool::command::{self, Command};
 
 /// Names one map of an engine, and what it must be.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MapId {
     /// The unit of atomicity that the map belongs to; by default its own name.
     pub scope: String,
@@ -25,6 +26,7 @@ pub struct MapId {
 
 /// A write on its way to an engine.
 #[derive(Clone, Debug, PartialEq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Request {
     /// Tells it from every other write.
     pub id: OpId,
@@ -36,6 +38,7 @@ pub struct Request {
 
 /// What an engine decided.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Verdict {
     /// The write made this revision.
     Applied {
@@ -77,6 +80,7 @@ pub struct Log {
 
 /// Names one stream of an engine, and what it must be.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct StreamId {
     /// The unit of atomicity that the stream belongs to; by default its own name.
     pub scope: String,
@@ -103,6 +107,7 @@ pub struct Tail {
 
 /// A consumer's request to its group, as part of a [`Step`].
 #[derive(Clone, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Settlement {
     /// The name of the stream.
     pub stream: String,
@@ -116,6 +121,7 @@ pub struct Settlement {
 
 /// What is done to objects of one scope: all of it, or nothing.
 #[derive(Clone, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Step {
     /// The scope.
     pub scope: String,
@@ -131,6 +137,7 @@ pub struct Step {
 
 /// What became of a [`Step`].
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Outcome {
     /// All is done: what each map and each stream says to it.
     Done {

@@ -1,11 +1,12 @@
 //! The notices of a commit, and their bytes for other processes. A notice is `tag u8`, then a subject and data, each behind its length.
 
 use bytes::{Buf, BufMut, Bytes};
+use ponos_model::hash;
 use ponos_model::map::change::Batch;
 use ponos_model::map::value::Position;
 use ponos_model::stream::record::EventId;
-use ponos_pool_model::pool::command;
 use ponos_pool_model::pool::wire::Wire;
+use ponos_pool_model::pool::{WorkerId, command};
 
 use crate::object::Object;
 use crate::records::map::{Keep, decode_message, encode_message};
@@ -46,6 +47,83 @@ pub enum Event {
     Pool(command::Notice),
 }
 
+/// The receivers of a pool's notice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Topic {
+    /// All workers.
+    Workers,
+    /// One worker.
+    Worker(WorkerId),
+    /// Callers that wait for tasks.
+    Callers,
+}
+
+impl Topic {
+    /// The topic of a notice.
+    #[must_use]
+    pub const fn of(notice: &command::Notice) -> Self {
+        match notice {
+            command::Notice::Wake(worker) | command::Notice::Standby(worker) => Self::Worker(*worker),
+            command::Notice::Members(()) | command::Notice::Due(_) => Self::Workers,
+            command::Notice::Changed(_) => Self::Callers,
+        }
+    }
+}
+
+/// A hash that stands for some notices, so that a subscriber can ask a server for those alone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Channel(pub u64);
+
+impl Channel {
+    /// The channel of the map or stream with this [key](Object::key).
+    #[must_use]
+    pub fn of_object(key: &[u8]) -> Self {
+        Self(hash::stable(key))
+    }
+
+    /// The channel of a topic of the pool with this key.
+    #[must_use]
+    pub fn of_topic(key: &[u8], topic: Topic) -> Self {
+        let offset = match topic {
+            Topic::Workers => 1,
+            Topic::Callers => 2,
+            Topic::Worker(worker) => worker,
+        };
+        Self(hash::stable(key).wrapping_add(offset))
+    }
+
+    /// The channel of all replies whose addresses begin with this name and a slash.
+    #[must_use]
+    pub fn of_mailbox(name: &str) -> Self {
+        Self(hash::stable(name.as_bytes()))
+    }
+}
+
+impl Notice {
+    /// Its channel, unless other processes do not get it.
+    #[must_use]
+    pub fn channel(&self) -> Option<Channel> {
+        Some(match self {
+            Self::Object(object, Event::Pool(notice)) => Channel::of_topic(object.key(), Topic::of(notice)),
+            Self::Object(object, _) => Channel::of_object(object.key()),
+            Self::Reply(address, _) => Channel::of_mailbox(address.rsplit_once('/')?.0),
+            Self::Garbage => return None,
+        })
+    }
+
+    /// Appends its bytes, however many they are.
+    pub fn write(&self, out: &mut Vec<u8>) {
+        let (subject, (tag, data)) = match self {
+            Self::Object(object, event) => (object.key(), event.encode()),
+            Self::Reply(address, reply) => (address.as_bytes(), (b'r', reply.clone())),
+            Self::Garbage => return,
+        };
+        out.put_u8(tag);
+        put_sized(out, subject);
+        put_sized(out, &data);
+    }
+}
+
 fn numbers(numbers: &[u64]) -> Bytes {
     numbers.iter().flat_map(|number| number.to_be_bytes()).collect()
 }
@@ -53,7 +131,6 @@ fn numbers(numbers: &[u64]) -> Bytes {
 impl Event {
     fn encode(&self) -> (u8, Bytes) {
         match self {
-            Self::Changed(batch) if batch.bytes() > LARGE => Self::Reached(batch.last()).encode(),
             Self::Changed(batch) => (b'c', encode_message(batch)),
             Self::Reached(position) => (b'p', numbers(&[position.generation, position.revision])),
             Self::Grown(id) => (b'n', numbers(&[id.generation, id.seq])),
@@ -86,14 +163,12 @@ impl Event {
 pub fn encode(notices: &[Notice]) -> Vec<u8> {
     let mut out = Vec::new();
     for notice in notices {
-        let (subject, (tag, data)) = match notice {
-            Notice::Object(object, event) => (object.key(), event.encode()),
-            Notice::Reply(address, reply) => (address.as_bytes(), (b'r', reply.clone())),
-            Notice::Garbage => continue,
-        };
-        out.put_u8(tag);
-        put_sized(&mut out, subject);
-        put_sized(&mut out, &data);
+        match notice {
+            Notice::Object(object, Event::Changed(batch)) if batch.bytes() > LARGE => {
+                Notice::Object(object.clone(), Event::Reached(batch.last())).write(&mut out);
+            }
+            notice => notice.write(&mut out),
+        }
     }
     out
 }

@@ -97,3 +97,21 @@ impl Object {
         &self.0.codec
     }
 }
+
+/// Its bytes are its key, a zero and its codec.
+#[cfg(feature = "serde")]
+impl Object {
+    fn encode(&self) -> Vec<u8> {
+        [self.key(), &[0], self.codec().as_bytes()].concat()
+    }
+
+    fn decode(bytes: bytes::Bytes) -> Option<Self> {
+        let (scope, rest) = str::from_utf8(&bytes).ok()?.split_once('\0')?;
+        let (letter, rest) = rest.split_at_checked(1)?;
+        let (name, codec) = rest.split_once('\0')?;
+        Some(Self::new(scope, Kind::of_letter(letter.chars().next()?)?, name, codec))
+    }
+}
+
+#[cfg(feature = "serde")]
+ponos_model::serde_as_bytes!(Object, Object::encode, Object::decode);

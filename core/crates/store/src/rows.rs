@@ -24,19 +24,39 @@ pub struct Range<'a> {
     pub end: Option<&'a [u8]>,
     /// Whether the highest key comes first.
     pub is_reversed: bool,
+    /// About how many rows the reader wants, or 0 if that is not known. A backend with round trips fetches this many at first.
+    pub expected: usize,
+}
+
+/// The end of a range that has none. Keys have numbers, text or a hash in front, so none begins like this.
+pub const NO_END: &[u8] = &[u8::MAX; 32];
+
+/// The first key that is behind all keys with a prefix.
+#[must_use]
+pub fn end_of_prefix(prefix: &[u8]) -> Key {
+    let Some(last) = prefix.iter().rposition(|byte| *byte < u8::MAX) else { return NO_END.into() };
+    let mut end = Key::from_slice(&prefix[..=last]);
+    end[last] += 1;
+    end
 }
 
 impl<'a> Range<'a> {
     /// All keys from this one on.
     #[must_use]
     pub const fn since(from: &'a [u8]) -> Self {
-        Self { from, end: None, is_reversed: false }
+        Self { from, end: None, is_reversed: false, expected: 0 }
     }
 
     /// The keys from `from` to before `end`.
     #[must_use]
     pub fn between(from: &'a [u8], end: &'a [u8]) -> Self {
-        Self { from, end: Some(end.max(from)), is_reversed: false }
+        Self { from, end: Some(end.max(from)), is_reversed: false, expected: 0 }
+    }
+
+    /// The same for a reader that wants about this many rows.
+    #[must_use]
+    pub const fn expecting(self, rows: usize) -> Self {
+        Self { expected: rows, ..self }
     }
 
     /// Whether one key is read before another.

@@ -10,7 +10,7 @@ use ponos_model::error::{Error, Result};
 
 use crate::notice::{Event, Notice};
 use crate::object::Object;
-use crate::rows::{Buffer, Key, Range, Slot, Snapshot, Table};
+use crate::rows::{Buffer, Key, Range, Slot, Snapshot, Table, end_of_prefix};
 
 /// When a command runs.
 #[derive(Clone, Copy, Debug)]
@@ -127,7 +127,7 @@ impl<'a> Transaction<'a> {
     pub(crate) fn page(&self, table: Table, range: Range<'_>, limit: Limit) -> Vec<(Key, Bytes)> {
         let mut rows = Vec::new();
         let mut bytes = 0;
-        self.scan(table, range, |key, value| {
+        self.scan(table, range.expecting(limit.rows), |key, value| {
             rows.push((Key::from_slice(key), value.clone()));
             bytes += key.len() + value.len();
             rows.len() < limit.rows && bytes < limit.bytes
@@ -138,7 +138,7 @@ impl<'a> Transaction<'a> {
     /// The first row whose key is not below `from`.
     pub(crate) fn first(&self, table: Table, from: &[u8]) -> Option<(Key, Bytes)> {
         let mut row = None;
-        self.scan(table, Range::since(from), |key, value| {
+        self.scan(table, Range::since(from).expecting(1), |key, value| {
             row = Some((Key::from_slice(key), value.clone()));
             false
         });
@@ -148,10 +148,10 @@ impl<'a> Transaction<'a> {
     /// All rows whose keys begin with a prefix, without that prefix.
     pub(crate) fn with_prefix(&self, table: Table, prefix: &[u8]) -> Vec<(Bytes, Bytes)> {
         let mut rows = Vec::new();
-        self.scan(table, Range::since(prefix), |key, value| {
-            let rest = key.strip_prefix(prefix);
-            rows.extend(rest.map(|rest| (Bytes::copy_from_slice(rest), value.clone())));
-            rest.is_some()
+        let end = end_of_prefix(prefix);
+        self.scan(table, Range::between(prefix, &end).expecting(usize::MAX), |key, value| {
+            rows.push((Bytes::copy_from_slice(&key[prefix.len()..]), value.clone()));
+            true
         });
         rows
     }

@@ -6,7 +6,7 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use ponos_store::backend::Subscriber;
-use ponos_store::notice::{Event, Notice};
+use ponos_store::notice::{Channel, Event, Notice};
 use ponos_store::object::Object;
 use tokio::sync::{Notify, oneshot};
 
@@ -58,6 +58,22 @@ impl Listener {
         Some(())
     }
 
+    fn channels(&self, key: &[u8]) -> Vec<Channel> {
+        match self {
+            Self::Pool { topics, .. } => topics.iter().map(|topic| Channel::of_topic(key, *topic)).collect(),
+            _ => self.listens().then(|| Channel::of_object(key)).into_iter().collect(),
+        }
+    }
+
+    fn lost(&self) -> Option<()> {
+        match self {
+            Self::Map(sink) => sink.upgrade()?.lost(),
+            Self::Stream { sink, .. } => sink.upgrade()?.lost(),
+            Self::Pool { .. } => {}
+        }
+        Some(())
+    }
+
     fn restored(&self) -> Option<()> {
         match self {
             Self::Map(sink) => sink.upgrade()?.restored(),
@@ -75,6 +91,8 @@ struct Listeners {
     added: u64,
     /// How many of them [listen](Listener::listens).
     listening: usize,
+    /// By the key of an open object: how often the store has lost commits since it was opened.
+    losses: FixedMap<Box<[u8]>, u64>,
 }
 
 /// The sinks of all objects that are open on one backend.
@@ -123,14 +141,26 @@ impl Hub {
     }
 
     pub(super) fn remove(&self, object: &Object, number: u64) {
-        let Listeners { by_object, listening, .. } = &mut *self.listeners.lock();
+        let Listeners { by_object, listening, losses, .. } = &mut *self.listeners.lock();
         let Some(listeners) = by_object.get_mut(object.key()) else { return };
         for (_, listener) in listeners.extract_if(.., |(each, _)| *each == number) {
             *listening -= usize::from(listener.listens());
         }
         if listeners.is_empty() {
             by_object.remove(object.key());
+            losses.remove(object.key());
         }
+    }
+
+    /// The open objects, and how often each may have lost writes.
+    pub(super) fn losses(&self) -> Vec<(Object, u64)> {
+        let all = self.listeners.lock();
+        let count = |key: &[u8]| all.losses.get(key).copied().unwrap_or(0);
+        all.by_object.keys().filter_map(|key| Some((Object::of_key(key)?, count(key)))).collect()
+    }
+
+    fn mailbox_name(&self) -> String {
+        format!("{:016x}", self.id)
     }
 
     /// The streams that are open.
@@ -148,7 +178,7 @@ impl Hub {
 
     pub(super) fn address(&self, waits: oneshot::Sender<Bytes>) -> Address {
         self.has_asked.store(true, Ordering::SeqCst);
-        self.mailbox.address(&format!("{:016x}", self.id), waits)
+        self.mailbox.address(&self.mailbox_name(), waits)
     }
 
     /// Hands a reply over, and returns whether a call waited for it; `None` if the address is not of this mailbox.
@@ -183,6 +213,27 @@ impl Subscriber for Hub {
                 Notice::Garbage => self.garbage.notify_one(),
             }
         }
+    }
+
+    fn lost(&self) {
+        for (_, listener) in self.listeners.lock().by_object.values().flatten() {
+            listener.lost();
+        }
+    }
+
+    fn forked(&self) {
+        let Listeners { by_object, losses, .. } = &mut *self.listeners.lock();
+        for key in by_object.keys() {
+            *losses.entry(key.clone()).or_default() += 1;
+        }
+    }
+
+    fn channels(&self) -> Vec<Channel> {
+        let mut channels = vec![Channel::of_mailbox(&self.mailbox_name())];
+        for (key, listeners) in &self.listeners.lock().by_object {
+            channels.extend(listeners.iter().flat_map(|(_, listener)| listener.channels(key)));
+        }
+        channels
     }
 
     fn missed(&self) {

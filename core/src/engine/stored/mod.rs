@@ -4,12 +4,13 @@ mod handle;
 mod hub;
 mod map;
 mod pool;
+mod server;
 mod stream;
 mod transfer;
 mod upkeep;
 
 use std::any::Any;
-use std::future::ready;
+use std::future::{pending, ready};
 use std::io;
 use std::path::Path;
 use std::sync::{Arc, Weak};
@@ -17,6 +18,7 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use ponos_store::backend::Backend;
+use ponos_store::machine::requests::Request;
 use ponos_store::machine::{Command, MapLimits, catalog};
 use ponos_store::object::{Kind, Object};
 use tokio::sync::oneshot;
@@ -24,13 +26,14 @@ use tokio::sync::oneshot;
 pub use self::handle::Store;
 pub use self::hub::Hub;
 use self::hub::{Listener, parse_address};
+pub use self::server::Server;
 use super::pool::{PoolEngine, PoolId, PoolSink};
 use super::reply::Address;
 use super::step::{Outcome, Step};
 use super::stream::{StreamEngine, StreamId, StreamSink};
 use super::{
-    Durability, Engine, Finding, ImportOptions, Listing, MapEngine, MapId, Persistence, Reply, Sink,
-    Transfer, export, finding,
+    ClientStatus, Durability, Engine, Finding, ImportOptions, Listing, MapEngine, MapId, ObjectInfo,
+    Persistence, Reply, Sink, Statement, Transfer, export, finding, no_users, statement,
 };
 use crate::error::{Error, Result};
 use crate::rt::Tasks;
@@ -45,6 +48,7 @@ pub struct StoredEngine {
     /// Something that the client keeps alive while it is open; absent once it is closed.
     open: Mutex<Option<Arc<dyn Any + Send + Sync>>>,
     upkeep: Option<Tasks>,
+    server: Option<Arc<dyn Server>>,
 }
 
 impl StoredEngine {
@@ -65,7 +69,14 @@ impl StoredEngine {
             replays: false,
             open: Mutex::new(Some(store)),
             upkeep,
+            server: None,
         }
+    }
+
+    /// The same, if the backend's rows are on this server.
+    #[must_use]
+    pub fn on(self, server: Arc<dyn Server>) -> Self {
+        Self { server: Some(server), ..self }
     }
 
     /// See [`Engine::replays`].
@@ -171,6 +182,9 @@ impl Engine for StoredEngine {
     }
 
     fn durability(&self) -> Reply<'_, Durability> {
+        if let Some(server) = &self.server {
+            return server.durability();
+        }
         Box::pin(async {
             let persistence = match self.store.backend.disk().await? {
                 None => Persistence::Off,
@@ -183,6 +197,9 @@ impl Engine for StoredEngine {
     }
 
     fn check(&self) -> Reply<'_, Vec<Finding>> {
+        if let Some(server) = &self.server {
+            return server.check();
+        }
         Box::pin(async {
             let Some(disk) = self.store.backend.disk().await? else { return Ok(Vec::new()) };
             Ok(finding::of_disk(&disk, self.ping().await.err()))
@@ -210,13 +227,42 @@ impl Engine for StoredEngine {
         self.store.backend.backup(file)
     }
 
+    fn statement(&self, request: &Request) -> Result<Statement> {
+        self.server.as_ref().ok_or_else(statement::unsupported)?.statement(request)
+    }
+
+    fn losses(&self) -> Vec<(ObjectInfo, u64)> {
+        let info = |(object, count): (Object, u64)| {
+            (export::info(object.scope(), object.kind(), object.name()), count)
+        };
+        self.server.iter().flat_map(|_| self.store.hub.losses()).map(info).collect()
+    }
+
+    fn authenticate(&self, user: String, password: String) -> Reply<'_, ()> {
+        Box::pin(async move { self.server.as_ref().ok_or_else(no_users)?.authenticate(user, password).await })
+    }
+
+    fn status(&self) -> ClientStatus {
+        self.server.as_ref().map_or(ClientStatus::Live, |server| server.status())
+    }
+
+    fn status_after(&self, known: ClientStatus) -> Reply<'_, ()> {
+        self.server
+            .as_ref()
+            .map_or_else(|| Box::pin(pending()) as Reply<'_, ()>, |server| server.status_after(known))
+    }
+
     fn close(&self) -> Reply<'_, ()> {
         self.open.lock().take();
         Box::pin(async {
             if let Some(upkeep) = &self.upkeep {
                 upkeep.stop_and_wait().await;
             }
-            self.store.backend.close().await
+            self.store.backend.close().await?;
+            if let Some(server) = &self.server {
+                server.close().await?;
+            }
+            Ok(())
         })
     }
 }

@@ -14,7 +14,7 @@ use crate::engine::Reply;
 use crate::engine::pool::{PoolEngine, Topic, opened};
 use crate::model::pool::WorkerId;
 use crate::model::pool::command::{self, Command, Open};
-use crate::model::pool::keys::Key;
+use crate::model::pool::keys::{self, Key};
 use crate::model::pool::records::Settings;
 use crate::model::pool::store::Table;
 
@@ -23,6 +23,27 @@ pub(super) struct StoredPool {
 }
 
 impl StoredPool {
+    /// Makes a call. If that lacks a task, which a user's transaction may just have committed, it is made again behind those requests.
+    fn with_requests<'a, T: Send + 'a>(
+        &'a self,
+        call: impl Fn() -> Reply<'a, T> + Send + 'a,
+        lacks_task: impl FnOnce(&T) -> bool + Send + 'a,
+    ) -> Reply<'a, T> {
+        let first = call();
+        let Some(backend) = Some(&self.handle.store.backend).filter(|backend| backend.takes_requests())
+        else {
+            return first;
+        };
+        Box::pin(async move {
+            let answer = first.await?;
+            if !lacks_task(&answer) {
+                return Ok(answer);
+            }
+            backend.catch_up().await?;
+            call().await
+        })
+    }
+
     fn set_topic(&self, topic: Topic, is_wanted: bool) {
         self.handle.update(|listener| {
             if let Listener::Pool { topics, .. } = listener {
@@ -49,12 +70,24 @@ impl PoolEngine for StoredPool {
     }
 
     fn apply(&self, command: Arc<Command>) -> Reply<'_, command::Reply> {
-        self.handle.store.apply(machine::Command::Pool(self.handle.object.clone(), command))
+        let send = move || {
+            self.handle.store.apply(machine::Command::Pool(self.handle.object.clone(), command.clone()))
+        };
+        self.with_requests(send, |reply| *reply == command::Reply::NotFound(()))
     }
 
     fn rows(&self, table: Table, keys: &[Key]) -> Reply<'_, Vec<Option<Bytes>>> {
-        let keys = keys.to_vec();
-        self.handle.read(move |tx, object| pool::rows(tx, object, table, &keys))
+        let keys: Arc<[Key]> = keys.into();
+        let head = keys::head("");
+        let is_head: Vec<_> =
+            keys.iter().map(|key| table == Table::Records && key.starts_with(&head)).collect();
+        let read = move || {
+            let keys = keys.clone();
+            self.handle.read(move |tx, object| pool::rows(tx, object, table, &keys))
+        };
+        self.with_requests(read, move |rows| {
+            rows.iter().zip(&is_head).any(|(row, is_head)| *is_head && row.is_none())
+        })
     }
 
     fn table(&self, table: Table) -> Reply<'_, Vec<(Bytes, Bytes)>> {

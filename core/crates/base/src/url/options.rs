@@ -36,7 +36,7 @@ pub struct OpenOptions {
     pub key: Option<PathBuf>,
     /// The password of the sentinels, if it is not that of the servers; never printed.
     pub sentinel_password: Option<String>,
-    /// Whether a missing SQLite file is created, if the URL does not say. Other engines ignore it.
+    /// Whether a missing SQLite file or schema of Postgres is created, if the URL does not say. Other engines ignore it.
     pub create: Option<bool>,
 }
 

@@ -49,6 +49,8 @@ pub struct Deployment {
     pub replays: bool,
     /// The file of a `sqlite://` URL.
     pub sqlite: Option<super::SqliteUrl>,
+    /// The database of a `postgres://` URL.
+    pub postgres: Option<super::PostgresUrl>,
 }
 
 /// What to ask sentinels for, and as whom.
@@ -65,6 +67,10 @@ pub struct Sentinels {
 impl Deployment {
     pub(super) fn of_file(file: super::SqliteUrl) -> Self {
         Self { sqlite: Some(file), ..Self::default() }
+    }
+
+    pub(super) fn of_database(database: super::PostgresUrl) -> Self {
+        Self { postgres: Some(database), ..Self::default() }
     }
 
     /// Where a server is reached from here. An entry with its port counts before one without.
@@ -204,6 +210,7 @@ impl Parts<'_> {
             skips_verify: flag(parameters, "tls_verify")? == Some(false),
             replays: false,
             sqlite: None,
+            postgres: None,
         };
         Ok((server, deployment))
     }

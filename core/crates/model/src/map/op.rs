@@ -14,6 +14,7 @@ use crate::number;
 
 /// What must hold of an entry for a write to go ahead.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Condition {
     /// Nothing.
     #[default]
@@ -38,6 +39,7 @@ impl Condition {
 
 /// One atomic operation on one key.
 #[derive(Clone, Debug, PartialEq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Op {
     /// Stores a plain value and its time to live (none: for ever), whatever was there.
     Set {
@@ -114,6 +116,7 @@ impl Op {
 /// Why a write was refused; nothing has changed then.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[repr(u8)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Refusal {
     /// The key is present and should not be.
     Exists = 1,

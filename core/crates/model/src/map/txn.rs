@@ -9,6 +9,7 @@ use super::value::Key;
 
 /// One write to a map: what a call becomes before it is given to an engine.
 #[derive(Clone, Debug, PartialEq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Write {
     /// One operation on one key.
     One {
@@ -27,6 +28,7 @@ pub enum Write {
 
 /// If all conditions hold, `then` is done, else `otherwise`; one revision for whatever is done.
 #[derive(Clone, Debug, PartialEq, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Txn {
     /// The conditions.
     pub compare: Vec<(Key, Condition)>,

@@ -18,6 +18,7 @@ pub type Deadline = NonZeroU64;
 /// The kind of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default, Hash)]
 #[repr(u8)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Shape {
     /// Bytes, as the user or a codec wrote them. Counters are decimal text.
     #[default]
@@ -72,6 +73,7 @@ impl Entry {
 ///
 /// Generation 0 means that the map does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Default, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Position {
     /// The generation. A new one begins when the map is deleted, or when the server may have lost changes.
     pub generation: u64,

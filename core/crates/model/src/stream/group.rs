@@ -104,6 +104,7 @@ pub enum Part {
 
 /// What is taken from one lane.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Taking {
     /// Which lane.
     pub lane: LaneId,
@@ -142,6 +143,7 @@ impl Taking {
 
 /// What is settled of one lane.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Settling {
     /// Which lane.
     pub lane: LaneId,
@@ -165,6 +167,7 @@ impl Settling {
 
 /// What a consumer asks of its group.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Request {
     /// Become a member, or stay one.
     Join {
@@ -219,6 +222,7 @@ impl Request {
 
 /// What became of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Answer {
     /// It is done.
     Done,

@@ -11,6 +11,7 @@ pub const DEDUP_IDS: usize = 1_000_000;
 
 /// What happens if a stream is full and a group has not acknowledged the oldest events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum WhenBehind {
     /// They are kept, up to four times the limits; then publishing is refused.
     #[default]
@@ -38,6 +39,7 @@ pub const SLACK: u64 = 4;
 
 /// How much a stream keeps. Each publisher trims by its own limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Retention {
     /// The most events.
     pub max_len: u64,
@@ -57,6 +59,7 @@ impl Default for Retention {
 
 /// An event on its way into the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Item {
     /// The event.
     pub record: Record,
@@ -68,6 +71,7 @@ pub struct Item {
 
 /// What is to be published in one step.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Publish {
     /// The events, at least one; shared, because an engine keeps the request until it is sure of the answer.
     pub items: Arc<[Item]>,
@@ -82,6 +86,7 @@ pub struct Publish {
 /// Why publishing was refused; nothing has changed then.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[repr(u8)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Refusal {
     /// The last event has another number.
     LastDiffers = 1,
@@ -109,6 +114,7 @@ impl Refusal {
 
 /// What became of one event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Fate {
     /// It is in the log under this number.
     Appended(u64),
@@ -120,6 +126,7 @@ pub enum Fate {
 
 /// What became of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Verdict {
     /// It is done: what became of each event.
     Done {

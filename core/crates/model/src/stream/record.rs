@@ -13,6 +13,7 @@ use crate::op_id::OpId;
 
 /// The id of an event of a stream, written as `generation-number`. It is never used for another event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Default, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct EventId {
     /// The generation. A new one begins when the stream is created, or when the server may have lost events.
     pub generation: u64,
@@ -80,6 +81,9 @@ pub struct Record {
     headers: u32,
     payload: u32,
 }
+
+#[cfg(feature = "serde")]
+crate::serde_as_bytes!(Record, Record::packed, Record::unpack);
 
 impl fmt::Debug for Record {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {

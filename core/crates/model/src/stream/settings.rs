@@ -13,6 +13,7 @@ const FORMER: usize = 64;
 
 /// Which events a group gets in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Order {
     /// No order: any free consumer gets the next event. This allows the most parallel work.
     #[default]
@@ -43,6 +44,7 @@ impl Order {
 
 /// Where a group or a reader starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Start {
     /// With the oldest event that is still there.
     First,
@@ -59,6 +61,7 @@ pub enum Start {
 
 /// What all consumers of a group agree on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Settings {
     /// Which events it wants.
     pub topics: Topics,

@@ -56,6 +56,7 @@ fn check_levels(path: &str) -> Result<(), Fault> {
 
 /// A choice of topics: those that one of its patterns matches; without patterns, all.
 #[derive(Clone, Debug, PartialEq, Eq, Default, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Topics(Arc<[Box<str>]>);
 
 impl Topics {

@@ -84,6 +84,11 @@ tagged! {
     }
 }
 
+#[cfg(feature = "serde")]
+ponos_model::serde_as_bytes!(Command, super::wire::Wire::encode, super::wire::Wire::decode);
+#[cfg(feature = "serde")]
+ponos_model::serde_as_bytes!(Reply, super::wire::Wire::encode, super::wire::Wire::decode);
+
 impl Command {
     /// Whether a server that is full refuses it. All else must go on, because tasks that end make room.
     #[must_use]

@@ -32,7 +32,7 @@ use bytes::Bytes;
 
 pub use self::merge::FEW_CLASSES;
 pub use self::retention::SWEPT;
-use super::command::{Claim, Command, Notice, Open, Reply, Synced};
+use super::command::{Add, Claim, Command, Notice, Open, Reply, Synced};
 use super::keys::{self, Fields, Key, Timer};
 use super::records::{Extension, Header, Session, State, Task};
 use super::store::{Store, Table};
@@ -66,6 +66,21 @@ pub struct Applied {
 
 /// Applies commands in order, as one step. A command that is refused changes nothing.
 pub fn apply(store: &mut dyn Store, now: u64, commands: &[&Command]) -> Applied {
+    step(store, now, commands, |machine, command| machine.run(command))
+}
+
+/// Adds tasks that a user's transaction has committed, so that nobody can be told of a refusal. Limits on waiting tasks do not
+/// apply, and a task that cannot start becomes a dead letter with the reason. Redis has no such transactions, and so no twin of this.
+pub fn admit(store: &mut dyn Store, now: u64, add: &Add) -> Applied {
+    step(store, now, &[add], |machine, add| machine.admit_committed(add))
+}
+
+fn step<T>(
+    store: &mut dyn Store,
+    now: u64,
+    commands: &[T],
+    run: impl Fn(&mut Machine<'_>, &T) -> Reply,
+) -> Applied {
     let refuse = |reply: Reply| Applied { replies: vec![reply; commands.len()], notices: Vec::new() };
     let stored = store.get(Table::Records, keys::HEADER);
     let header = match &stored {
@@ -91,7 +106,7 @@ pub fn apply(store: &mut dyn Store, now: u64, commands: &[&Command]) -> Applied 
         effort: EFFORT,
         synced: Synced::default(),
     };
-    let replies = commands.iter().map(|command| machine.run(command)).collect();
+    let replies = commands.iter().map(|command| run(&mut machine, command)).collect();
     machine.release_freed();
     machine.wake_touched();
     if machine.header.due < before.due {

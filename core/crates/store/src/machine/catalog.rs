@@ -14,13 +14,15 @@ use crate::rows::{Range, Table};
 use crate::transaction::{Limit, Transaction};
 
 /// By the key of an object: its [`Entry`]. Table 0 stays empty, and stands for those of an object that does not exist.
-pub(super) const CATALOG: Table = Table(1);
+pub const CATALOG: Table = Table(1);
 /// One row without a key: the [`Counters`].
 const COUNTERS: Table = Table(2);
 /// An index of the numbers of dropped tables.
 const GARBAGE: Table = Table(3);
 /// By scope: the import under way.
 pub(super) const IMPORTS: Table = Table(4);
+/// By [session](super::sessions): the number of its last batch.
+pub(super) const SESSIONS: Table = Table(5);
 /// The lowest number of an object's table.
 const FIRST_TABLE: u64 = 16;
 

@@ -1,4 +1,7 @@
 //! The commands of the machine and their answers. They are data, so one process can apply the commands of others.
+//!
+//! Their bytes follow the order of variants and fields, also in the types that they contain. So a new variant goes last, and a type
+//! that needs another field needs a new variant.
 
 use std::sync::Arc;
 
@@ -18,6 +21,7 @@ use crate::records::export::Page;
 
 /// The limits of a client for its maps.
 #[derive(Clone, Copy, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MapLimits {
     /// The largest value that an edit may leave.
     pub max_value: usize,
@@ -27,6 +31,7 @@ pub struct MapLimits {
 
 /// A change of a store.
 #[derive(Clone, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Command {
     /// Writes to a map. Answers with a [`Verdict`].
     Map(Object, Request, MapLimits),
@@ -54,6 +59,7 @@ pub enum Command {
 
 /// A change of a stream.
 #[derive(Clone, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum StreamCommand {
     /// Answers with a [`log::Verdict`].
     Publish(Publish, Retention),
@@ -71,6 +77,7 @@ pub enum StreamCommand {
 
 /// A consumer in one life of a stream.
 #[derive(Clone, Copy, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Membership {
     /// Its name in the group.
     pub consumer: ConsumerId,
@@ -80,6 +87,7 @@ pub struct Membership {
 
 /// A change of a group.
 #[derive(Clone, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum GroupCommand {
     /// Makes a consumer a member, and creates the group and the stream if they are missing. Answers with [`Joining`].
     Join {
@@ -104,6 +112,7 @@ pub enum GroupCommand {
 
 /// The answer to [`GroupCommand::Join`].
 #[derive(Clone, Debug, PartialEq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Joining {
     /// The consumer is a member in the life that began with this generation.
     Member(u64),
@@ -113,6 +122,7 @@ pub enum Joining {
 
 /// A step of an import. Its objects stay hidden until the commit.
 #[derive(Clone, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ImportCommand {
     /// Begins it, and ends any other import into the scope.
     Begin,
@@ -141,13 +151,16 @@ impl Command {
         }
     }
 
+    /// Whether it is the heartbeat of a worker or a consumer.
+    #[must_use]
+    pub const fn is_heartbeat(&self) -> bool {
+        matches!(self, Self::RenewWorker(..) | Self::Group(_, _, GroupCommand::Renew(_)))
+    }
+
     /// Whether it is lost without harm if the machine goes down: a heartbeat or a reply. It needs no flush, and goes first.
     #[must_use]
     pub const fn is_transient(&self) -> bool {
-        matches!(
-            self,
-            Self::RenewWorker(..) | Self::Group(_, _, GroupCommand::Renew(_)) | Self::Reply(..) | Self::Ping
-        )
+        self.is_heartbeat() || matches!(self, Self::Reply(..) | Self::Ping)
     }
 
     /// Whether a store that is nearly full refuses it. The others finish or delete work, so that the store can drain.
@@ -182,6 +195,7 @@ macro_rules! answers {
     ($($variant:ident($type:ty),)*) => {
         /// The answer to a command. Each command says which type it has.
         #[derive(Clone, Debug, PartialEq)]
+        #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
         #[expect(missing_docs, reason = "a variant only wraps its type")]
         pub enum Answer { $($variant($type),)* }
 

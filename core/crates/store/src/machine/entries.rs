@@ -168,23 +168,27 @@ impl Map {
         let mut bytes = 0;
         let mut last_hash = None;
         let mut next = 0;
-        tx.scan(self.tables[ENTRIES], Range::since(&cursor.to_be_bytes()), |row, value| {
-            let hash = u64_at(row, 0);
-            // Keys of one hash share a page, because a cursor cannot point between them.
-            if (rows.len() >= limit.rows || bytes >= limit.bytes) && hash != last_hash {
-                next = hash.unwrap_or(0);
-                return false;
-            }
-            last_hash = hash;
-            let stored = decode_entry(value);
-            bytes += if let Ok(Stored::Long(_, segments)) = &stored {
-                segments.bytes as usize
-            } else {
-                value.len()
-            };
-            rows.push((records::map::key(key_in(row)), stored));
-            true
-        });
+        tx.scan(
+            self.tables[ENTRIES],
+            Range::since(&cursor.to_be_bytes()).expecting(most.saturating_add(1)),
+            |row, value| {
+                let hash = u64_at(row, 0);
+                // Keys of one hash share a page, because a cursor cannot point between them.
+                if (rows.len() >= limit.rows || bytes >= limit.bytes) && hash != last_hash {
+                    next = hash.unwrap_or(0);
+                    return false;
+                }
+                last_hash = hash;
+                let stored = decode_entry(value);
+                bytes += if let Ok(Stored::Long(_, segments)) = &stored {
+                    segments.bytes as usize
+                } else {
+                    value.len()
+                };
+                rows.push((records::map::key(key_in(row)), stored));
+                true
+            },
+        );
         let entries = rows.into_iter().map(|(key, stored)| {
             let key = key?;
             let entry = self.whole(tx, &key, stored?)?;

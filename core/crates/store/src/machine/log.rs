@@ -153,12 +153,21 @@ impl Stream {
         let limit = Limit::rows(most);
         let mut rows = Vec::new();
         let mut bytes = 0;
-        tx.scan(self.tables[BATCHES], Range::since(&from.to_be_bytes()), |key, row| {
-            let last = u64_at(key, 0).unwrap_or(0);
-            rows.push((last, row.clone()));
-            bytes += row.len();
-            last.saturating_sub(from) + 1 < limit.rows as u64 && bytes < limit.bytes
-        });
+        // Two reads, so that a backend knows beforehand where the wanted batches end.
+        let [start, last_wanted] = [from, from.saturating_add(most.max(1) as u64 - 1)].map(u64::to_be_bytes);
+        tx.scan(
+            self.tables[BATCHES],
+            Range::between(&start, &last_wanted).expecting(limit.rows),
+            |key, row| {
+                rows.push((u64_at(key, 0).unwrap_or(0), row.clone()));
+                bytes += row.len();
+                bytes < limit.bytes
+            },
+        );
+        if bytes < limit.bytes {
+            let last = tx.first(self.tables[BATCHES], &last_wanted);
+            rows.extend(last.map(|(key, row)| (u64_at(&key, 0).unwrap_or(0), row)));
+        }
         let end = rows.last().map_or(from, |(last, _)| last + 1);
         let removed = self.removed(tx, from, end).collect();
         let generation = self.head.generation;
@@ -198,7 +207,7 @@ impl Stream {
         let mut low = self.first();
         let mut high = self.head.last + 1;
         while low < high {
-            let middle = low.midpoint(high);
+            let middle = roundest(low, high - 1);
             match self.batch_at(tx, middle)? {
                 Some(batch) if batch.head.at < at => low = batch.last + 1,
                 _ => high = middle,
@@ -206,6 +215,12 @@ impl Stream {
         }
         Ok(low)
     }
+}
+
+/// The number from `low` to `high` with the most zero bits at its end. A search that probes these reads the same rows when it is
+/// run again on a stream that has grown.
+fn roundest(low: u64, high: u64) -> u64 {
+    (low ^ high).checked_ilog2().map_or(low, |bit| high >> bit << bit)
 }
 
 /// Where a stream is, and whether it needs to be [renewed](super::StreamCommand::Renew); `None` if it does not exist.

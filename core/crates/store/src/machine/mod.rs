@@ -17,6 +17,8 @@ pub mod log;
 pub mod map;
 pub mod pool;
 mod publish;
+pub mod requests;
+pub mod sessions;
 mod step;
 
 use ponos_model::error::Result;

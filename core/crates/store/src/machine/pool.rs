@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use ponos_model::error::Result;
-use ponos_pool_model::pool::command::{Command, Reply};
+use ponos_pool_model::pool::command::{Add, Command, Reply};
 use ponos_pool_model::pool::keys::Key;
 use ponos_pool_model::pool::store::{Store, Table};
 use ponos_pool_model::pool::{WorkerId, machine};
@@ -70,7 +70,9 @@ fn entries(
     limit: usize,
 ) -> Vec<Key> {
     let mut entries = Vec::new();
-    tx.scan(index, range, |entry, _| {
+    let end = rows::end_of_prefix(prefix);
+    let range = Range { end: range.end.or_else(|| Some(range.from.max(&end))), ..range };
+    tx.scan(index, range.expecting(limit), |entry, _| {
         let is_wanted = entries.len() < limit && entry.starts_with(prefix);
         if is_wanted {
             entries.push(entry.to_vec());
@@ -95,10 +97,26 @@ pub(super) fn apply(tx: &mut Transaction<'_>, object: &Object, command: &Command
         }
         (None, _) => return Ok(Reply::Closed(())),
     };
+    Ok(step(tx, object, &pool, |store, now| machine::apply(store, now, &[command])))
+}
+
+/// See [`machine::admit`].
+pub(super) fn admit(tx: &mut Transaction<'_>, object: &Object, add: &Add) -> Result<Reply> {
+    let Some(pool) = Pool::find(tx, object)? else { return Ok(Reply::Closed(())) };
+    Ok(step(tx, object, &pool, |store, now| machine::admit(store, now, add)))
+}
+
+/// Runs one command on the tables of a pool, and announces its notices.
+fn step(
+    tx: &mut Transaction<'_>,
+    object: &Object,
+    pool: &Pool,
+    command: impl FnOnce(&mut dyn Store, u64) -> machine::Applied,
+) -> Reply {
     let now = tx.now;
-    let mut applied = machine::apply(&mut Tables { tx, pool: &pool }, now, &[command]);
+    let mut applied = command(&mut Tables { tx, pool }, now);
     applied.notices.into_iter().for_each(|notice| tx.announce(object, Event::Pool(notice)));
-    Ok(applied.replies.pop().expect("each command has a reply"))
+    applied.replies.pop().expect("each command has a reply")
 }
 
 pub(super) fn renew(tx: &mut Transaction<'_>, object: &Object, worker: WorkerId, beat: u64) -> Result<bool> {

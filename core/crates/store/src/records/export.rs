@@ -14,6 +14,7 @@ const RUN_AT: usize = 72;
 
 /// Some items of one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Page {
     /// The type of the key.
     pub key_type: KeyType,
@@ -53,6 +54,7 @@ impl Page {
 
 /// The types of key that Ponos writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum KeyType {
     /// Its items are a field and a value.
     Hash,

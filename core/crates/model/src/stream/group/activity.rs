@@ -2,6 +2,7 @@
 
 /// The report of a consumer. Times are milliseconds by the engine's clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Activity {
     /// The name of its machine or pod.
     pub host: String,

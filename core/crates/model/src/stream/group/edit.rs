@@ -29,6 +29,7 @@ pub struct Control {
 
 /// A change of a group that needs no membership.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Edit {
     /// Replaces the settings, unless they have changed meanwhile.
     Settings {

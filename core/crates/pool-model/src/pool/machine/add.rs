@@ -4,8 +4,8 @@ use bytes::Bytes;
 
 use super::super::TaskId;
 use super::super::command::{Add, OnTaken};
-use super::super::keys::{self, Timer};
-use super::super::records::{Head, InBatch, KeyLimit, Routing, Spec, State, Task};
+use super::super::keys::{self, Timer, part};
+use super::super::records::{Cause, Head, InBatch, KeyLimit, Routing, Spec, State, Task};
 use super::super::wire::Wire;
 use super::{CONFLICT, DONE, FENCED, FORMAT, Machine, NOT_FOUND, Reply};
 
@@ -25,6 +25,26 @@ impl Machine<'_> {
             let last = self.create(&template, &add.last, &add.last_body);
             let batch: Vec<TaskId> = add.tasks.iter().map(|(id, _)| id.clone()).collect();
             self.follow(last, &batch, add.last_due);
+        }
+        DONE
+    }
+
+    /// See [`admit`](super::admit).
+    pub(super) fn admit_committed(&mut self, add: &Add) -> Reply {
+        if self.header.format == 0 || self.header.migrating {
+            return Reply::Closed(());
+        }
+        let reason = match self.add(add, false) {
+            Reply::Conflict(()) => "it was not added, because another task has its unique name",
+            Reply::NotFound(()) => "it was not added, because a task that it comes after is unknown",
+            reply => return reply,
+        };
+        let is_id_taken = add.tasks.iter().any(|(id, _)| self.get(&keys::head(&**id)).is_some());
+        let Some(template) = self.template(&add.spec, 0).filter(|_| !is_id_taken) else { return CONFLICT };
+        for (id, body) in &add.tasks {
+            let mut task = self.create(&template, id, body);
+            self.put_part(&mut task, part::ERROR, Bytes::from_static(reason.as_bytes()));
+            self.end(task, State::Dead, Cause::Failed);
         }
         DONE
     }

@@ -1,0 +1,188 @@
+//! The backend of one client: commands go to its driver, and queries straight to the server.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use ponos_base::rt::Tasks;
+use ponos_base::time;
+use ponos_model::error::{Error, ErrorKind, Result};
+use ponos_store::backend::{Backend, Found, Query, Reply, Subscriber};
+use ponos_store::machine::{Answer, Command};
+use ponos_store::transaction::Moment;
+use tokio::sync::oneshot;
+
+use crate::bell::Bell;
+use crate::clock::Clock;
+use crate::driver::Driver;
+use crate::outbox::Job;
+use crate::reader::{Hints, Rows};
+use crate::server::{Fetched, Need, Purpose, Server};
+
+/// How often a query may find that it lacks rows. A binary search takes the most.
+const ROUNDS: usize = 100;
+/// The pause before a fetch is tried again.
+const PAUSE: Duration = Duration::from_millis(50);
+
+/// What a client shares with its driver.
+pub(crate) struct Shared {
+    pub(crate) server: Arc<dyn Server>,
+    pub(crate) bell: Arc<Bell>,
+    pub(crate) subscriber: Arc<dyn Subscriber>,
+    pub(crate) timeout: Duration,
+    pub(crate) clock: Clock,
+    pub(crate) jobs: Mutex<Vec<Job>>,
+    pub(crate) has_new_listener: AtomicBool,
+    pub(crate) is_closed: AtomicBool,
+}
+
+/// The backend of a store on a server.
+pub struct Remote {
+    shared: Arc<Shared>,
+    hints: Hints,
+    driver: Tasks,
+}
+
+fn closed() -> Error {
+    Error::closed("the client is closed; open a new one")
+}
+
+impl Remote {
+    /// Begins to use a server, which rings this bell. A command that cannot be sent within `timeout` fails.
+    ///
+    /// # Errors
+    /// Those of its first poll.
+    pub async fn open(
+        server: Arc<dyn Server>,
+        bell: Arc<Bell>,
+        subscriber: Arc<dyn Subscriber>,
+        timeout: Duration,
+    ) -> Result<Self> {
+        let shared = Arc::new(Shared {
+            server,
+            bell,
+            subscriber,
+            timeout,
+            clock: Clock::default(),
+            jobs: Mutex::default(),
+            has_new_listener: AtomicBool::new(true),
+            is_closed: AtomicBool::new(false),
+        });
+        let mut driver = Driver::new(shared.clone());
+        driver.begin().await?;
+        let tasks = Tasks::new().ok_or_else(|| Error::invalid("a client needs a runtime of tokio"))?;
+        tasks.spawn(driver.run());
+        Ok(Self { shared, hints: Hints::default(), driver: tasks })
+    }
+
+    /// Fetches rows. It waits for a server that is out of reach as long as a command does.
+    async fn fetch(&self, needs: &[Need], purpose: Purpose) -> Result<Fetched> {
+        let deadline = time::awake() + self.shared.timeout / 2;
+        loop {
+            if !self.driver.are_left() {
+                return Err(closed());
+            }
+            let asked = time::steady_ms();
+            match self.shared.server.fetch(needs, purpose).await {
+                Ok(fetched) => {
+                    self.shared.clock.observe(asked, fetched.now);
+                    return Ok(fetched);
+                }
+                Err(error) if error.kind() == ErrorKind::Unavailable && time::awake() < deadline => {}
+                Err(error) => return Err(error.with_maybe_applied(false)),
+            }
+            time::sleep_awake(time::awake() + time::jitter(PAUSE)).await;
+        }
+    }
+
+    async fn query(&self, query: Query) -> Result<Found> {
+        let mut needs = self.hints.guess(&query, Moment { now: self.now(), run: 0 });
+        let mut has_caught_up = false;
+        for _ in 0..ROUNDS {
+            let fetched = self.fetch(&needs, Purpose::Query).await?;
+            // Without any worker, a dashboard or an exporter would not see the tasks of users' transactions.
+            if let Some((_, last)) = fetched.requests.filter(|_| !has_caught_up) {
+                has_caught_up = true;
+                if self.apply_requests(last).await.is_ok() {
+                    continue;
+                }
+            }
+            let moment = Moment { now: fetched.now, run: fetched.run };
+            match self.hints.run(&query, moment, &Rows::new(&needs, fetched.parts)) {
+                Ok(found) => return found,
+                Err(more) => needs = more,
+            }
+        }
+        Err(Error::unavailable("the rows of a read have changed too often: try again"))
+    }
+
+    /// Has the requests up to this one applied, or as many as a part of the timeout allows.
+    async fn apply_requests(&self, last: u64) -> Result<()> {
+        let deadline = time::awake() + self.shared.timeout / 4;
+        loop {
+            self.apply(Command::Ping).await?;
+            let waiting = self.fetch(&[], Purpose::CatchUp).await?.requests;
+            if waiting.is_none_or(|(first, _)| first > last) || time::awake() >= deadline {
+                return Ok(());
+            }
+        }
+    }
+}
+
+impl Backend for Remote {
+    fn now(&self) -> u64 {
+        self.shared.clock.now()
+    }
+
+    fn apply(&self, command: Command) -> Reply<'_, Answer> {
+        let (caller, answer) = oneshot::channel();
+        let mut jobs = self.shared.jobs.lock();
+        if !self.shared.is_closed.load(Ordering::SeqCst) {
+            jobs.push(Job { command, caller, since: time::awake() });
+            self.shared.bell.wake.notify_one();
+        }
+        Box::pin(async { answer.await.map_err(|_| closed())? })
+    }
+
+    fn read(&self, query: Query) -> Reply<'_, Found> {
+        Box::pin(self.query(query))
+    }
+
+    fn listen(&self) {
+        self.shared.has_new_listener.store(true, Ordering::SeqCst);
+        self.shared.bell.wake.notify_one();
+    }
+
+    /// The server does not know its clients.
+    fn has_subscriber(&self, _id: u64) -> bool {
+        true
+    }
+
+    fn takes_requests(&self) -> bool {
+        true
+    }
+
+    fn catch_up(&self) -> Reply<'_, ()> {
+        Box::pin(async {
+            let Some((_, last)) = self.fetch(&[], Purpose::CatchUp).await?.requests else { return Ok(()) };
+            match self.apply_requests(last).await {
+                // A user who may only read cannot apply them.
+                Err(error) if error.kind() == ErrorKind::Invalid => Ok(()),
+                applied => applied.map_err(|error| error.with_maybe_applied(false)),
+            }
+        })
+    }
+
+    fn close(&self) -> Reply<'_, ()> {
+        // Under the lock, so that the driver finds every job that was taken.
+        let jobs = self.shared.jobs.lock();
+        self.shared.is_closed.store(true, Ordering::SeqCst);
+        drop(jobs);
+        self.shared.bell.wake.notify_one();
+        Box::pin(async {
+            self.driver.ended().await;
+            Ok(())
+        })
+    }
+}

@@ -1,0 +1,99 @@
+//! The bytes of a batch of commands, and of the answers to it.
+//!
+//! A batch is a [`Header`] and then its commands, in the format of postcard. Every release can read the header, so an applier can tell
+//! the sender of a command that it does not know.
+
+use bytes::Bytes;
+use ponos_model::error::{Error, ErrorKind, Result};
+use ponos_store::machine::sessions::{BatchId, Rejection};
+use ponos_store::machine::{Answer, Command};
+use serde::{Deserialize, Serialize};
+
+/// How well a client is suited to be the applier. An applier hands its turn to a better one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum Rank {
+    /// It may be idle or frozen between its calls.
+    Caller,
+    /// It waits for notices.
+    Listener,
+    /// It sends heartbeats.
+    Worker,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Header {
+    pub(crate) id: BatchId,
+    /// Up to which batch of this session the client has its answers.
+    pub(crate) answered: u64,
+    pub(crate) rank: Rank,
+}
+
+/// A batch that was read from the inbox.
+pub(crate) struct Received {
+    pub(crate) header: Header,
+    /// Absent if this release does not know one of them.
+    pub(crate) commands: Option<Vec<Command>>,
+}
+
+/// An error on its way to another process.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Failure(ErrorKind, String);
+
+/// What became of a batch.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) enum Outcome {
+    /// One answer for each command.
+    Applied(Vec<Result<Answer, Failure>>),
+    Rejected(Rejection),
+    /// The applier is of an older release, so the sender has to apply it.
+    Unknown,
+}
+
+/// The message of a commit to a client.
+pub(crate) type Outcomes = Vec<(BatchId, Outcome)>;
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        Self(error.kind(), error.message().to_owned())
+    }
+}
+
+impl Failure {
+    /// No `From`: programs rely on `?` having only one conversion to `Error` to choose from.
+    pub(crate) fn into_error(self) -> Error {
+        Error::new(self.0, self.1)
+    }
+}
+
+/// Appends the bytes of a value.
+pub(crate) fn append(out: Vec<u8>, value: &impl Serialize) -> Vec<u8> {
+    postcard::to_extend(value, out).expect("a vector has room, and all lists have a length")
+}
+
+/// A batch, from the bytes of its commands.
+pub(crate) fn encode(header: &Header, commands: &[u8]) -> Bytes {
+    let mut out = append(Vec::with_capacity(commands.len() + 40), header);
+    out.extend_from_slice(commands);
+    out.into()
+}
+
+/// Returns `None` if even its header is damaged.
+pub(crate) fn decode(batch: &[u8]) -> Option<Received> {
+    let (header, rest) = postcard::take_from_bytes(batch).ok()?;
+    Some(Received { header, commands: decode_commands(rest) })
+}
+
+fn decode_commands(mut bytes: &[u8]) -> Option<Vec<Command>> {
+    let mut commands = Vec::new();
+    while !bytes.is_empty() {
+        let (command, rest) = postcard::take_from_bytes(bytes).ok()?;
+        commands.push(command);
+        bytes = rest;
+    }
+    Some(commands)
+}
+
+/// A message that cannot be read counts as lost: its batches are sent again, and rejected as repeats.
+pub(crate) fn decode_outcomes(message: &[u8]) -> Outcomes {
+    postcard::from_bytes(message).unwrap_or_default()
+}

@@ -1,0 +1,30 @@
+//! The backend of a store on a [`server`] that only keeps rows: any client may run the machine, and one does.
+//!
+//! Clients submit their commands in batches. The **applier** reads these, runs the machine on its cache, and stores the writes, the
+//! answers and the notices as one commit. A client whose batch waits while nobody commits becomes the applier itself.
+//!
+//! Guarantees: the [rules of a backend](ponos_store::backend). The commands of a client are applied in order and at most once, and no
+//! process can hold up the others for longer than their patience.
+//! Relies on: the server stores a commit only behind the one that it was made for. Safety needs no lock, election or clock.
+
+mod backend;
+mod batch;
+mod bell;
+mod cache;
+mod clock;
+mod driver;
+#[cfg(any(test, feature = "testkit"))]
+pub mod model;
+mod outbox;
+mod pace;
+mod reader;
+pub mod server;
+mod turn;
+
+pub use backend::Remote;
+pub use bell::Bell;
+
+#[cfg(test)]
+mod cache_tests;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,176 @@
+//! A server in memory. It does what the functions of the SQL schema do, so tests and simulations need no database.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
+use bytes::Bytes;
+use ponos_base::time;
+use ponos_store::machine::requests::Request;
+use ponos_store::notice::Channel;
+use ponos_store::rows::{Key, Table};
+
+use crate::server::{
+    Commit, Continuity, Fetched, Head, Inbox, KEPT, NOBODY, Need, Part, Poll, Polled, Purpose, VACANT, Wanted,
+};
+
+/// How many batches and requests a poll reads. They are few, so that tests fill a page.
+const PAGE: usize = 16;
+
+#[derive(Clone, Debug, Default)]
+struct Stored {
+    head: Head,
+    /// The server's time when it was stored.
+    committed: u64,
+    messages: Vec<(Channel, Bytes)>,
+}
+
+/// The tables of a server. A clone of it is a replica at this moment.
+#[derive(Clone, Debug)]
+pub struct Model {
+    rows: BTreeMap<(Table, Key), Bytes>,
+    commits: VecDeque<Stored>,
+    batches: BTreeMap<u64, Bytes>,
+    requests: BTreeMap<u64, Request>,
+    last_number: u64,
+    run: u64,
+    /// The requests that were refused, with the reasons.
+    pub refused: Vec<(Request, String)>,
+}
+
+impl Default for Model {
+    fn default() -> Self {
+        Self {
+            rows: BTreeMap::new(),
+            commits: [Stored::default()].into(),
+            batches: BTreeMap::new(),
+            requests: BTreeMap::new(),
+            last_number: 0,
+            run: 2,
+            refused: Vec::new(),
+        }
+    }
+}
+
+impl Model {
+    /// Begins another run, without the batches: they are not flushed.
+    pub fn restart(&mut self) {
+        self.run += 1;
+        self.batches.clear();
+    }
+
+    /// A user's transaction commits a request.
+    pub fn request(&mut self, request: Request) {
+        self.last_number += 1;
+        self.requests.insert(self.last_number, request);
+    }
+
+    /// See [`Server::submit`](crate::server::Server::submit).
+    pub fn submit(&mut self, batches: Vec<Bytes>) {
+        for batch in batches {
+            self.last_number += 1;
+            self.batches.insert(self.last_number, batch);
+        }
+    }
+
+    /// The newest commit.
+    #[must_use]
+    pub fn head(&self, now: u64) -> Head {
+        let last = self.commits.back().expect("the last commit is never trimmed");
+        Head { age: Duration::from_millis(now.abs_diff(last.committed)), ..last.head }
+    }
+
+    /// See [`Server::poll`](crate::server::Server::poll).
+    #[must_use]
+    pub fn poll(&self, now: u64, poll: &Poll) -> Polled {
+        let head = self.head(now);
+        let after = poll.after.unwrap_or(head.mark);
+        let continuity = match self.commits.iter().find(|commit| commit.head.mark.number == after.number) {
+            Some(commit) if commit.head.mark == after => Continuity::Whole,
+            None if after.number < head.mark.number => Continuity::Trimmed,
+            _ => Continuity::Forked,
+        };
+        let is_new =
+            |commit: &&Stored| commit.head.mark.number > after.number && continuity != Continuity::Forked;
+        let messages = self.commits.iter().filter(is_new).flat_map(|commit| &commit.messages);
+        let is_due = |patience| head.applier == NOBODY || head.age >= patience;
+        let inbox = (head.applier == poll.client || poll.patience.is_some_and(is_due)).then(|| Inbox {
+            batches: self.batches.iter().take(PAGE).map(|(number, batch)| (*number, batch.clone())).collect(),
+            requests: self
+                .requests
+                .iter()
+                .take(PAGE)
+                .map(|(number, request)| (*number, request.clone()))
+                .collect(),
+            cursor: None,
+        });
+        Polled {
+            now,
+            run: self.run,
+            head,
+            reached: head.mark,
+            continuity,
+            messages: messages.filter(|(channel, _)| poll.channels.contains(channel)).cloned().collect(),
+            has_requests: !self.requests.is_empty() && is_due(Duration::from_millis(100)),
+            inbox,
+        }
+    }
+
+    /// See [`Server::commit`](crate::server::Server::commit). Returns whether it is stored.
+    ///
+    /// # Panics
+    /// If it would leave two versions of a row.
+    pub fn commit(&mut self, now: u64, commit: &Commit) -> bool {
+        if self.head(now).mark != commit.after {
+            return false;
+        }
+        commit.deleted.iter().for_each(|key| drop(self.rows.remove(key)));
+        for (table, key, value) in commit.inserted.iter().cloned() {
+            assert!(self.rows.insert((table, key), value).is_none(), "a row has two versions");
+        }
+        commit.batches.iter().for_each(|number| drop(self.batches.remove(number)));
+        for (number, reason) in &commit.requests {
+            self.refused.extend(self.requests.remove(number).zip(reason.clone()));
+        }
+        self.commits
+            .retain(|old| old.committed + time::whole_ms(KEPT) >= now || old.head.mark == commit.after);
+        let head = Head { mark: commit.mark(), applier: commit.applier, at: commit.at, age: Duration::ZERO };
+        self.commits.push_back(Stored { head, committed: now, messages: commit.messages.clone() });
+        true
+    }
+
+    /// See [`Server::fetch`](crate::server::Server::fetch).
+    #[must_use]
+    pub fn fetch(&self, now: u64, needs: &[Need], purpose: Purpose) -> Fetched {
+        let head = self.head(now);
+        let is_vacant = head.applier == NOBODY || head.age >= VACANT;
+        let tells = purpose == Purpose::CatchUp || (purpose == Purpose::Query && is_vacant);
+        let requests = self.requests.keys().next().copied().zip(self.requests.keys().next_back().copied());
+        let parts = needs.iter().map(|need| self.read(need)).collect();
+        Fetched { now, run: self.run, head: head.mark, requests: requests.filter(|_| tells), parts }
+    }
+
+    fn read(&self, need: &Need) -> Part {
+        let end = need.end.clone().max(need.from.clone());
+        let mut rows = self.rows.range((need.table, need.from.clone())..(need.table, end));
+        let (is_reversed, most_rows, most_bytes) = match need.wanted {
+            Wanted::Count => return Part { count: rows.count(), ..Part::default() },
+            Wanted::Row => (false, 1, usize::MAX),
+            Wanted::Page { is_reversed, rows, bytes } => (is_reversed, rows, bytes),
+        };
+        let mut part = Part::default();
+        let mut bytes = 0;
+        while let Some(((_, key), value)) = if is_reversed { rows.next_back() } else { rows.next() } {
+            if part.rows.len() >= most_rows || bytes >= most_bytes {
+                part.cut = if is_reversed {
+                    part.rows.last().map(|(last, _)| last.clone())
+                } else {
+                    Some(key.clone())
+                };
+                break;
+            }
+            bytes += key.len() + value.len();
+            part.rows.push((key.clone(), value.clone()));
+        }
+        part
+    }
+}

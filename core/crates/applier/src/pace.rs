@@ -1,0 +1,168 @@
+//! When a client polls, submits and takes the turn. None of this matters for safety.
+
+use std::time::Duration;
+
+use ponos_base::time::Instant;
+
+use crate::batch::Rank;
+use crate::bell::Rings;
+use crate::server::VACANT;
+
+const fn ms(count: u64) -> Duration {
+    Duration::from_millis(count)
+}
+
+/// How long a worker waits for an applier that commits nothing. Other clients wait half as long again.
+const PATIENCE: Duration = ms(250);
+/// How often a listener polls that gets notifications, in case one is lost.
+const CHECK: Duration = ms(1_000);
+/// How often a client does so while it waits for an answer.
+const CHECK_WAITING: Duration = ms(100);
+/// After this long without an answer, batches are submitted again: a server that crashes loses them.
+const RESUBMIT: Duration = ms(1_000);
+/// What a client has read this long ago says nothing about the server's clock and turn.
+const STALE: Duration = ms(10_000);
+
+/// The next step of a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Step {
+    /// With the patience of [`Poll`](crate::server::Poll).
+    Poll(Option<Duration>),
+    Submit,
+    /// Submits all open batches again.
+    Resubmit,
+    Apply,
+    /// Until then, or until the bell or a caller wakes it.
+    Wait(Option<Instant>),
+}
+
+/// The state of a client, as far as its next step depends on it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Pace {
+    pub(crate) client: u64,
+    pub(crate) rank: Rank,
+    /// The number of the last commit that it has read.
+    pub(crate) reached: u64,
+    /// Whether it may make the next commit, and then whether it has read anything in the inbox.
+    pub(crate) inbox: Option<bool>,
+    /// Whether the turn was vacant at its last poll.
+    pub(crate) was_vacant: bool,
+    /// Whether it has to poll before all else.
+    pub(crate) must_poll: bool,
+    /// Whether the applier cannot read its batches.
+    pub(crate) must_apply: bool,
+    /// How often in a row another client has committed first.
+    pub(crate) races_lost: u32,
+    /// When it last polled, submitted, committed, and saw a message or a batch.
+    pub(crate) polled: Instant,
+    pub(crate) submitted: Instant,
+    pub(crate) committed: Instant,
+    pub(crate) active: Instant,
+    /// When it last saw a request, as the applier.
+    pub(crate) requested: Instant,
+    /// Since when requests wait that no applier takes.
+    pub(crate) neglected: Option<Instant>,
+}
+
+/// The open batches of a client.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Backlog {
+    pub(crate) since: Instant,
+    pub(crate) has_unsubmitted: bool,
+}
+
+impl Pace {
+    pub(crate) const fn new(client: u64, now: Instant) -> Self {
+        Self {
+            client,
+            rank: Rank::Caller,
+            reached: 0,
+            inbox: None,
+            was_vacant: false,
+            must_poll: true,
+            must_apply: false,
+            races_lost: 0,
+            polled: now,
+            submitted: now,
+            committed: now,
+            active: now,
+            requested: now,
+            neglected: None,
+        }
+    }
+
+    pub(crate) fn is_stale(&self, now: Instant) -> bool {
+        now >= self.polled + STALE
+    }
+
+    pub(crate) fn next(&self, now: Instant, rings: Rings, backlog: Option<Backlog>) -> Step {
+        let waits_since = backlog.map(|backlog| backlog.since).into_iter().chain(self.neglected).min();
+        let patience = waits_since.map(|since| self.patience(now - since));
+        let poll_at = |at: Instant| if at <= now { Step::Poll(patience) } else { Step::Wait(Some(at)) };
+        let is_cut = rings.is_cut && (self.rank > Rank::Caller || waits_since.is_some());
+        match (self.inbox, backlog) {
+            _ if self.must_poll || is_cut => Step::Poll(patience),
+            (Some(true), _) | (Some(false), Some(_)) => Step::Apply,
+            _ if rings.commit > self.reached => Step::Poll(patience),
+            (Some(false), None) if rings.has_batch => Step::Poll(patience),
+            (Some(false), None) => self.inbox_poll(rings).map_or(Step::Wait(None), poll_at),
+            (None, _) if waits_since.is_some() && (self.was_vacant || self.must_apply) => {
+                Step::Poll(patience)
+            }
+            (None, Some(Backlog { has_unsubmitted: true, .. })) => Step::Submit,
+            (None, Some(backlog)) if now >= self.resubmit_at(backlog.since) => Step::Resubmit,
+            (None, _) => self.message_poll(rings, waits_since).map_or(Step::Wait(None), poll_at),
+        }
+    }
+
+    /// For how long the applier must have committed nothing, for a client to take the turn that has waited this long.
+    fn patience(&self, waited: Duration) -> Duration {
+        let own = self.own_patience();
+        if self.must_apply {
+            Duration::ZERO
+        } else if waited >= own {
+            own
+        } else {
+            VACANT
+        }
+    }
+
+    /// Each client has its own, so that the first to step in spares the others the race.
+    fn own_patience(&self) -> Duration {
+        let usual = if self.rank == Rank::Worker { PATIENCE } else { PATIENCE * 3 / 2 };
+        (usual + ms(self.client % 64)) * (1 << self.races_lost.min(2))
+    }
+
+    /// The pause doubles.
+    fn resubmit_at(&self, since: Instant) -> Instant {
+        self.submitted + self.submitted.saturating_duration_since(since).max(RESUBMIT)
+    }
+
+    /// When an applier with nothing to do polls. Users' transactions ring no bell.
+    fn inbox_poll(&self, rings: Rings) -> Option<Instant> {
+        if self.rank == Rank::Caller && self.polled >= self.committed + VACANT {
+            return None;
+        }
+        let idle = |since| self.polled.saturating_duration_since(since);
+        let for_requests = (idle(self.requested) / 100).clamp(ms(5), ms(50));
+        let for_batches = (idle(self.active) / 20).max(ms(2));
+        Some(self.polled + if rings.works { for_requests } else { for_requests.min(for_batches) })
+    }
+
+    /// When any other client does.
+    fn message_poll(&self, rings: Rings, waits_since: Option<Instant>) -> Option<Instant> {
+        let idle = |since| self.polled.saturating_duration_since(since);
+        let pause = match waits_since {
+            Some(since) if rings.works => {
+                let impatient = since + self.own_patience();
+                let check = self.polled + CHECK_WAITING;
+                return Some(if impatient > self.polled { impatient.min(check) } else { check });
+            }
+            Some(since) => (idle(since) / 4).clamp(ms(2), ms(50)),
+            None if self.rank == Rank::Caller => return None,
+            None if rings.works => CHECK,
+            None => (idle(self.active) / 10).clamp(ms(5), ms(100)),
+        };
+        Some(self.polled + pause)
+    }
+}

@@ -1,0 +1,219 @@
+//! What the protocol asks of a server. Each call is one round trip and one transaction, and leaves nothing on its connection.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use ponos_store::backend::Reply;
+use ponos_store::machine::requests::Request;
+use ponos_store::notice::Channel;
+use ponos_store::rows::{Key, Table};
+
+/// After this long without a commit, the turn is vacant: a client with work takes it at once.
+pub const VACANT: Duration = Duration::from_secs(2);
+
+/// How long a server keeps the messages of a commit, at least.
+pub const KEPT: Duration = Duration::from_secs(10);
+
+/// The applier of a commit after which the turn is vacant.
+pub const NOBODY: u64 = 0;
+
+/// A server. It connects again by itself, and a call that hangs fails after a while.
+pub trait Server: Send + Sync {
+    /// Adds batches to the inbox in their order, and rings the [bell](crate::Bell) of the applier. It need not flush them.
+    fn submit(&self, batches: Vec<Bytes>) -> Reply<'_, ()>;
+
+    /// Reads what has happened since a commit, at one moment.
+    fn poll<'a>(&'a self, poll: &'a Poll) -> Reply<'a, Polled>;
+
+    /// Stores and flushes a commit, rings the bells of its channels, and polls. Returns `None` if the last commit is not the one that
+    /// it was made for. After an error the commit may be stored.
+    fn commit<'a>(&'a self, commit: &'a Commit, then: &'a Poll) -> Reply<'a, Option<Polled>>;
+
+    /// Reads rows, at one moment.
+    fn fetch<'a>(&'a self, needs: &'a [Need], purpose: Purpose) -> Reply<'a, Fetched>;
+}
+
+/// Names a commit.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Mark {
+    /// Its place in the history.
+    pub number: u64,
+    /// A random number. After a failover, another commit may have the same place.
+    pub token: u64,
+}
+
+/// See [`Server::poll`].
+#[derive(Clone, Debug)]
+pub struct Poll {
+    /// The last commit that the client has read; absent to begin with the newest.
+    pub after: Option<Mark>,
+    /// The client.
+    pub client: u64,
+    /// The channels whose messages it wants.
+    pub channels: Vec<Channel>,
+    /// It gets the inbox if it is the applier, or if there was no commit for this long.
+    pub patience: Option<Duration>,
+}
+
+/// How the commits that were read follow those that the client had.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Continuity {
+    /// Without a gap.
+    Whole,
+    /// Some between them are not kept any more.
+    Trimmed,
+    /// The server has lost the client's last commit. No messages were read.
+    Forked,
+}
+
+/// The answer to a [`Poll`].
+#[derive(Clone, Debug)]
+pub struct Polled {
+    /// The server's clock, in milliseconds since 1970.
+    pub now: u64,
+    /// See [`Moment::run`](ponos_store::transaction::Moment::run).
+    pub run: u64,
+    /// The newest commit.
+    pub head: Head,
+    /// The last commit whose messages were read. It is behind the head if they were many.
+    pub reached: Mark,
+    /// Whether any were missed.
+    pub continuity: Continuity,
+    /// The messages, in the order of their commits.
+    pub messages: Vec<(Channel, Bytes)>,
+    /// Whether requests wait, although there was no commit lately.
+    pub has_requests: bool,
+    /// The front of the inbox, if the client may apply it.
+    pub inbox: Option<Inbox>,
+}
+
+/// The newest commit.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Head {
+    /// Its name.
+    pub mark: Mark,
+    /// The client that is to make the next one.
+    pub applier: u64,
+    /// The machine's time in it.
+    pub at: u64,
+    /// How long ago it was stored.
+    pub age: Duration,
+}
+
+/// Some batches and requests, oldest first, each with the number of its row.
+#[derive(Clone, Debug, Default)]
+pub struct Inbox {
+    /// Those of clients.
+    pub batches: Vec<(u64, Bytes)>,
+    /// Those of users' transactions.
+    pub requests: Vec<(u64, Request)>,
+    /// Where the server goes on reading, once all of these are taken. Only it understands this.
+    pub cursor: Option<String>,
+}
+
+impl Inbox {
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.batches.is_empty() && self.requests.is_empty()
+    }
+}
+
+/// See [`Server::commit`].
+#[derive(Clone, Debug, Default)]
+pub struct Commit {
+    /// The commit that it was made for.
+    pub after: Mark,
+    /// Its own token.
+    pub token: u64,
+    /// See [`Head::applier`]. With [`NOBODY`], all bells are rung.
+    pub applier: u64,
+    /// See [`Head::at`].
+    pub at: u64,
+    /// The keys whose rows are deleted, if they have any. All keys of `inserted` that may have a row are among them.
+    pub deleted: Vec<(Table, Key)>,
+    /// New rows.
+    pub inserted: Vec<(Table, Key, Bytes)>,
+    /// At most one message for each channel.
+    pub messages: Vec<(Channel, Bytes)>,
+    /// The batches that it takes out of the inbox.
+    pub batches: Vec<u64>,
+    /// The requests that it takes out, each with the reason if it is refused. The server keeps those for operators.
+    pub requests: Vec<(u64, Option<String>)>,
+    /// See [`Inbox::cursor`]; absent to keep the last one.
+    pub cursor: Option<String>,
+}
+
+impl Commit {
+    /// Its name.
+    #[must_use]
+    pub const fn mark(&self) -> Mark {
+        Mark { number: self.after.number + 1, token: self.token }
+    }
+}
+
+/// A read of one table.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Need {
+    /// The table.
+    pub table: Table,
+    /// The lowest key.
+    pub from: Key,
+    /// The first key that is too high.
+    pub end: Key,
+    /// What is wanted of these keys.
+    pub wanted: Wanted,
+}
+
+/// What a [`Need`] asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Wanted {
+    /// The row of the only key.
+    Row,
+    /// The first rows, up to the one that reaches either limit. The server may give some more.
+    Page {
+        /// Whether it begins with the highest key.
+        is_reversed: bool,
+        /// The limit on rows.
+        rows: usize,
+        /// The limit on their bytes.
+        bytes: usize,
+    },
+    /// The number of rows.
+    Count,
+}
+
+/// Who fetches rows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// The applier. It does not wait behind queries.
+    Turn,
+    /// A query. It learns of requests if the turn is vacant.
+    Query,
+    /// A client that wants to know of all requests.
+    CatchUp,
+}
+
+/// The answer to [`Server::fetch`].
+#[derive(Clone, Debug, Default)]
+pub struct Fetched {
+    /// See [`Polled::now`].
+    pub now: u64,
+    /// See [`Polled::run`].
+    pub run: u64,
+    /// The commit that has left these rows.
+    pub head: Mark,
+    /// The numbers of the first and the last request that waits, as far as the [`Purpose`] asks for them.
+    pub requests: Option<(u64, u64)>,
+    /// One for each need.
+    pub parts: Vec<Part>,
+}
+
+/// What was read for a [`Need`].
+#[derive(Clone, Debug, Default)]
+pub struct Part {
+    /// Rows, in any order.
+    pub rows: Vec<(Key, Bytes)>,
+    /// Where a page has ended, unless it has all rows: the lowest key that it does not cover, or the lowest that it does if it is reversed.
+    pub cut: Option<Key>,
+    /// The answer to [`Wanted::Count`].
+    pub count: usize,
+}

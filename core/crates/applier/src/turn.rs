@@ -1,0 +1,139 @@
+//! One turn of the applier: the machine runs on the cache, and gives a commit or the rows that it lacks.
+//!
+//! A run with a miss is thrown away. It still goes on to its end, so that all misses that do not depend on each other are fetched together.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use bytes::Bytes;
+use ponos_model::error::{Error, Result};
+use ponos_store::machine::requests::{self, Request};
+use ponos_store::machine::{self, Command, sessions};
+use ponos_store::notice::{Channel, Notice};
+use ponos_store::rows::{Buffer, Range, Snapshot, Table, Visitor};
+use ponos_store::transaction::Moment;
+
+use crate::batch::{self, Header, Outcome, Outcomes};
+use crate::cache::{Cache, Miss};
+use crate::server::{Commit, Need};
+
+/// The most reads of one fetch.
+const NEEDS: usize = 1_000;
+
+/// A batch to apply. It has no commands if this release cannot read them.
+pub(crate) type Batch<'a> = (Header, Option<&'a [Command]>);
+
+/// The result of a run without a miss.
+#[derive(Default)]
+pub(crate) struct Turn {
+    pub(crate) writes: Buffer,
+    pub(crate) notices: Vec<Notice>,
+    /// By client.
+    pub(crate) outcomes: BTreeMap<u64, Outcomes>,
+    /// See [`Commit::requests`].
+    pub(crate) requests: Vec<(u64, Option<String>)>,
+}
+
+/// The cache as a snapshot that notes its misses.
+struct Cached<'a> {
+    cache: &'a Cache,
+    needs: RefCell<BTreeSet<Need>>,
+}
+
+impl Cached<'_> {
+    fn note(&self, table: Table, Miss(key): Miss, expected: usize) -> Error {
+        let mut needs = self.needs.borrow_mut();
+        if needs.len() < NEEDS {
+            needs.extend(self.cache.readahead(table, key, expected));
+        }
+        Error::internal("the row is not cached")
+    }
+}
+
+impl Snapshot for Cached<'_> {
+    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>> {
+        self.cache.get(table, key).map_err(|miss| self.note(table, miss, 0))
+    }
+
+    fn scan(&self, table: Table, range: Range<'_>, visit: Visitor<'_>) -> Result<()> {
+        debug_assert!(!range.is_reversed, "only queries read backwards");
+        self.cache.scan(table, range, visit).map_err(|miss| self.note(table, miss, range.expected))
+    }
+}
+
+/// Applies requests and then batches, or returns what has to be fetched first.
+pub(crate) fn run(
+    cache: &Cache,
+    moment: Moment,
+    requests: &[(u64, Request)],
+    batches: &[Batch<'_>],
+) -> Result<Turn, Vec<Need>> {
+    let base = Cached { cache, needs: RefCell::default() };
+    let mut turn = Turn::default();
+    for (number, request) in requests {
+        let applied =
+            without_panic(|| requests::apply(Some(&base), &mut turn.writes, moment, *number, request));
+        let refusal = applied.map(|notices| turn.notices.extend(notices)).err();
+        turn.requests.push((*number, refusal.map(|error| error.message().to_owned())));
+    }
+    for (header, commands) in batches {
+        let outcome =
+            commands.map_or(Outcome::Unknown, |commands| turn.apply(&base, moment, header, commands));
+        turn.outcomes.entry(header.id.client).or_default().push((header.id, outcome));
+    }
+    let needs = base.needs.into_inner();
+    if needs.is_empty() { Ok(turn) } else { Err(needs.into_iter().collect()) }
+}
+
+impl Turn {
+    fn apply(&mut self, base: &Cached<'_>, moment: Moment, header: &Header, commands: &[Command]) -> Outcome {
+        // The only error is a miss, and then the turn is thrown away.
+        if let Ok(Some(rejection)) =
+            sessions::admit(base, &mut self.writes, moment, header.id, header.answered)
+            && base.needs.borrow().is_empty()
+        {
+            return Outcome::Rejected(rejection);
+        }
+        let answers = commands.iter().map(|command| {
+            let (answer, notices) =
+                without_panic(|| machine::apply(Some(base), &mut self.writes, moment, command))?;
+            self.notices.extend(notices);
+            Ok(answer)
+        });
+        Outcome::Applied(answers.collect())
+    }
+
+    /// The rows and the messages of its commit.
+    pub(crate) fn changes(&mut self, cache: &Cache) -> Commit {
+        let mut commit = Commit { requests: std::mem::take(&mut self.requests), ..Commit::default() };
+        for (table, key, value) in self.writes.writes() {
+            let before = cache.get(table, key).ok();
+            if before.as_ref().is_some_and(|before| before.as_ref() == value) {
+                continue;
+            }
+            if before != Some(None) {
+                commit.deleted.push((table, key.into()));
+            }
+            commit.inserted.extend(value.map(|value| (table, key.into(), value.clone())));
+        }
+        let mut messages: BTreeMap<Channel, Vec<u8>> = BTreeMap::new();
+        for notice in &self.notices {
+            notice
+                .channel()
+                .into_iter()
+                .for_each(|channel| notice.write(messages.entry(channel).or_default()));
+        }
+        for (client, outcomes) in &self.outcomes {
+            messages.insert(Channel(*client), batch::append(Vec::new(), outcomes));
+        }
+        commit.messages = messages.into_iter().map(|(channel, message)| (channel, message.into())).collect();
+        commit
+    }
+}
+
+/// A bug in one command must not end every applier that tries it.
+fn without_panic<T>(call: impl FnOnce() -> Result<T>) -> Result<T> {
+    catch_unwind(AssertUnwindSafe(call))
+        .unwrap_or_else(|_| Err(Error::internal("the engine has panicked in this call")))
+}

@@ -1,0 +1,128 @@
+//! What libpq reads beside a URL: a service file, variables of the environment, and the password file.
+
+use std::path::{Path, PathBuf};
+
+use ponos_base::text;
+use ponos_base::url::Keywords;
+use ponos_model::error::{Error, Result, quoted};
+
+const VARIABLES: [(&str, &str); 18] = [
+    ("PGHOST", "host"),
+    ("PGHOSTADDR", "hostaddr"),
+    ("PGPORT", "port"),
+    ("PGDATABASE", "dbname"),
+    ("PGUSER", "user"),
+    ("PGPASSWORD", "password"),
+    ("PGPASSFILE", "passfile"),
+    ("PGOPTIONS", "options"),
+    ("PGAPPNAME", "application_name"),
+    ("PGSSLMODE", "sslmode"),
+    ("PGSSLROOTCERT", "sslrootcert"),
+    ("PGSSLCERT", "sslcert"),
+    ("PGSSLKEY", "sslkey"),
+    ("PGSSLNEGOTIATION", "sslnegotiation"),
+    ("PGCHANNELBINDING", "channel_binding"),
+    ("PGCONNECT_TIMEOUT", "connect_timeout"),
+    ("PGTARGETSESSIONATTRS", "target_session_attrs"),
+    ("PGLOADBALANCEHOSTS", "load_balance_hosts"),
+];
+
+fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
+}
+
+/// A file in the user's home folder.
+pub(crate) fn in_home(name: &str) -> PathBuf {
+    std::env::home_dir().unwrap_or_default().join(name)
+}
+
+/// Adds what the URL leaves open: first from its service, then from the environment, then the defaults.
+pub(crate) fn complete(mut keywords: Keywords) -> Result<Keywords> {
+    let service = keywords.get("service").cloned().or_else(|| variable("PGSERVICE"));
+    let of_service = service.map(|name| read_service(&name)).transpose()?.unwrap_or_default();
+    let of_environment =
+        VARIABLES.iter().filter_map(|(name, keyword)| Some(((*keyword).to_owned(), variable(name)?)));
+    for (keyword, value) in of_service.into_iter().chain(of_environment) {
+        keywords.entry(keyword).or_insert(value);
+    }
+    if !keywords.contains_key("user") {
+        let unknown =
+            |_| Error::invalid("the url has no user, and this process has no name of one: add it to the url");
+        keywords.insert("user".to_owned(), whoami::username().map_err(unknown)?);
+    }
+    let user = keywords["user"].clone();
+    keywords.entry("dbname".to_owned()).or_insert(user);
+    Ok(keywords)
+}
+
+fn read_service(name: &str) -> Result<Keywords> {
+    let own = variable("PGSERVICEFILE").map_or_else(|| in_home(".pg_service.conf"), PathBuf::from);
+    let folder = variable("PGSYSCONFDIR").unwrap_or_else(|| "/etc/postgresql-common".to_owned());
+    let files = [own, Path::new(&folder).join("pg_service.conf")];
+    let found = files.iter().find_map(|file| service_in(&text::read_settings(file).ok()?, name));
+    found.ok_or_else(|| {
+        Error::invalid(format!("there is no service {} in {}", quoted(name), files[0].display()))
+    })
+}
+
+fn service_in(file: &str, name: &str) -> Option<Keywords> {
+    let mut lines = file.lines().map(str::trim).filter(|line| !line.starts_with('#'));
+    lines.find(|line| *line == format!("[{name}]"))?;
+    let pairs = lines.take_while(|line| !line.starts_with('[')).filter_map(|line| line.split_once('='));
+    Some(pairs.map(|(keyword, value)| (keyword.trim().to_owned(), value.trim().to_owned())).collect())
+}
+
+/// The password for a host, a port, a database and a user. The file is read each time, so a token in it can be renewed.
+pub(crate) fn stored_password(keywords: &Keywords, wanted: [&str; 4]) -> Option<String> {
+    use std::os::unix::fs::PermissionsExt;
+
+    let file = keywords.get("passfile").map_or_else(|| in_home(".pgpass"), PathBuf::from);
+    if file.metadata().ok()?.permissions().mode() & 0o077 != 0 {
+        tracing::warn!(file = %file.display(), "the password file is not used, because others may read it: run chmod 600");
+        return None;
+    }
+    password_in(&text::read_settings(&file).ok()?, wanted)
+}
+
+fn password_in(file: &str, wanted: [&str; 4]) -> Option<String> {
+    let fits = |(field, wanted): (&String, &&str)| field == "*" || field == wanted;
+    let lines = file.lines().filter(|line| !line.starts_with('#')).map(fields_of);
+    lines.filter(|fields| fields.iter().zip(&wanted).all(fits)).find_map(|fields| fields.into_iter().nth(4))
+}
+
+/// Splits a line at its colons. A backslash takes the next character as it is.
+fn fields_of(line: &str) -> Vec<String> {
+    let mut fields = Vec::new();
+    let mut field = String::new();
+    let mut characters = line.chars();
+    while let Some(character) = characters.next() {
+        match character {
+            ':' => fields.push(std::mem::take(&mut field)),
+            '\\' => field.push(characters.next().unwrap_or('\\')),
+            other => field.push(other),
+        }
+    }
+    fields.push(field);
+    fields
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_line_that_fits_has_the_password() {
+        let file =
+            "# db:*:*:*:no\ndb:5432\ndb:5433:*:*:other\r\n\\:\\:1:*:shop:ann:a\\:b\\\\\r\n*:*:*:ann:any\n";
+        assert_eq!(password_in(file, ["::1", "5432", "shop", "ann"]).as_deref(), Some("a:b\\"));
+        assert_eq!(password_in(file, ["db", "5432", "shop", "ann"]).as_deref(), Some("any"));
+        assert_eq!(password_in(file, ["db", "5432", "shop", "bob"]), None);
+    }
+
+    #[test]
+    fn a_service_ends_at_the_next_one() {
+        let found = service_in("[a]\nhost=x\n[b]\n# port=1\nhost = y\n\n[c]\nport=2", "b").unwrap();
+        assert_eq!(found, [("host".to_owned(), "y".to_owned())].into());
+        assert_eq!(service_in("[a]\nhost=x", "b"), None);
+    }
+}

@@ -1,0 +1,289 @@
+-- The functions that clients call. They store and find bytes, and know no rule of a map, stream or pool.
+
+CREATE FUNCTION ponos.clock() RETURNS bigint LANGUAGE sql
+RETURN floor(date_part('epoch', clock_timestamp()) * 1000)::bigint;
+
+-- Changes whenever commits may be lost: at a restart, a failover and a restore.
+CREATE FUNCTION ponos.run() RETURNS bigint LANGUAGE sql STABLE
+RETURN (date_part('epoch', pg_postmaster_start_time()) * 1e6)::bigint # 'ponos.commits'::regclass::oid::bigint;
+
+-- The cursor of a commit. The ids of transactions in it mean nothing to another server.
+CREATE FUNCTION ponos.cursor_of(run bigint, cursor bigint[]) RETURNS bigint[] LANGUAGE sql STABLE
+RETURN CASE WHEN run = ponos.run() THEN cursor ELSE '{0,NULL,NULL}' END;
+
+-- The first request that waits. "+ 0" keeps the planner from walking the primary key over dead rows.
+CREATE FUNCTION ponos.first_request(cursor bigint[]) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN least(
+        cursor[3],
+        (SELECT min(id + 0) FROM ponos.inbox WHERE xid >= cursor[1]),
+        (SELECT min(id + 0) FROM ponos.inbox WHERE xid = ANY (cursor[4:])));
+END $$;
+
+CREATE FUNCTION ponos.submit_batch(batch bytea) RETURNS void LANGUAGE plpgsql AS_OWNER AS $$
+BEGIN
+    -- A notification takes a lock of the whole server until its transaction has ended, so that must not wait for the disk.
+    PERFORM set_config('synchronous_commit', 'off', true), pg_notify('CHANNEL', '');
+    INSERT INTO ponos.batches (data) VALUES (batch);
+END $$;
+
+-- Gives rows of several sorts: "m" a message, "b" a batch, "r" a request, "c" the cursor behind those, and at last "h", the head.
+CREATE FUNCTION ponos.poll(known bigint, known_token bigint, client bigint, channels bigint[], patience bigint)
+RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql STABLE AS_OWNER BY_KEYS AS $$
+DECLARE
+    head ponos.commits;
+    now bigint := ponos.clock();
+    age bigint;
+    reached bigint;
+    reached_token bigint;
+    -- 0 whole, 1 trimmed, 2 forked
+    continuity bigint := 0;
+    has_requests boolean := false;
+    item record;
+    bytes bigint := 0;
+    last bigint;
+BEGIN
+    SELECT * INTO head FROM ponos.commits ORDER BY number DESC LIMIT 1;
+    age := abs(now - head.stored_time);
+    reached := head.number;
+    reached_token := head.token;
+    IF known IS NOT NULL AND (known <> head.number OR known_token <> head.token) THEN
+        continuity := coalesce(
+            (SELECT CASE WHEN token = known_token THEN 0 ELSE 2 END FROM ponos.commits WHERE number = known),
+            CASE WHEN known < head.number THEN 1 ELSE 2 END);
+    END IF;
+    IF known < head.number AND continuity <> 2 THEN
+        FOR item IN
+            SELECT m.number, m.channel, m.data FROM ponos.messages m
+            WHERE m.number > greatest(known, head.oldest_kept - 1) AND m.channel = ANY (channels) ORDER BY m.number
+        LOOP
+            IF bytes >= 8388608 AND item.number > last THEN
+                SELECT number, token INTO reached, reached_token FROM ponos.commits WHERE number = last;
+                EXIT;
+            END IF;
+            last := item.number;
+            bytes := bytes + length(item.data);
+            sort := 'm';
+            numbers := ARRAY[item.channel];
+            data := item.data;
+            RETURN NEXT;
+        END LOOP;
+    END IF;
+    IF head.applier = client OR (patience IS NOT NULL AND (head.applier = 0 OR age >= patience)) THEN
+        RETURN QUERY SELECT * FROM ponos.read_inbox(ponos.cursor_of(head.run, head.cursor));
+    END IF;
+    IF head.applier <> client AND (head.applier = 0 OR age >= 100) THEN
+        has_requests := ponos.first_request(ponos.cursor_of(head.run, head.cursor)) IS NOT NULL;
+    END IF;
+    sort := 'h';
+    numbers := ARRAY[now, ponos.run(), head.number, head.token, head.applier, head.machine_time, age, reached, reached_token,
+        continuity, has_requests::integer];
+    data := NULL;
+    RETURN NEXT;
+END $$;
+
+-- A page of each inbox. Rows are found by the snapshot of the last read, so a transaction that stays open holds up no other.
+CREATE FUNCTION ponos.read_inbox(cursor bigint[])
+RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    snapshot text[] := string_to_array(pg_current_snapshot()::text, ':');
+    first bigint := least(cursor[1], cursor[2], (SELECT min(id + 0) FROM ponos.batches WHERE id = ANY (cursor[4:])));
+    unread_batch bigint;
+    unread_request bigint;
+    item record;
+    room bigint := 4194304;
+BEGIN
+    sort := 'b';
+    FOR item IN SELECT b.id, b.data FROM ponos.batches b WHERE b.id >= first ORDER BY b.id LOOP
+        IF room <= 0 THEN
+            unread_batch := item.id;
+            EXIT;
+        END IF;
+        -- A command is far more work than its bytes show.
+        room := room - least(length(item.data) * 16, 1048576 + length(item.data));
+        numbers := ARRAY[item.id];
+        data := item.data;
+        RETURN NEXT;
+    END LOOP;
+    first := ponos.first_request(cursor);
+    IF first IS NOT NULL THEN
+        sort := 'r';
+        room := 4194304;
+        FOR item IN SELECT r.id, r.fields, r.data FROM ponos.inbox r WHERE r.id >= first ORDER BY r.id LOOP
+            IF room <= 0 THEN
+                unread_request := item.id;
+                EXIT;
+            END IF;
+            room := room - 8192 - length(item.data);
+            numbers := ARRAY[item.id];
+            note := item.fields::text;
+            data := item.data;
+            RETURN NEXT;
+        END LOOP;
+    END IF;
+    sort := 'c';
+    note := (ARRAY[snapshot[2]::bigint, unread_batch, unread_request] || string_to_array(snapshot[3], ',')::bigint[])::text;
+    data := NULL;
+    RETURN NEXT;
+END $$;
+
+-- Stores a commit, unless the last one is another than "known". All safety rests on this.
+CREATE FUNCTION ponos.write_commit(
+    client_format integer, known bigint, known_token bigint, new_token bigint, next_applier bigint, new_time bigint, new_cursor text,
+    old_tables bigint[], old_keys bytea[], old_rests bytea[],
+    new_tables bigint[], new_versions bigint[], new_keys bytea[], new_rests bytea[], new_values bytea[],
+    channels bigint[], notices bytea[], taken_batches bigint[], taken_requests bigint[], reasons text[])
+RETURNS boolean LANGUAGE plpgsql AS_OWNER BY_KEYS AS $$
+DECLARE
+    previous ponos.commits;
+    now bigint := ponos.clock();
+    oldest bigint;
+BEGIN
+    -- The lock keeps it from being trimmed, and so the next one too.
+    SELECT * INTO previous FROM ponos.commits
+    WHERE number = known AND token = known_token AND client_format >= (SELECT oldest_client FROM ponos.format ORDER BY version DESC LIMIT 1)
+    FOR KEY SHARE;
+    IF NOT FOUND THEN
+        PERFORM ponos.check_format(client_format);
+        RETURN false;
+    END IF;
+    oldest := previous.oldest_kept;
+    IF known % 32 = 0 THEN
+        oldest := coalesce(
+            (SELECT number FROM ponos.commits WHERE number >= oldest AND abs(now - stored_time) < 10000 ORDER BY number LIMIT 1), known);
+    END IF;
+    INSERT INTO ponos.commits
+    VALUES (known + 1, new_token, next_applier, new_time, now, ponos.run(), least(oldest, known),
+        coalesce(new_cursor::bigint[], ponos.cursor_of(previous.run, previous.cursor)))
+    ON CONFLICT DO NOTHING;
+    IF NOT FOUND THEN
+        RETURN false;
+    END IF;
+    IF current_setting('synchronous_commit') = 'off' THEN
+        PERFORM set_config('synchronous_commit', 'on', true);
+    END IF;
+    IF cardinality(old_keys) > 0 THEN
+        DELETE FROM ponos.rows WHERE ctid = ANY (ARRAY(
+            SELECT newest.ctid FROM unnest(old_tables, old_keys, old_rests) gone (tbl, key, rest), LATERAL (
+                SELECT r.ctid FROM ponos.rows r
+                WHERE r.tbl = gone.tbl AND r.key = gone.key AND r.rest IS NOT DISTINCT FROM gone.rest
+                ORDER BY r.version DESC LIMIT 1) newest));
+    END IF;
+    INSERT INTO ponos.rows SELECT unnest(new_tables), unnest(new_versions), unnest(new_keys), unnest(new_rests), unnest(new_values);
+    IF cardinality(channels) > 0 THEN
+        INSERT INTO ponos.messages SELECT known + 1, unnest(channels), unnest(notices);
+    END IF;
+    IF cardinality(taken_batches) > 0 THEN
+        DELETE FROM ponos.batches WHERE id = ANY (taken_batches);
+    END IF;
+    IF cardinality(taken_requests) > 0 THEN
+        INSERT INTO ponos.refusals
+        SELECT r.id, r.created, r.fields, r.data, taken.reason
+        FROM unnest(taken_requests, reasons) taken (id, reason), LATERAL (SELECT * FROM ponos.inbox WHERE id = taken.id LIMIT 1) r
+        WHERE taken.reason IS NOT NULL;
+        DELETE FROM ponos.inbox WHERE id = ANY (taken_requests);
+    END IF;
+    IF oldest > previous.oldest_kept THEN
+        DELETE FROM ponos.commits WHERE number >= previous.oldest_kept AND number < least(oldest, known);
+        DELETE FROM ponos.messages WHERE number >= previous.oldest_kept AND number < least(oldest, known);
+    END IF;
+    IF known % 256 = 0 THEN
+        DELETE FROM ponos.markers WHERE ctid = ANY (ARRAY(
+            SELECT ctid FROM ponos.markers WHERE expires < now() ORDER BY expires LIMIT 10000 FOR UPDATE SKIP LOCKED));
+    END IF;
+    RETURN true;
+END $$;
+
+-- Refuses a client of a release that is too old for this schema.
+CREATE FUNCTION ponos.check_format(client_format integer) RETURNS integer LANGUAGE plpgsql STABLE AS_OWNER AS $$
+DECLARE
+    stored ponos.format;
+BEGIN
+    SELECT * INTO stored FROM ponos.format ORDER BY version DESC LIMIT 1;
+    IF client_format < stored.oldest_client THEN
+        RAISE 'the schema has format %, and this release reads formats up to %: upgrade ponos', stored.version, client_format
+            USING ERRCODE = 'feature_not_supported';
+    END IF;
+    RETURN stored.version;
+END $$;
+
+-- Reads rows. A need has a mode: "g" one key, "f" a page, "b" a page backwards, "n" a count. Need 0 of the result is the head, and a
+-- row without a value is the first one behind its page. A page does not end between long keys that begin alike.
+CREATE FUNCTION ponos.read_rows(
+    modes "char"[], tables bigint[], froms bytea[], ends bytea[], row_limits bigint[], byte_limits bigint[], vacancy bigint)
+RETURNS TABLE (need integer, numbers bigint[], key bytea, rest bytea, value bytea) LANGUAGE plpgsql STABLE AS_OWNER BY_KEYS AS $$
+DECLARE
+    head ponos.commits;
+    now bigint := ponos.clock();
+    first bigint;
+    page refcursor;
+    item record;
+    count bigint;
+    bytes bigint;
+BEGIN
+    SELECT * INTO head FROM ponos.commits ORDER BY number DESC LIMIT 1;
+    IF vacancy IS NOT NULL AND (head.applier = 0 OR abs(now - head.stored_time) >= vacancy) THEN
+        first := ponos.first_request(ponos.cursor_of(head.run, head.cursor));
+    END IF;
+    need := 0;
+    numbers := ARRAY[now, ponos.run(), head.number, head.token];
+    IF first IS NOT NULL THEN
+        numbers := numbers || first || coalesce((SELECT id FROM ponos.inbox WHERE id >= first ORDER BY id DESC LIMIT 1), first);
+    END IF;
+    RETURN NEXT;
+    numbers := NULL;
+    IF 'g' = ANY (modes) THEN
+        RETURN QUERY
+        SELECT wanted.place::integer, numbers, newest.key, newest.rest, newest.value
+        FROM unnest(modes, tables, froms) WITH ORDINALITY wanted (mode, tbl, key, place), LATERAL (
+            SELECT * FROM ponos.rows r WHERE r.tbl = wanted.tbl AND r.key = wanted.key ORDER BY r.version DESC LIMIT 1) newest
+        WHERE wanted.mode = 'g';
+    END IF;
+    FOR place IN 1 .. cardinality(modes) LOOP
+        CONTINUE WHEN modes[place] = 'g';
+        need := place;
+        key := NULL;
+        IF modes[place] = 'n' THEN
+            RETURN QUERY SELECT place, ARRAY[count(*)], NULL::bytea, NULL::bytea, NULL::bytea FROM ponos.rows r
+                WHERE r.tbl = tables[place] AND r.key >= froms[place] AND r.key < ends[place];
+            CONTINUE;
+        ELSIF modes[place] = 'f' THEN
+            OPEN page NO SCROLL FOR SELECT r.key, r.rest, r.value FROM ponos.rows r
+                WHERE r.tbl = tables[place] AND r.key >= froms[place] AND r.key < ends[place] ORDER BY r.key;
+        ELSE
+            OPEN page NO SCROLL FOR SELECT r.key, r.rest, r.value FROM ponos.rows r
+                WHERE r.tbl = tables[place] AND r.key >= froms[place] AND r.key < ends[place] ORDER BY r.key DESC;
+        END IF;
+        count := 0;
+        bytes := 0;
+        LOOP
+            FETCH page INTO item;
+            EXIT WHEN NOT FOUND;
+            value := CASE WHEN (count < row_limits[place] AND bytes < byte_limits[place]) OR item.key = key THEN item.value END;
+            key := item.key;
+            rest := item.rest;
+            RETURN NEXT;
+            EXIT WHEN value IS NULL;
+            count := count + 1;
+            bytes := bytes + length(key) + length(value);
+        END LOOP;
+        CLOSE page;
+    END LOOP;
+END $$;
+
+-- What the check of a deployment needs to know.
+CREATE FUNCTION ponos.facts(
+    OUT version text, OUT flushes boolean, OUT replicas bigint, OUT waits_for_replica boolean, OUT vacuums boolean,
+    OUT isolation text, OUT refused bigint, OUT snapshot_age bigint)
+LANGUAGE plpgsql STABLE AS_OWNER AS $$
+BEGIN
+    version := current_setting('server_version');
+    flushes := current_setting('fsync')::boolean;
+    replicas := (SELECT count(*) FROM pg_stat_replication);
+    waits_for_replica := current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') <> 'local';
+    vacuums := current_setting('autovacuum')::boolean;
+    isolation := current_setting('default_transaction_isolation');
+    refused := (SELECT count(*) FROM ponos.refusals);
+    snapshot_age := (SELECT coalesce(max(greatest(age(backend_xmin), age(backend_xid))), 0) FROM pg_stat_activity
+        WHERE datname = current_database());
+END $$;

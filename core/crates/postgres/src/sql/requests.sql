@@ -1,0 +1,140 @@
+-- The functions for users' own transactions. Each inserts one row, takes no lock that another transaction wants, and does not notify.
+
+CREATE FUNCTION ponos.bytes_of(payload bytea) RETURNS bytea LANGUAGE sql IMMUTABLE RETURN payload;
+CREATE FUNCTION ponos.bytes_of(payload anyelement) RETURNS bytea LANGUAGE sql STABLE AS $$
+    SELECT pg_catalog.convert_to(payload::pg_catalog.text, 'UTF8')
+$$;
+
+CREATE FUNCTION ponos.milliseconds(span interval) RETURNS bigint LANGUAGE sql IMMUTABLE
+RETURN CASE WHEN span < interval '0' THEN 0 ELSE ceil(date_part('epoch', span) * 1000)::bigint END;
+
+CREATE FUNCTION ponos.refuse(message text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    RAISE '%', message USING ERRCODE = 'invalid_parameter_value';
+END $$;
+
+-- Checks that the object of a request exists, and inserts it.
+CREATE FUNCTION ponos.add_request(fields jsonb, data bytea, headers jsonb) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    is_stream boolean := fields ->> 'operation' = 'publish';
+    object bytea := convert_to(fields ->> 'scope', 'UTF8') || CASE WHEN is_stream THEN '\x0073' ELSE '\x0077' END::bytea
+        || convert_to(fields ->> 'name', 'UTF8');
+BEGIN
+    IF data IS NULL OR length(data) > 68157440 THEN
+        PERFORM ponos.refuse('the payload must not be null, and may have up to 64 MiB');
+    END IF;
+    IF headers IS NOT NULL THEN
+        IF jsonb_typeof(headers) <> 'object' OR octet_length(headers::text) > 16384 OR headers ? '' THEN
+            PERFORM ponos.refuse('the headers must be a JSON object of names and texts, with up to 16 KiB');
+        END IF;
+        fields := fields || coalesce((SELECT jsonb_object_agg('header:' || key, value) FROM jsonb_each_text(headers)), '{}');
+    END IF;
+    IF NOT (is_stream AND fields ? 'codec')
+        AND (SELECT version FROM ponos.rows WHERE tbl = 1 AND key = object ORDER BY version DESC LIMIT 1) IS NULL
+    THEN
+        RAISE 'there is no % "%" in the scope "%"', CASE WHEN is_stream THEN 'stream' ELSE 'pool' END, fields ->> 'name', fields ->> 'scope'
+            USING ERRCODE = 'undefined_object', HINT = CASE WHEN is_stream
+                THEN 'Check its name and scope, or create it by the argument codec.'
+                ELSE 'Check its name and scope. A program creates a pool when it opens it.' END;
+    END IF;
+    INSERT INTO ponos.inbox (fields, data) VALUES (fields, data);
+END $$;
+
+-- Adds a task when the transaction commits, and returns its id.
+CREATE FUNCTION ponos.enqueue(
+    pool text, kind text, payload anycompatible, key text DEFAULT NULL, tenant text DEFAULT NULL, task_id text DEFAULT NULL,
+    delay interval DEFAULT NULL, expires interval DEFAULT NULL, priority integer DEFAULT NULL, retries integer DEFAULT NULL,
+    unique_name text DEFAULT NULL, version integer DEFAULT NULL, headers jsonb DEFAULT NULL, scope text DEFAULT NULL)
+RETURNS text LANGUAGE plpgsql AS_OWNER BY_ONE_KEY AS $$
+DECLARE
+    now bigint := ponos.clock();
+    -- A name as the packages make them: the time and a random number, in digits that sort.
+    name text := coalesce(nullif(task_id, ''), translate(
+        substr(encode(substr(int8send(now), 2) || substr(sha256(uuid_send(gen_random_uuid())), 1, 8), 'base64'), 2),
+        'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/',
+        '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz~'));
+    id text := CASE WHEN tenant <> '' THEN 't:' || replace(replace(tenant, '%', '%25'), '.', '%2E') ELSE 't' END || '.' || name;
+BEGIN
+    IF coalesce(kind, '') = '' THEN
+        PERFORM ponos.refuse('the kind of a task must not be empty');
+    ELSIF greatest(octet_length(kind), octet_length(key), octet_length(tenant), octet_length(task_id), octet_length(unique_name)) > 200 THEN
+        PERFORM ponos.refuse('kind, key, tenant, task_id and unique_name may have up to 200 bytes');
+    ELSIF priority NOT BETWEEN 0 AND 255 OR retries < 0 OR version < 0 THEN
+        PERFORM ponos.refuse('priority must be from 0 to 255, and retries and version must not be negative');
+    END IF;
+    PERFORM ponos.add_request(
+        jsonb_strip_nulls(jsonb_build_object(
+            'operation', 'enqueue', 'scope', coalesce(scope, pool), 'name', pool, 'id', id, 'kind', kind, 'key', key, 'tenant', tenant,
+            'own_id', nullif(task_id <> '', false), 'due', now + ponos.milliseconds(delay), 'deadline', now + ponos.milliseconds(expires),
+            'priority', priority, 'retries', retries, 'unique', unique_name, 'version', version)),
+        ponos.bytes_of(payload), headers);
+    RETURN id;
+END $$;
+
+-- Publishes an event when the transaction commits.
+CREATE FUNCTION ponos.publish(
+    stream text, topic text, payload anycompatible, key text DEFAULT NULL, dedup_id text DEFAULT NULL, delay interval DEFAULT NULL,
+    headers jsonb DEFAULT NULL, max_len bigint DEFAULT NULL, max_bytes bigint DEFAULT NULL, codec text DEFAULT NULL,
+    scope text DEFAULT NULL)
+RETURNS boolean LANGUAGE plpgsql AS_OWNER BY_ONE_KEY AS $$
+BEGIN
+    IF coalesce(topic, '') = '' OR greatest(octet_length(key), octet_length(dedup_id)) > 1024 THEN
+        PERFORM ponos.refuse('the topic must not be empty, and key and dedup_id may have up to 1024 bytes');
+    ELSIF max_len < 1 OR max_bytes < 1 THEN
+        PERFORM ponos.refuse('max_len and max_bytes must be at least 1');
+    END IF;
+    PERFORM ponos.add_request(
+        jsonb_strip_nulls(jsonb_build_object(
+            'operation', 'publish', 'scope', coalesce(scope, stream), 'name', stream, 'topic', topic, 'key', key, 'dedup_id', dedup_id,
+            'delay', ponos.milliseconds(delay), 'max_len', max_len, 'max_bytes', max_bytes, 'codec', codec)),
+        ponos.bytes_of(payload), headers);
+    RETURN true;
+END $$;
+
+-- Sends a signal to a task when the transaction commits.
+CREATE FUNCTION ponos.signal(pool text, task_id text, name text, value anycompatible, scope text DEFAULT NULL)
+RETURNS boolean LANGUAGE plpgsql AS_OWNER BY_ONE_KEY AS $$
+BEGIN
+    IF task_id IS NULL OR name IS NULL OR octet_length(name) > 200 THEN
+        PERFORM ponos.refuse('task_id and name must not be null, and the name may have up to 200 bytes');
+    END IF;
+    PERFORM ponos.add_request(
+        jsonb_build_object('operation', 'signal', 'scope', coalesce(scope, pool), 'name', pool, 'id', task_id, 'signal', name),
+        ponos.bytes_of(value), NULL);
+    RETURN true;
+END $$;
+
+-- Does any of the three with the parameter of a statement that a package has made. Returns the id of the task, if it has one.
+CREATE FUNCTION ponos.submit(request text) RETURNS text LANGUAGE plpgsql AS_OWNER BY_ONE_KEY AS $$
+DECLARE
+    fields jsonb := request::jsonb;
+BEGIN
+    IF jsonb_typeof(fields) IS DISTINCT FROM 'object' OR NOT fields ?& '{operation,scope,name,data}' THEN
+        PERFORM ponos.refuse('the request must be the parameter of a statement that a package of ponos has made');
+    END IF;
+    PERFORM ponos.add_request(fields - 'data', decode(fields ->> 'data', 'base64'), NULL);
+    RETURN fields ->> 'id';
+END $$;
+
+-- Returns true in only one committed transaction for a task and a name. A second run of the task waits for the first one's end.
+CREATE FUNCTION ponos.once(task_id text, name text DEFAULT '', keep interval DEFAULT '30 days')
+RETURNS boolean LANGUAGE plpgsql AS_OWNER AS $$
+BEGIN
+    IF task_id IS NULL OR name IS NULL OR coalesce(keep <= interval '0', true) OR octet_length(task_id || name) > 2000 THEN
+        PERFORM ponos.refuse('task_id and name must not be null and may have up to 2000 bytes, and keep must be above zero');
+    END IF;
+    INSERT INTO ponos.markers VALUES (now() + keep, task_id, name) ON CONFLICT DO NOTHING;
+    RETURN FOUND;
+END $$;
+
+-- Puts a refused request into the inbox again. Returns whether there was one.
+CREATE FUNCTION ponos.retry_refused(id bigint) RETURNS boolean LANGUAGE sql AS_OWNER AS $$
+    WITH taken AS (DELETE FROM ponos.refusals r WHERE r.id = retry_refused.id RETURNING *),
+    added AS (INSERT INTO ponos.inbox (created, fields, data) SELECT created, fields, data FROM taken RETURNING 1)
+    SELECT count(*) > 0 FROM added
+$$;
+
+-- Deletes a refused request. Returns whether there was one.
+CREATE FUNCTION ponos.discard_refused(id bigint) RETURNS boolean LANGUAGE sql AS_OWNER AS $$
+    WITH taken AS (DELETE FROM ponos.refusals r WHERE r.id = discard_refused.id RETURNING 1) SELECT count(*) > 0 FROM taken
+$$;

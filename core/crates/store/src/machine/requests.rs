@@ -1,0 +1,276 @@
+//! The requests that users commit in transactions of their own: a task, an event or a signal.
+//!
+//! Nobody waits for an answer, so nothing is refused for lack of room. A request is text and bytes, so that SQL can make one.
+//! It can do no more than these three things, whatever its sender has written.
+
+use std::collections::BTreeMap;
+use std::str::FromStr;
+
+use bytes::Bytes;
+use ponos_model::error::{Error, Result, quoted};
+use ponos_model::name;
+use ponos_model::op_id::OpId;
+use ponos_model::stream::log::{Item, Publish, Retention, Verdict, WhenBehind};
+use ponos_model::stream::record::{Draft, MAX_HEADER, MAX_HEADERS, MAX_KEY, Record};
+use ponos_model::stream::topic;
+use ponos_pool_model::pool::assign::slot_of;
+use ponos_pool_model::pool::command::{Add, Command, Reply, Signal};
+use ponos_pool_model::pool::records::{OWN_ID, Routing, Settings, Spec};
+use ponos_pool_model::pool::retry::Retry;
+use ponos_pool_model::pool::store::Table;
+use ponos_pool_model::pool::task::{Options, Taken, Template, Unique, While, is_id};
+use ponos_pool_model::pool::wire::Wire;
+use ponos_pool_model::pool::{NEVER, keys};
+
+use super::log::Stream;
+use super::{pool, publish};
+use crate::notice::Notice;
+use crate::object::{Kind, Object};
+use crate::rows::{Buffer, Snapshot};
+use crate::transaction::{Moment, Transaction};
+
+/// With what the name of a field begins that is a header.
+const HEADER: &str = "header:";
+
+const KEEP_ALL: Retention =
+    Retention { max_len: u64::MAX, max_bytes: u64::MAX, max_age: 0, when_behind: WhenBehind::Keep };
+
+/// A request. Its fields "operation", "scope" and "name" say what it does, and to which object.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Request {
+    /// By name.
+    pub fields: BTreeMap<String, String>,
+    /// A payload. With the field "packed", it is a whole command or event.
+    pub data: Bytes,
+}
+
+impl Request {
+    fn new(operation: &str, scope: &str, name: &str, data: Bytes) -> Self {
+        Self { data, ..Self::default() }.with("operation", operation).with("scope", scope).with("name", name)
+    }
+
+    fn with(mut self, field: &str, value: impl ToString) -> Self {
+        self.fields.insert(field.to_owned(), value.to_string());
+        self
+    }
+
+    /// Adds one task. Its id, kind and tenant are fields too, for those who look at the request.
+    #[must_use]
+    pub fn enqueue(scope: &str, pool: &str, add: &Add) -> Self {
+        let spec = Spec::decode(add.spec.clone()).unwrap_or_default();
+        let id = add.tasks.first().map_or("", |(id, _)| id);
+        let request = Self::new("enqueue", scope, pool, add.encode()).with("packed", 1);
+        request.with("id", id).with("kind", spec.kind).with("tenant", spec.tenant)
+    }
+
+    /// Publishes one event.
+    #[must_use]
+    pub fn publish(scope: &str, stream: &str, codec: &str, item: &Item, keep: &Retention) -> Self {
+        let event = Bytes::copy_from_slice(item.record.packed());
+        let request = Self::new("publish", scope, stream, event).with("packed", 1).with("codec", codec);
+        let request = request.with("dedup_id", &item.dedup).with("delay", item.delay);
+        let request = request.with("max_len", keep.max_len).with("max_bytes", keep.max_bytes);
+        request.with("max_age", keep.max_age).with("skips", keep.when_behind == WhenBehind::Skip)
+    }
+
+    /// Sends a signal to a task.
+    #[must_use]
+    pub fn signal(scope: &str, pool: &str, task: &str, name: &str, value: Bytes) -> Self {
+        Self::new("signal", scope, pool, value).with("id", task).with("signal", name)
+    }
+
+    /// A field; empty if it is absent.
+    #[must_use]
+    pub fn text(&self, field: &str) -> &str {
+        self.fields.get(field).map_or("", String::as_str)
+    }
+
+    fn has(&self, field: &str) -> bool {
+        self.fields.contains_key(field)
+    }
+
+    fn parsed<T: FromStr>(&self, field: &str) -> Result<Option<T>> {
+        let out_of_range = |text| Error::invalid(format!("{field}={} is out of range", quoted(text)));
+        self.fields.get(field).map(|text| text.parse().map_err(|_| out_of_range(text))).transpose()
+    }
+
+    fn time(&self, field: &str) -> Result<u64> {
+        Ok(self.parsed(field)?.unwrap_or(0).min(NEVER))
+    }
+
+    fn headers(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.fields.iter().filter_map(|(field, value)| Some((field.strip_prefix(HEADER)?, value.as_str())))
+    }
+
+    fn object(&self, kind: Kind, codec: &str) -> Result<Object> {
+        let [scope, name] = ["scope", "name"].map(|field| self.text(field));
+        name::check(scope)?;
+        name::check(name)?;
+        Ok(Object::new(scope, kind, name, codec))
+    }
+
+    fn check_sizes(&self) -> Result<()> {
+        let is_long = |(field, value): &(&String, &String)| {
+            if field.starts_with(HEADER) {
+                field.len() > HEADER.len() + MAX_HEADER
+            } else {
+                value.len() > MAX_KEY
+            }
+        };
+        if let Some((field, _)) = self.fields.iter().find(is_long) {
+            return Err(Error::invalid(format!("{} is too long", quoted(field))));
+        }
+        let bytes: usize = self.headers().map(|(name, value)| name.len() + value.len() + 3).sum();
+        if bytes > MAX_HEADERS {
+            return Err(Error::invalid(format!(
+                "the headers have {bytes} bytes and the limit is {MAX_HEADERS}"
+            )));
+        }
+        Ok(())
+    }
+}
+
+/// Applies a request, as [`apply`](super::apply) does with a command. No other request has its `number`.
+///
+/// # Errors
+/// If a read fails, or with the reason why the request cannot be done. The buffer is unchanged then.
+pub fn apply(
+    base: Option<&dyn Snapshot>,
+    buffer: &mut Buffer,
+    moment: Moment,
+    number: u64,
+    request: &Request,
+) -> Result<Vec<Notice>> {
+    request.check_sizes()?;
+    let rule = |tx: &mut Transaction<'_>| match request.text("operation") {
+        "enqueue" => enqueue(tx, request),
+        "publish" => publish_event(tx, number, request),
+        "signal" => signal(tx, number, request),
+        _ => Err(unreadable()),
+    };
+    Transaction::run(base, buffer, moment, rule).map(|((), notices)| notices)
+}
+
+fn unreadable() -> Error {
+    Error::invalid("the request is damaged, or of a later release: upgrade ponos, and retry it")
+}
+
+fn no_pool() -> Error {
+    Error::not_found("there is no such pool: open it, and retry the request")
+}
+
+fn enqueue(tx: &mut Transaction<'_>, request: &Request) -> Result<()> {
+    let object = request.object(Kind::Pool, "")?;
+    let add = if request.has("packed") {
+        Add::decode(request.data.clone()).ok_or_else(unreadable)?
+    } else {
+        let stored = pool::rows(tx, &object, Table::Records, &[keys::SETTINGS.to_vec()])?.pop().flatten();
+        plain_add(request, &stored.and_then(Settings::decode).ok_or_else(no_pool)?, tx.now)?
+    };
+    if !is_one_task(&add) {
+        return Err(unreadable());
+    }
+    match pool::admit(tx, &object, &add)? {
+        Reply::Done(()) | Reply::Existing(_) => Ok(()),
+        Reply::Closed(()) => Err(no_pool()),
+        Reply::Conflict(()) => {
+            Err(Error::conflict("a task of another kind or of a batch, or a resident, has its id"))
+        }
+        _ => Err(unreadable()),
+    }
+}
+
+fn is_one_task(add: &Add) -> bool {
+    let is_task = Spec::decode(add.spec.clone()).is_some_and(|spec| spec.routing != Routing::Resident);
+    let has_id = matches!(&add.tasks[..], [(id, _)] if is_id(id));
+    is_task && has_id && add.last_spec.is_empty()
+}
+
+/// The command for a request that SQL has made.
+fn plain_add(request: &Request, settings: &Settings, now: u64) -> Result<Add> {
+    let key = request.fields.get("key");
+    let spec = Spec {
+        kind: request.text("kind").into(),
+        version: request.parsed("version")?.unwrap_or(0),
+        tenant: request.text("tenant").into(),
+        priority: request.parsed("priority")?.unwrap_or(0),
+        crashes: Retry::default().crashes,
+        routing: if key.is_some() { Routing::Keyed } else { Routing::Shared },
+        key: request.text("key").into(),
+        slot: key.map_or(0, |key| slot_of(key, &(0..settings.slots))),
+        at_once: 1,
+        ..Spec::default()
+    };
+    let options = Options {
+        retries: request.parsed("retries")?,
+        headers: request.headers().map(|(name, value)| (name.to_owned(), value.into())).collect(),
+        ..Options::default()
+    };
+    let unique = request.fields.get("unique").map(|name| Unique {
+        name: name.clone(),
+        hold: While::Open,
+        taken: Taken::Refuse,
+    });
+    let tasks = vec![(request.text("id").into(), options.body(&request.data))];
+    let mut add = Template::new(spec, unique.as_ref()).add(now, request.time("due")?, tasks);
+    add.deadline = request.time("deadline")?;
+    if request.has("own_id") {
+        add.append_to_specs(&[OWN_ID]);
+    }
+    Ok(add)
+}
+
+fn publish_event(tx: &mut Transaction<'_>, number: u64, request: &Request) -> Result<()> {
+    let stream = Stream::or_empty(tx, &request.object(Kind::Stream, "")?)?;
+    let codec = match request.fields.get("codec") {
+        Some(codec) => codec,
+        None if stream.exists() => &*stream.codec,
+        None => return Err(Error::not_found("there is no such stream: create it, and retry the request")),
+    };
+    name::check_codec(codec)?;
+    let object = request.object(Kind::Stream, codec)?;
+    let record = if request.has("packed") {
+        Record::unpack(request.data.clone()).ok_or_else(unreadable)?
+    } else {
+        plain_event(request, OpId { writer: tx.run, seq: number })?
+    };
+    let item = Item { record, dedup: request.text("dedup_id").into(), delay: request.time("delay")? };
+    let events = Publish { items: [item].into(), ..Publish::default() };
+    let keep = Retention {
+        max_len: request.parsed("max_len")?.unwrap_or(KEEP_ALL.max_len).max(1),
+        max_bytes: request.parsed("max_bytes")?.unwrap_or(KEEP_ALL.max_bytes).max(1),
+        max_age: request.time("max_age")?,
+        when_behind: if request.parsed("skips")? == Some(true) { WhenBehind::Skip } else { WhenBehind::Keep },
+    };
+    if let Verdict::Refused(_) = publish::publish(tx, &object, &events, &keep)? {
+        publish::publish(tx, &object, &events, &KEEP_ALL)?;
+    }
+    Ok(())
+}
+
+fn plain_event(request: &Request, id: OpId) -> Result<Record> {
+    let topic = request.text("topic");
+    topic::check(topic).map_err(|fault| Error::invalid(format!("the topic {}: {fault}", quoted(topic))))?;
+    let header = |(name, value): (&str, &str)| (name.to_owned(), Bytes::copy_from_slice(value.as_bytes()));
+    let headers: Vec<_> = request.headers().map(header).collect();
+    Ok(Record::pack(Draft { id, topic, key: request.text("key"), headers: &headers, payload: &request.data }))
+}
+
+fn signal(tx: &mut Transaction<'_>, number: u64, request: &Request) -> Result<()> {
+    let signal = Signal {
+        token: [tx.now, number].map(u64::to_be_bytes).concat().into(),
+        id: request.text("id").into(),
+        name: request.text("signal").into(),
+        value: request.data.clone(),
+    };
+    let reason = match pool::apply(tx, &request.object(Kind::Pool, "")?, &Command::Signal(signal))? {
+        Reply::Done(()) | Reply::Existing(_) => return Ok(()),
+        Reply::Closed(()) => return Err(no_pool()),
+        Reply::NotFound(()) => "there is no such task (any more)",
+        Reply::Conflict(()) => "the task has ended, or is a resident",
+        Reply::Stored(_) => "the task has this signal already, or has stopped waiting for it",
+        Reply::Limited(_) => "the task has too many checkpoints, or too large ones",
+        _ => return Err(unreadable()),
+    };
+    Err(Error::conflict(reason))
+}
