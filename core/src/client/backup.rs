@@ -32,7 +32,7 @@ impl Ponos {
 fn refuse_old_log(path: &Path) -> Result<()> {
     let mut log = path.as_os_str().to_owned();
     log.push("-wal");
-    if fs::metadata(&log).is_ok_and(|log| log.len() > 0) {
+    if !path.exists() && fs::metadata(&log).is_ok_and(|log| log.len() > 0) {
         return Err(unusable(
             path,
             io::Error::other("its -wal is left from an earlier file; choose a new name"),
