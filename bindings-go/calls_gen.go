@@ -1146,6 +1146,64 @@ func (p *Pool[T]) Shutdown(ctx context.Context) error {
 	return tell(ctx, p.handle, "pool.shutdown")
 }
 
+// EnqueueStatement returns the statement that adds a task in a Postgres transaction of your own. The task exists when
+// that commits, and not at all if it rolls back.
+//
+// Nobody can be told of a refusal then. So limits on waiting tasks do not apply, and the task becomes a dead letter if
+// its Unique name is taken or a task in After is unknown.
+//
+// Errors: [ErrInvalid] as for Enqueue, and on other engines; [ErrClosed].
+// Cost: none; the statement inserts one row.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
+//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
+func (p *Pool[T]) EnqueueStatement(kind string, payload T, options ...TaskOption) Statement {
+	add := func(ctx context.Context, options []TaskOption) Statement {
+		encoded, err := p.of("pool.enqueue_statement").Encode(payload)
+		if err != nil {
+			return Statement{}, err
+		}
+		return local(p.handle, "pool.enqueue_statement", readStatement, kind, encoded, named(options))
+	}
+	return addThrough(ctx, p.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
+}
+
 // Task returns the task with this id, which any program may have added.
 //
 // Errors: [ErrInvalid] if this is not the id of a task.
@@ -1552,6 +1610,19 @@ func (t *Task[T]) Signal(ctx context.Context, name string, value T) error {
 		return err
 	}
 	return tell(ctx, t.handle, "task.signal", name, encoded)
+}
+
+// SignalStatement returns the statement that sends a signal in a Postgres transaction of your own. One that the task
+// does not take is kept in the view "requests", with the reason.
+//
+// Errors: [ErrInvalid] for a value over max_value, and on other engines; [ErrClosed].
+// Cost: none; the statement inserts one row.
+func (t *Task[T]) SignalStatement(name string, value T) Statement {
+	encoded, err := t.of("task.signal_statement").Encode(value)
+	if err != nil {
+		return Statement{}, err
+	}
+	return local(t.handle, "task.signal_statement", readStatement, name, encoded)
 }
 
 // Checkpoints returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
@@ -2346,6 +2417,29 @@ func (s *Stream[T]) DeleteGroup(ctx context.Context, group string) (bool, error)
 // Deprecated: use DeleteGroup.
 func (s *Stream[T]) Disband(ctx context.Context, group string) (bool, error) {
 	return do(ctx, s.handle, "stream.disband", (*answer).flag, group)
+}
+
+// PublishStatement returns the statement that publishes an event in a Postgres transaction of your own. The event is
+// appended when that commits, also to a stream that is full, and not at all if it rolls back.
+//
+// Errors: [ErrInvalid] as for Publish, for ExpectLast and IfExists, and on other engines; [ErrClosed].
+// Cost: none; the statement inserts one row.
+//
+// Options:
+//   - [Key]: the ordering key, up to 1 KiB. A group with Order by key gets the events of one key one after the other.
+//     Default: none.
+//   - [Header]: names and values that are sent with the payload, up to 16 KiB.
+//   - [DedupID]: an id against duplicates. If the stream already has an event with this id, nothing is published. Ids are
+//     remembered for at least two minutes, unless a million newer ones come.
+//   - [Delay]: how long to wait before the event is published, up to 365 days. Default: no delay.
+//   - [ExpectLast]: only if the last event has this number; 0 means that there is no event.
+//   - [IfExists]: only if the stream exists.
+func (s *Stream[T]) PublishStatement(topic string, payload T, options ...PublishOption) Statement {
+	encoded, err := s.of("stream.publish_statement").Encode(payload)
+	if err != nil {
+		return Statement{}, err
+	}
+	return local(s.handle, "stream.publish_statement", readStatement, topic, encoded, named(options))
 }
 
 // Reader opens a reader. It gets every event from its start on, in order, each once.

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "965aba0f0ec24c10"
+var schema = "3064b80a2d2af4dc"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -908,7 +908,8 @@ type Finding struct {
 	// Server: the server's address.
 	Server string
 	// Subject: what was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server
-	// refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes".
+	// refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes". Of Postgres:
+	// "version", "persistence", "replicas", "vacuum", "notifications", "isolation" and "requests".
 	Subject string
 	// Severity: how bad it is.
 	Severity Severity
@@ -1804,6 +1805,27 @@ func readSetResult(a *answer) (r SetResult) {
 	r.Version = a.text()
 	r.Error = a.text()
 	r.MaybeApplied = a.flag()
+	return r
+}
+
+// Statement is a statement of SQL for a transaction of your own, on the database of a "postgres://" client. Nothing
+// happens until that commits.
+type Statement struct {
+	// Sql: its text, with "$1" for its one parameter. Some drivers want "?" or "%s" there.
+	Sql string
+	// Parameter: that parameter, a text.
+	Parameter string
+	// TaskID: the id of its task; empty for an event.
+	TaskID string
+}
+
+func readStatement(a *answer) (r Statement) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Sql = a.text()
+	r.Parameter = a.text()
+	r.TaskID = a.text()
 	return r
 }
 

@@ -258,6 +258,12 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "pool.shutdown" => {
             &Operation { name: "pool.shutdown", writes: true, local: false, begin: pool_shutdown }
         }
+        "pool.enqueue_statement" => &Operation {
+            name: "pool.enqueue_statement",
+            writes: false,
+            local: false,
+            begin: pool_enqueue_statement,
+        },
         "pool.task" => &Operation { name: "pool.task", writes: false, local: false, begin: pool_task },
         "pool.resident" => {
             &Operation { name: "pool.resident", writes: false, local: false, begin: pool_resident }
@@ -352,6 +358,12 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         }
         "task.delete" => &Operation { name: "task.delete", writes: true, local: false, begin: task_delete },
         "task.signal" => &Operation { name: "task.signal", writes: true, local: false, begin: task_signal },
+        "task.signal_statement" => &Operation {
+            name: "task.signal_statement",
+            writes: false,
+            local: false,
+            begin: task_signal_statement,
+        },
         "task.checkpoints" => {
             &Operation { name: "task.checkpoints", writes: false, local: false, begin: task_checkpoints }
         }
@@ -568,6 +580,12 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "stream.disband" => {
             &Operation { name: "stream.disband", writes: true, local: false, begin: stream_disband }
         }
+        "stream.publish_statement" => &Operation {
+            name: "stream.publish_statement",
+            writes: false,
+            local: false,
+            begin: stream_publish_statement,
+        },
         "stream.reader" => {
             &Operation { name: "stream.reader", writes: false, local: false, begin: stream_reader }
         }
@@ -1395,6 +1413,14 @@ fn pool_shutdown(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.shutdown()))
 }
 
+fn pool_enqueue_statement(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let kind = args.take("the kind")?;
+    let payload = args.take("the payload")?;
+    let options = args.options()?;
+    Ok(Begun::Ready(on.enqueue_statement(kind, payload, options)?.into()))
+}
+
 fn pool_task(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     let id = args.take("the id")?;
@@ -1650,6 +1676,13 @@ fn task_signal(on: &Object, args: &mut Args) -> Result<Begun> {
     let name = args.take("the name")?;
     let value = args.take("the value")?;
     Ok(waits(on.signal(name, value)))
+}
+
+fn task_signal_statement(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let name = args.take("the name")?;
+    let value = args.take("the value")?;
+    Ok(Begun::Ready(on.signal_statement(name, value)?.into()))
 }
 
 fn task_checkpoints(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -2191,6 +2224,14 @@ fn stream_disband(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Stream = target(on)?;
     let group = args.take("the group")?;
     Ok(waits(on.disband(group)))
+}
+
+fn stream_publish_statement(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Stream = target(on)?;
+    let topic = args.take("the topic")?;
+    let payload = args.take("the payload")?;
+    let options = args.options()?;
+    Ok(Begun::Ready(on.publish_statement(topic, payload, options)?.into()))
 }
 
 fn stream_reader(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -4375,6 +4416,12 @@ impl From<ponos::stream::ServeCounts> for Plain {
 impl From<api::SetResult> for Plain {
     fn from(of: api::SetResult) -> Self {
         Self::List(vec![of.key.into(), of.version.into(), of.error.into(), of.maybe_applied.into()])
+    }
+}
+
+impl From<ponos::Statement> for Plain {
+    fn from(of: ponos::Statement) -> Self {
+        Self::List(vec![of.sql.into(), of.parameter.into(), of.task_id.into()])
     }
 }
 

@@ -21,6 +21,8 @@ pub enum Place {
     Memory(String),
     /// On a SQLite file of its own.
     Sqlite,
+    /// In the database with this URL, which names a schema of its own.
+    Postgres(String),
     /// On the server with this URL, under a prefix of its own. A scenario that has a server to itself is run there.
     Redis(String, String),
 }
@@ -47,6 +49,7 @@ impl Play {
         let file = SqliteFile::new();
         let url = match self.place {
             Place::Sqlite => file.url(),
+            Place::Postgres(url) => url,
             Place::Memory(name) => format!("memory://{name}"),
             Place::Redis(server, prefix) => {
                 format!("{}?prefix={prefix}:", own.as_ref().map_or(server, RedisServer::url))

@@ -159,7 +159,6 @@ mod ring_pubsub;
 mod ring_state;
 mod serve;
 mod sink;
-mod statement;
 mod stream;
 mod stream_operator;
 mod telemetry;

@@ -9,7 +9,7 @@ use ponos::model::map::value::Deadline;
 use ponos::pool::{
     Backlog, CatchUp, ClockChanges, Count, Limit, Moves, Overlap, Rate, TaskState, When, While, Whose,
 };
-use ponos::{Error, Result};
+use ponos::{Error, Result, Statement};
 
 use super::{ResumeOptions, ScheduleInfo, TaskInfo, Worker};
 use crate::args::{Defaults, Headers, Max, Needed, Timestamp, Value};
@@ -594,6 +594,19 @@ impl Pool {
     /// workers again.
     pub async fn shutdown(self) -> Result<()> {
         self.0.shutdown().await
+    }
+}
+
+impl Pool {
+    /// Returns the statement that adds a task in a Postgres transaction of your own. The task exists when that commits, and not at all
+    /// if it rolls back.
+    ///
+    /// Nobody can be told of a refusal then. So limits on waiting tasks do not apply, and the task becomes a dead letter if its `unique`
+    /// name is taken or a task in `after` is unknown.
+    ///
+    /// *Errors*: `Invalid` as for `enqueue`, and on other engines; `Closed`. *Cost*: none; the statement inserts one row.
+    pub fn enqueue_statement(self, kind: String, payload: Value, options: TaskOptions) -> Result<Statement> {
+        self.0.enqueue_statement(&kind, payload, options.core()?)
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ponos::stream::{Item, MAX_WAIT, Message, Published, Start, StreamInfo, WhenBehind, merge};
-use ponos::{EventId, Result};
+use ponos::{EventId, Result, Statement};
 
 use super::{ServeOptions, Serving, Sink, SinkOptions};
 use crate::args::{Asker, Headers, Max, Needed, Value};
@@ -174,6 +174,22 @@ impl Stream {
     #[deprecated = "use `delete_group`"]
     pub async fn disband(self, group: String) -> Result<bool> {
         self.delete_group(group).await
+    }
+}
+
+impl Stream {
+    /// Returns the statement that publishes an event in a Postgres transaction of your own. The event is appended when that commits,
+    /// also to a stream that is full, and not at all if it rolls back.
+    ///
+    /// *Errors*: `Invalid` as for `publish`, for `expect_last` and `if_exists`, and on other engines; `Closed`. *Cost*: none; the
+    /// statement inserts one row.
+    pub fn publish_statement(
+        self,
+        topic: String,
+        payload: Value,
+        options: PublishOptions,
+    ) -> Result<Statement> {
+        self.0.publish_statement(&topic, payload, options.core())
     }
 }
 

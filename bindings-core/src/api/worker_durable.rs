@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ponos::Result;
+use ponos::{Result, Statement};
 use ponos::pool::{CheckpointInfo, Done};
 
 use super::{Job, Step, Task, TaskOptions};
@@ -174,6 +174,16 @@ impl Task {
     /// *Cost*: one round trip.
     pub async fn signal(self, name: String, value: Value) -> Result<()> {
         self.0.signal(&name, value).await
+    }
+}
+
+impl Task {
+    /// Returns the statement that sends a signal in a Postgres transaction of your own. One that the task does not take is kept in the
+    /// view "requests", with the reason.
+    ///
+    /// *Errors*: `Invalid` for a value over `max_value`, and on other engines; `Closed`. *Cost*: none; the statement inserts one row.
+    pub fn signal_statement(self, name: String, value: Value) -> Result<Statement> {
+        self.0.signal_statement(&name, value)
     }
 }
 

@@ -2812,6 +2812,123 @@ public class Pool<T : Any> internal constructor(
     }
 
     /**
+     * Returns the statement that adds a task in a Postgres transaction of your own. The task exists when
+     * that commits, and not at all if it rolls back.
+     *
+     * Nobody can be told of a refusal then. So limits on waiting tasks do not apply, and the task becomes
+     * a dead letter if its `unique` name is taken or a task in `after` is unknown.
+     *
+     * Errors: [PonosException.Invalid] as for `enqueue`, and on other engines; [PonosException.Closed].
+     *
+     * Cost: none; the statement inserts one row.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker. Default: none.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly. Default: none.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not. Default: until it has ended.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB. Default: none.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
+    public fun enqueueStatement(
+        kind: String,
+        payload: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): Statement {
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
+        )
+        val answer = handle.now("pool.enqueue_statement", kind, codec.write(payload), options)
+        return answer.asStatement()
+    }
+
+    /**
      * Returns the task with this id, which any program may have added.
      *
      * Errors: [PonosException.Invalid] if this is not the id of a task.
@@ -3801,6 +3918,23 @@ public class Task<T : Any> internal constructor(
         value: T,
     ) {
         handle.call("task.signal", name, codec.write(value))
+    }
+
+    /**
+     * Returns the statement that sends a signal in a Postgres transaction of your own. One that the task
+     * does not take is kept in the view "requests", with the reason.
+     *
+     * Errors: [PonosException.Invalid] for a value over `maxValue`, and on other engines;
+     * [PonosException.Closed].
+     *
+     * Cost: none; the statement inserts one row.
+     */
+    public fun signalStatement(
+        name: String,
+        value: T,
+    ): Statement {
+        val answer = handle.now("task.signal_statement", name, codec.write(value))
+        return answer.asStatement()
     }
 
     /**
@@ -5386,6 +5520,46 @@ public class Stream<T : Any> internal constructor(
     ): Boolean {
         val answer = handle.call("stream.disband", group)
         return answer.asBoolean()
+    }
+
+    /**
+     * Returns the statement that publishes an event in a Postgres transaction of your own. The event is
+     * appended when that commits, also to a stream that is full, and not at all if it rolls back.
+     *
+     * Errors: [PonosException.Invalid] as for `publish`, for `expectLast` and `ifExists`, and on other
+     * engines; [PonosException.Closed].
+     *
+     * Cost: none; the statement inserts one row.
+     *
+     * @param key The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one
+     * after the other. Default: none.
+     * @param headers Names and values that are sent with the payload, up to 16 KiB.
+     * @param dedupId An id against duplicates. If the stream already has an event with this id, nothing is
+     * published. Ids are remembered for at least two minutes, unless a million newer ones come.
+     * @param delay How long to wait before the event is published, up to 365 days. Default: no delay.
+     * @param expectLast Only if the last event has this number; 0 means that there is no event.
+     * @param ifExists Only if the stream exists.
+     */
+    public fun publishStatement(
+        topic: String,
+        payload: T,
+        key: String? = null,
+        headers: Map<String, String> = emptyMap(),
+        dedupId: String? = null,
+        delay: Duration? = null,
+        expectLast: Long = Unset.NUMBER,
+        ifExists: Boolean = false,
+    ): Statement {
+        val options = listOf<Any?>(
+            key,
+            headers.lower(),
+            dedupId,
+            delay,
+            Unset.orNull(expectLast),
+            ifExists,
+        )
+        val answer = handle.now("stream.publish_statement", topic, codec.write(payload), options)
+        return answer.asStatement()
     }
 
     /**

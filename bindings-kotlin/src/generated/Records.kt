@@ -573,7 +573,8 @@ public data class Finding internal constructor(
     /**
      * What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the
      * server refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and
-     * "writes".
+     * "writes". Of Postgres: "version", "persistence", "replicas", "vacuum", "notifications", "isolation"
+     * and "requests".
      */
     val subject: String,
     /** How bad it is. */
@@ -1500,6 +1501,29 @@ internal fun Any?.asSetResult(): SetResult {
         version = raw[1]?.asText(),
         error = raw[2]?.asText(),
         maybeApplied = raw[3].asBoolean(),
+    )
+}
+
+/**
+ * A statement of SQL for a transaction of your own, on the database of a "postgres://" client. Nothing
+ * happens until that commits.
+ */
+@ConsistentCopyVisibility
+public data class Statement internal constructor(
+    /** Its text, with "$1" for its one parameter. Some drivers want "?" or "%s" there. */
+    val sql: String,
+    /** That parameter, a text. */
+    val parameter: String,
+    /** The id of its task; empty for an event. */
+    val taskId: String,
+)
+
+internal fun Any?.asStatement(): Statement {
+    val raw = asFields()
+    return Statement(
+        sql = raw[0].asText(),
+        parameter = raw[1].asText(),
+        taskId = raw[2].asText(),
     )
 }
 

@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "965aba0f0ec24c10";
+export const SCHEMA = "3064b80a2d2af4dc";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;

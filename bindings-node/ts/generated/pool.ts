@@ -1,5 +1,6 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
+import { checked } from "../checks.js";
 import { addThrough } from "../enqueuing.js";
 import type { Handle } from "../handle.js";
 import { callable, type TaskHandler } from "../handling.js";
@@ -336,6 +337,28 @@ export class Pool<T> extends Named<T> {
    */
   async shutdown(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "pool.shutdown", [], options);
+  }
+
+  /**
+   * Returns the statement that adds a task in a Postgres transaction of your own. The task exists when that
+   * commits, and not at all if it rolls back.
+   *
+   * Nobody can be told of a refusal then. So limits on waiting tasks do not apply, and the task becomes a dead
+   * letter if its `unique` name is taken or a task in `after` is unknown.
+   *
+   * *Errors*: `invalid` as for `enqueue`, and on other engines; `closed`.
+   * *Cost*: none; the statement inserts one row.
+   */
+  enqueueStatement(kind: string, payload: T, options?: Options.TaskOptions): Promise<records.Statement> {
+    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
+      return records.statement(
+        read(this[NATIVE], "pool.enqueue_statement", [
+          kind,
+          this[VALUES].encode(payload),
+          checked(options ?? {}),
+        ]),
+      );
+    });
   }
 
   /**

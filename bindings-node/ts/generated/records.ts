@@ -626,7 +626,8 @@ export interface Finding {
   readonly server: string;
   /**
    * What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server
-   * refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes".
+   * refuses them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes". Of
+   * Postgres: "version", "persistence", "replicas", "vacuum", "notifications", "isolation" and "requests".
    */
   readonly subject: string;
   /** How bad it is. */
@@ -1800,6 +1801,26 @@ export type SetResultFields = [
 /** @internal */
 export const setResult = ([key, version, error, maybeApplied]: SetResultFields): SetResult =>
   data({ key, version, error, maybeApplied });
+
+/**
+ * A statement of SQL for a transaction of your own, on the database of a "postgres://" client. Nothing
+ * happens until that commits.
+ */
+export interface Statement {
+  /** Its text, with "$1" for its one parameter. Some drivers want "?" or "%s" there. */
+  readonly sql: string;
+  /** That parameter, a text. */
+  readonly parameter: string;
+  /** The id of its task; empty for an event. */
+  readonly taskId: string;
+}
+
+/** @internal As it crosses the border. */
+export type StatementFields = [sql: string, parameter: string, taskId: string];
+
+/** @internal */
+export const statement = ([sql, parameter, taskId]: StatementFields): Statement =>
+  data({ sql, parameter, taskId });
 
 /** The value of a key, and what it takes to change it only if nobody else has. */
 export interface StoreEntry<T> {

@@ -1,5 +1,6 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
+import { checked } from "../checks.js";
 import { type Opening, opening } from "../feed.js";
 import type { Message } from "../given.js";
 import * as give from "../given.js";
@@ -142,6 +143,23 @@ export class Stream<T> extends Named<T> {
    */
   async disband(group: string, options?: CallOptions): Promise<boolean> {
     return await call(this[NATIVE], "stream.disband", [group], options);
+  }
+
+  /**
+   * Returns the statement that publishes an event in a Postgres transaction of your own. The event is appended
+   * when that commits, also to a stream that is full, and not at all if it rolls back.
+   *
+   * *Errors*: `invalid` as for `publish`, for `expectLast` and `ifExists`, and on other engines; `closed`.
+   * *Cost*: none; the statement inserts one row.
+   */
+  publishStatement(topic: string, payload: T, options?: Options.PublishOptions): records.Statement {
+    return records.statement(
+      read(this[NATIVE], "stream.publish_statement", [
+        topic,
+        this[VALUES].encode(payload),
+        checked(options ?? {}),
+      ]),
+    );
   }
 
   /**

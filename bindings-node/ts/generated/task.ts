@@ -179,6 +179,17 @@ export class Task<T> extends Held<T> {
   }
 
   /**
+   * Returns the statement that sends a signal in a Postgres transaction of your own. One that the task does
+   * not take is kept in the view "requests", with the reason.
+   *
+   * *Errors*: `invalid` for a value over `max_value`, and on other engines; `closed`.
+   * *Cost*: none; the statement inserts one row.
+   */
+  signalStatement(name: string, value: T): records.Statement {
+    return records.statement(read(this[NATIVE], "task.signal_statement", [name, this[VALUES].encode(value)]));
+  }
+
+  /**
    * Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
    * `keepCheckpoints`.
    *

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "965aba0f0ec24c10"
+SCHEMA = "3064b80a2d2af4dc"
 
 
 class Announcement(Data, Generic[V]):
@@ -335,7 +335,8 @@ class Finding(Data):
     """The server's address."""
     subject: str
     """What was checked: "version", "eviction", "memory", "persistence" or "replicas". "writes" if the server refuses
-    them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes".
+    them, and "shard" if it does not answer. Of a SQLite file: "persistence", "disk" and "writes". Of Postgres:
+    "version", "persistence", "replicas", "vacuum", "notifications", "isolation" and "requests".
     """
     severity: Literal["ok", "unknown", "warning", "danger"]
     """How bad it is."""
@@ -1072,6 +1073,20 @@ class SetResult(Data):
     """Whether the write may have been applied although it has failed."""
 
 
+@dataclass(frozen=True)
+class Statement(Data):
+    """A statement of SQL for a transaction of your own, on the database of a "postgres://" client. Nothing happens
+    until that commits.
+    """
+
+    sql: str
+    """Its text, with "$1" for its one parameter. Some drivers want "?" or "%s" there."""
+    parameter: str
+    """That parameter, a text."""
+    task_id: str
+    """The id of its task; empty for an event."""
+
+
 @dataclass(frozen=True, eq=False)
 class Status(Data, Unpackable):
     """Whether a map's local copy is up to date."""
@@ -1696,6 +1711,7 @@ __all__ = [
     "Sent",
     "ServeCounts",
     "SetResult",
+    "Statement",
     "Status",
     "StoreEntry",
     "StoredEvent",

@@ -5,7 +5,7 @@
 
 use std::process::ExitCode;
 
-use ponos_test_support::{Cluster, RedisServer, STEADY, Sentinels};
+use ponos_test_support::{Cluster, PostgresServer, RedisServer, STEADY, Sentinels};
 use ponos_tests::driver::{Language, Program};
 use ponos_tests::play::{self, Place, Play};
 use ponos_tests::report::Report;
@@ -28,13 +28,14 @@ async fn main() -> ExitCode {
     let (server, sentinels, cluster) =
         (RedisServer::start(), Sentinels::start(STEADY), Cluster::start(0, STEADY));
     let topologies = [("sentinel", sentinels.url()), ("cluster", cluster.url())];
+    let database = PostgresServer::with(&["max_connections=300"]);
     let mut report = Report::default();
     for language in languages {
         // A language that is not installed is a failure: silence would look like success.
         match Program::prepare(language, &root) {
             Err(why) => report.add(language.name(), Err(why)),
             Ok(program) => {
-                play::run(plays(&files, &program, &server, &topologies), &mut report).await;
+                play::run(plays(&files, &program, &server, &database, &topologies), &mut report).await;
                 program.end().await;
             }
         }
@@ -47,6 +48,7 @@ fn plays(
     files: &[File],
     program: &Program,
     server: &RedisServer,
+    database: &PostgresServer,
     topologies: &[(&str, String)],
 ) -> Vec<Play> {
     let on_all_engines = program.language == Language::Rust || ponos_tests::is_full();
@@ -60,9 +62,13 @@ fn plays(
                 actors: actors.into_iter().map(|actor| (actor, program.clone())).collect(),
                 place,
             };
-            let needs_file = !scenario.is_for("redis") && !scenario.is_for("memory");
-            if scenario.is_for("sqlite") && !file.name.starts_with("ring") && (on_all_engines || needs_file) {
-                plays.push(on("sqlite", actors(scenario), Place::Sqlite));
+            let needs_sql = !scenario.is_for("redis") && !scenario.is_for("memory");
+            let schema = name.replace('-', "_");
+            let postgres = Place::Postgres(format!("{}?schema={schema}", database.url()));
+            for (engine, place) in [("sqlite", Place::Sqlite), ("postgres", postgres)] {
+                if scenario.is_for(engine) && !file.name.starts_with("ring") && (on_all_engines || needs_sql) {
+                    plays.push(on(engine, actors(scenario), place));
+                }
             }
             if scenario.is_for("memory") && (on_all_engines || !scenario.is_for("redis")) {
                 // Processes do not share memory: there all actors are one driver.

@@ -77,6 +77,7 @@ from ..records import (
     Sent,
     ServeCounts,
     SetResult,
+    Statement,
     Status,
     StoredEvent,
     StoreEntry,
@@ -2002,6 +2003,105 @@ class Pool(Held[V]):
         """
         do(self._ask, "pool.shutdown")
 
+    def enqueue_statement(
+        self,
+        kind: str,
+        payload: V,
+        *,
+        task_id: str | None = None,
+        key: str | None = None,
+        at_once: int | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
+        expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
+        retries: int | None = None,
+        retry_after: float | timedelta | None = None,
+        unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        after: Topics = (),
+        moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
+    ) -> Statement:
+        """Returns the statement that adds a task in a Postgres transaction of your own. The task exists when that
+        commits, and not at all if it rolls back.
+
+        Nobody can be told of a refusal then. So limits on waiting tasks do not apply, and the task becomes a dead
+        letter if its `unique` name is taken or a task in `after` is unknown.
+
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+
+        Errors: `InvalidError` as for `enqueue`, and on other engines; `ClosedError`.
+        Cost: none; the statement inserts one row.
+        """
+        return Statement(
+            *self._ask(
+                "pool.enqueue_statement",
+                kind,
+                self._encode(payload),
+                [
+                    task_id,
+                    key,
+                    at_once,
+                    tenant,
+                    priority,
+                    delay,
+                    not_before,
+                    expires,
+                    time_limit,
+                    retries,
+                    retry_after,
+                    unique,
+                    unique_until_start,
+                    unique_for,
+                    debounce,
+                    debounce_max,
+                    park,
+                    version,
+                    wait_for_room,
+                    after,
+                    moves,
+                    any_worker,
+                    headers,
+                    keep_result,
+                ],
+            )
+        )
+
     def task(self, id: str) -> Task[V]:
         """Returns the task with this id, which any program may have added.
 
@@ -2795,6 +2895,15 @@ class Task(Held[V]):
         Cost: one round trip.
         """
         do(self._ask, "task.signal", name, encode_any(self._codec, value))
+
+    def signal_statement(self, name: str, value: V) -> Statement:
+        """Returns the statement that sends a signal in a Postgres transaction of your own. One that the task does not
+        take is kept in the view "requests", with the reason.
+
+        Errors: `InvalidError` for a value over `max_value`, and on other engines; `ClosedError`.
+        Cost: none; the statement inserts one row.
+        """
+        return Statement(*self._ask("task.signal_statement", name, self._encode(value)))
 
     def checkpoints(self) -> list[CheckpointInfo]:
         """Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
@@ -4153,6 +4262,42 @@ class Stream(Held[V]):
         Deprecated: use `delete_group`.
         """
         return do(self._ask, "stream.disband", group)
+
+    def publish_statement(
+        self,
+        topic: str,
+        payload: V,
+        *,
+        key: str | None = None,
+        headers: Headers | None = None,
+        dedup_id: str | None = None,
+        delay: float | timedelta | None = None,
+        expect_last: int | None = None,
+        if_exists: bool = False,
+    ) -> Statement:
+        """Returns the statement that publishes an event in a Postgres transaction of your own. The event is appended
+        when that commits, also to a stream that is full, and not at all if it rolls back.
+
+        Args:
+            key: The ordering key, up to 1 KiB. A group with `order` by key gets the events of one key one after the other. Default: none.
+            headers: Names and values that are sent with the payload, up to 16 KiB.
+            dedup_id: An id against duplicates. If the stream already has an event with this id, nothing is published. Ids are remembered for at least two minutes, unless a million newer ones come.
+            delay: How long to wait before the event is published, up to 365 days. In seconds. Default: no delay.
+            expect_last: Only if the last event has this number; 0 means that there is no event.
+            if_exists: Only if the stream exists.
+
+        Errors: `InvalidError` as for `publish`, for `expect_last` and `if_exists`, and on other engines;
+        `ClosedError`.
+        Cost: none; the statement inserts one row.
+        """
+        return Statement(
+            *self._ask(
+                "stream.publish_statement",
+                topic,
+                self._encode(payload),
+                [key, headers, dedup_id, delay, expect_last, if_exists],
+            )
+        )
 
     def reader(
         self, *, from_: Start | None = None, topics: Topics = (), replay: float | None = None
