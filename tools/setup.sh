@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what building and testing need beyond the four toolchains: a JDK, Maven, redis-server, etcd, Prometheus, Chromium, openssl and ip (by apt), cargo-nextest, the tools of
+# Installs what building and testing need beyond the four toolchains: a JDK, Maven, redis-server, Postgres, PgBouncer, etcd, Prometheus, Chromium, openssl and ip (by apt), cargo-nextest, the tools of
 # tools/requirements.txt in .venv, the packages of bindings-node, tests/browser and tests/sidecar. Nothing else leaves this tree.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -107,6 +107,8 @@ server javac default-jdk-headless
 server mvn maven
 server "${PONOS_REDIS_SERVER:-redis-server}" redis-server
 server redis-benchmark redis-tools
+server "$(compgen -G "${PONOS_POSTGRES_BIN:-/usr/lib/postgresql/*/bin}/postgres" | tail -n 1 | grep . || echo postgres)" postgresql
+server /usr/sbin/pgbouncer pgbouncer
 server etcd etcd-server
 server etcdctl etcd-client
 server openssl openssl

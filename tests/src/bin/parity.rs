@@ -68,6 +68,7 @@ const RUST_FILES: &[&str] = &[
     "pool/resident",
     "pool/resume",
     "pool/schedule",
+    "pool/statements",
     "pool/task",
     "pool/worker/children",
     "pool/worker/job",

@@ -1,0 +1,131 @@
+"""Postgres, its standbys and PgBouncer, each on a free loopback port and ended by its pid."""
+
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+PATIENCE = 60
+# Postgres refuses to run as root.
+NOBODY = 65534 if os.geteuid() == 0 else None
+# The superuser needs no password, and all other users do.
+ACCESS = """local all all trust
+host all,replication ponos 127.0.0.1/32 trust
+host all all 127.0.0.1/32 scram-sha-256
+"""
+
+
+def programs() -> Path:
+    """The folder of the server's programs: PONOS_POSTGRES_BIN, or the newest of Debian's."""
+    return Path(os.environ.get("PONOS_POSTGRES_BIN") or max(Path("/usr/lib/postgresql").glob("*/bin")))
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+def run(*command: str | Path) -> str:
+    done = subprocess.run(command, user=NOBODY, group=NOBODY, cwd="/", capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr
+    return done.stdout.strip()
+
+
+def own_folder() -> Path:
+    folder = Path(tempfile.mkdtemp(prefix="ponos-postgres-"))
+    if NOBODY:
+        os.chown(folder, NOBODY, NOBODY)
+    return folder
+
+
+class Service:
+    """A process with a port and a folder of its own."""
+
+    ready = ""
+
+    def __init__(self) -> None:
+        self.port = free_port()
+        self.folder = own_folder()
+        self.process: subprocess.Popen | None = None
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_) -> None:
+        self.kill()
+        shutil.rmtree(self.folder, ignore_errors=True)
+
+    @property
+    def url(self) -> str:
+        return f"postgres://ponos@127.0.0.1:{self.port}/postgres"
+
+    def log(self) -> str:
+        return (self.folder / "log").read_text()
+
+    def launch(self, *command: str | Path) -> None:
+        with (self.folder / "log").open("w") as log:
+            self.process = subprocess.Popen(command, user=NOBODY, group=NOBODY, cwd="/", stderr=log)
+        deadline = time.monotonic() + PATIENCE
+        while self.ready not in self.log():
+            assert self.process.poll() is None, self.log()
+            assert time.monotonic() < deadline, self.log()
+            time.sleep(0.01)
+
+    def kill(self, how: int = signal.SIGQUIT) -> None:
+        """Ends it at once. Postgres then ends its sessions too, and writes no checkpoint."""
+        if self.process:
+            self.process.send_signal(how)
+            self.process.wait()
+            self.process = None
+
+
+class Postgres(Service):
+    """A server with settings such as "synchronous_commit=off". With `primary`, it is a standby of that one."""
+
+    ready = "ready to accept"
+
+    def __init__(self, *settings: str, primary: "Postgres | None" = None) -> None:
+        super().__init__()
+        self.data = self.folder / "data"
+        self.settings = ["shared_buffers=32MB", "max_connections=200", *settings]
+        if primary:
+            options = ["--write-recovery-conf", "--checkpoint=fast", "--no-sync", "--dbname", primary.url]
+            run(programs() / "pg_basebackup", *options, "--pgdata", self.data)
+        else:
+            options = ["--username=ponos", "--encoding=UTF8", "--locale=C", "--no-sync", "--auth=trust"]
+            run(programs() / "initdb", *options, self.data)
+            (self.data / "pg_hba.conf").write_text(ACCESS)
+        self.start()
+
+    def start(self) -> None:
+        place = ["-D", self.data, "-k", self.folder, "-h", "127.0.0.1", "-p", str(self.port)]
+        self.launch(programs() / "postgres", *place, *(f"--{setting}" for setting in self.settings))
+
+    def sql(self, text: str, url: str | None = None) -> str:
+        """Runs SQL with psql, and returns its rows with bars between their columns."""
+        options = ["--no-psqlrc", "--quiet", "--no-align", "--tuples-only", "--command", text]
+        return run(programs() / "psql", *options, url or self.url)
+
+
+class PgBouncer(Service):
+    """A pooler in transaction mode in front of a server."""
+
+    ready = "process up"
+
+    def __init__(self, server: Postgres, size: int = 4) -> None:
+        super().__init__()
+        (self.folder / "users").write_text('"ponos" ""\n')
+        (self.folder / "pgbouncer.ini").write_text(
+            f"[databases]\n* = host=127.0.0.1 port={server.port}\n"
+            f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {self.port}\nunix_socket_dir =\n"
+            f"auth_type = trust\nauth_file = {self.folder / 'users'}\n"
+            f"pool_mode = transaction\ndefault_pool_size = {size}\nserver_login_retry = 0.1\n"
+        )
+        self.launch(shutil.which("pgbouncer") or "/usr/sbin/pgbouncer", self.folder / "pgbouncer.ini")
+
+    def kill(self, how: int = signal.SIGKILL) -> None:
+        super().kill(how)
