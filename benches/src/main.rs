@@ -1,5 +1,5 @@
 //! `make bench`: runs every program of the comparison several times, each on a server of its own, and writes medians
-//! and ratios to benches/results. Arguments: `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `rings`, `apps`, `calls`, `jvm`, `servers` or `operator` for one of them, the number of rounds (default 5);
+//! and ratios to benches/results. Arguments: `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `postgres`, `rings`, `apps`, `calls`, `jvm`, `servers` or `operator` for one of them, the number of rounds (default 5);
 //! `tables` runs nothing and makes the tables again of what was measured last; `rust`, `python`, `node` or `go` measures only that package.
 #![allow(clippy::print_stdout, clippy::disallowed_methods, reason = "a program with a clock prints")]
 
@@ -136,7 +136,7 @@ async fn ours(work: Work, plan: &Plan, results: &mut Results) -> Result<(), Stri
         Work::Maps => tokio::spawn(maps()),
         Work::Streams => tokio::spawn(streams()),
         Work::Pools => tokio::spawn(pools()),
-        Work::Queues | Work::Durable | Work::Sqlite | Work::Jvm => return Ok(()),
+        Work::Queues | Work::Durable | Work::Sqlite | Work::Postgres | Work::Jvm => return Ok(()),
         Work::Rings => tokio::spawn(async { Ok(vec![("ponos rust", ring::all().await?)]) }),
         Work::Operator => tokio::spawn(async {
             let latencies = [

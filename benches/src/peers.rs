@@ -40,6 +40,7 @@ pub fn all(root: &Path, work: Work, plan: &Plan) -> Vec<Peer> {
         Work::Queues => ["ponos node", "bullmq", "ponos go", "asynq"].map(|name| queue(&root, name)).into(),
         Work::Durable => durable(&root),
         Work::Sqlite => sqlite(&root),
+        Work::Postgres => postgres(&root),
         Work::Apps if !plan.apps.is_empty() => return apps(&root, plan),
         Work::Apps => apps(&root, plan),
         Work::Rings => vec![raw_redis(&root, work), olric(&root)],
@@ -181,6 +182,20 @@ fn sqlite(root: &Path) -> Vec<Peer> {
         their_python(root, "sqlite", "huey"),
         our_python(root, "sqlite", "ponos python", &["with_ponos.py"]),
         our_python(root, "sqlite", "ponos python, sync=normal", &unflushed),
+    ]
+}
+
+/// Tasks on Postgres. Each program starts the servers that it needs.
+fn postgres(root: &Path) -> Vec<Peer> {
+    let system = |name: &'static str, more: &[&str]| {
+        our_python(root, "postgres", name, &[&["measure.py", name, "backlog", "wait"], more].concat())
+    };
+    vec![
+        system("river", &[]),
+        system("ponos go", &["sql", "snapshot"]),
+        system("graphile-worker", &[]),
+        system("bullmq", &["--tasks", "8000"]),
+        system("ponos node", &[]),
     ]
 }
 

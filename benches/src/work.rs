@@ -15,6 +15,8 @@ pub enum Work {
     Durable,
     /// Tasks on a SQLite file, through Python.
     Sqlite,
+    /// Tasks on Postgres at a round trip of a millisecond, through Go and Node.
+    Postgres,
     /// Rings of peers.
     Rings,
     /// The limiter, pub/sub and the sidecar of a ring.
@@ -38,6 +40,7 @@ impl Work {
         Self::Queues,
         Self::Durable,
         Self::Sqlite,
+        Self::Postgres,
         Self::Rings,
         Self::Apps,
         Self::Calls,
@@ -56,6 +59,7 @@ impl Work {
             Self::Queues => "queue",
             Self::Durable => "durable",
             Self::Sqlite => "sqlite",
+            Self::Postgres => "postgres",
             Self::Rings => "ring",
             Self::Apps => "apps",
             Self::Calls => "calls",
@@ -75,6 +79,7 @@ impl Work {
             Self::Queues => "queues",
             Self::Durable => "durable",
             Self::Sqlite => "sqlite",
+            Self::Postgres => "postgres",
             Self::Rings => "rings",
             Self::Apps => "apps",
             Self::Calls => "calls",
@@ -113,7 +118,7 @@ impl Plan {
         self.apps.is_empty() || self.apps.iter().any(|named| named == app)
     }
 
-    /// Reads `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
+    /// Reads `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `postgres`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator` (default: all), `tables`, `rust`, `python`, `node` or `go` for that package alone, and the
     /// number of rounds (default 5), in any order.
     ///
     /// # Errors
@@ -130,7 +135,7 @@ impl Plan {
                 (None, Ok(rounds @ 1..)) => plan.rounds = rounds,
                 _ => {
                     return Err(format!(
-                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator`, `tables`, a language or a number of rounds"
+                        "{argument:?} is not `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `postgres`, `rings`, `apps` (or only its `limiter`, `pubsub` or `sidecar`), `calls`, `jvm`, `servers`, `operator`, `tables`, a language or a number of rounds"
                     ));
                 }
             }

@@ -142,6 +142,8 @@ pub enum Climate {
     Embedded,
     /// The same on a SQLite file, where a client may be cut off from the file, and one that is killed leaves its work behind.
     OnDisk,
+    /// The same on a SQL server, where calls are also lost or late, the applier stands still, and the server starts again.
+    InDatabase,
 }
 
 impl Climate {
@@ -188,6 +190,14 @@ impl Fault {
         let time = |chance: &mut Chance| *chance.pick(&[50, 300, 1_000, 3_000, 8_000, 20_000]);
         if climate == Climate::OnDisk {
             return Self::Silence(client, Which::All, time(chance));
+        }
+        if climate == Climate::InDatabase {
+            return match chance.below(10) {
+                0..3 => Self::Silence(client, Which::All, time(chance)),
+                3..5 => Self::Cut(client, which),
+                5..9 => Self::Break { client, which, up: chance.percent(50), bytes: chance.below(200) as usize },
+                _ => Self::Restart(0),
+            };
         }
         match chance.below(if climate == Climate::Lossy { 25 } else { 21 }) {
             0..=2 => Self::Cut(client, which),

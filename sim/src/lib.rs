@@ -5,6 +5,7 @@
 //! its seed, and ten minutes take less than a second.
 
 pub mod case;
+pub mod database;
 mod deployment;
 mod disk;
 pub mod fault;

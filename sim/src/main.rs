@@ -42,6 +42,7 @@ fn wanted() -> Result<Wanted, String> {
             "--lossy" => wanted.climate = Some(Climate::Lossy),
             "--memory" => wanted.climate = Some(Climate::Embedded),
             "--sqlite" => wanted.climate = Some(Climate::OnDisk),
+            "--postgres" => wanted.climate = Some(Climate::InDatabase),
             "--topology" => {
                 wanted.topology = match words.next().as_deref() {
                     Some("sentinel") => Topology::Sentinel,
@@ -56,14 +57,14 @@ fn wanted() -> Result<Wanted, String> {
             _ if wanted.seeds.take(&word, &mut words)? => {}
             _ => {
                 return Err(format!(
-                    "{word} is none of {} --shrink --lossy --memory --sqlite --topology --without",
+                    "{word} is none of {} --shrink --lossy --memory --sqlite --postgres --topology --without",
                     Seeds::WORDS
                 ));
             }
         }
     }
     if wanted.climate.is_some_and(|climate| !climate.has_servers()) && wanted.topology != Topology::Single {
-        return Err("--memory and --sqlite have no servers, so no --topology".to_owned());
+        return Err("--memory, --sqlite and --postgres have no Redis, so no --topology".to_owned());
     }
     Ok(wanted)
 }

@@ -14,6 +14,7 @@ use tokio::time::sleep_until;
 
 use crate::case::{Case, QUIET};
 pub use crate::deployment::BEGINNING;
+use crate::database::Database;
 use crate::disk::Disk;
 use crate::fault::{Climate, Fault};
 use crate::history::{History, Read, Run, Shared};
@@ -142,8 +143,12 @@ fn play(case: &Case, pulse: Arc<Pulse>, recorded: bool) -> (Report, Vec<Asked>) 
         let (history, log) = (Shared::default(), Log::capture());
         let number = RUNS.fetch_add(1, Ordering::Relaxed);
         let disk = (case.climate == Climate::OnDisk).then(|| Arc::new(Disk::new(case)));
+        let database = (case.climate == Climate::InDatabase).then(Database::new);
+        if let Some(database) = database.clone() {
+            tokio::spawn(database.suffer(case.faults.clone(), case.active));
+        }
         let stage =
-            Stage { number, case: Arc::new(case.clone()), net, disk, history, players: Arc::default() };
+            Stage { number, case: Arc::new(case.clone()), net, disk, database, history, players: Arc::default() };
         if beside(&mut world, conduct(&stage)).await.is_none() {
             let (haste, last) = (world.haste, world.last_requests());
             stage.wrong(format!("something spins: {haste} commands in one second, the last of them{last}"));

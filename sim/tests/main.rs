@@ -1,5 +1,6 @@
 //! Tests in simulated time. `tools/sim.sh test` builds them so that a seed repeats its run.
 
+mod applier;
 mod causes;
 mod day;
 mod durable;

@@ -65,6 +65,7 @@ nav:
           - engines.md
           - connecting.md
           - sqlite.md
+          - postgres.md
           - redis.md
           - operating.md
           - monitoring.md
@@ -89,6 +90,7 @@ nav:
       - Tables:
           - reference/options.md
           - reference/urls.md
+          - reference/sql.md
           - reference/command.md
           - reference/errors.md
           - reference/limits.md
@@ -126,6 +128,7 @@ nav:
       - internals/ring.md
       - internals/store.md
       - internals/sqlite.md
+      - internals/postgres.md
       - internals/redis.md
       - internals/time.md
       - internals/formats.md

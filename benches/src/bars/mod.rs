@@ -7,6 +7,7 @@ mod jvm;
 mod map;
 mod operator;
 mod pool;
+mod postgres;
 mod queue;
 mod ring;
 mod servers;
@@ -44,6 +45,7 @@ pub(crate) fn of(work: Work) -> &'static [Bar] {
         Work::Queues => queue::BARS,
         Work::Durable => durable::BARS,
         Work::Sqlite => sqlite::BARS,
+        Work::Postgres => postgres::BARS,
         Work::Rings => ring::BARS,
         Work::Apps => apps::BARS,
         Work::Calls => calls::BARS,

@@ -112,7 +112,7 @@ pub(crate) fn judge(run: &Run<'_>) -> Vec<(&'static str, String)> {
     // What did not come to its end can be judged by what was wrong until then only.
     let invariants = match (run.history.over, run.case.climate) {
         (false, _) => &ALL[..1],
-        (true, Climate::Rough | Climate::Embedded | Climate::OnDisk) => ALL,
+        (true, Climate::Rough | Climate::Embedded | Climate::OnDisk | Climate::InDatabase) => ALL,
         (true, Climate::Lossy) if run.case.confirms => &[LOSSY, CONFIRMED].concat(),
         (true, Climate::Lossy) => LOSSY,
     };

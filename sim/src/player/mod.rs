@@ -20,6 +20,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
 
 use crate::case::{Case, End};
+use crate::database::Database;
 use crate::disk::Disk;
 use crate::fault::Climate;
 use crate::history::{Moment, Shared};
@@ -48,6 +49,7 @@ pub(crate) struct Stage {
     pub(crate) net: Net,
     /// The file, if the clients share one.
     pub(crate) disk: Option<Arc<Disk>>,
+    pub(crate) database: Option<Arc<Database>>,
     pub(crate) history: Shared,
     /// The clients that play to the end, by their numbers.
     pub(crate) players: Arc<Mutex<BTreeMap<usize, Player>>>,
@@ -136,6 +138,9 @@ impl Player {
     async fn try_open(stage: &Stage, number: usize, life: u64) -> ponos::Result<Self> {
         let client = if let Some(disk) = &stage.disk {
             disk.open(number)?
+        } else if let Some(database) = &stage.database {
+            // In some runs, the first client is behind a pooler.
+            database.open(number, number == 0 && stage.case.seed.is_multiple_of(3)).await?
         } else if stage.case.climate == Climate::Embedded {
             Ponos::open(&format!("memory://{}", stage.number)).await?
         } else {
@@ -227,6 +232,7 @@ impl Player {
             Some(End::Killed) => {
                 stage.net.kill(self.number);
                 stage.disk.iter().for_each(|disk| disk.kill(self.number));
+                stage.database.iter().for_each(|database| database.kill(self.number));
                 drop((tasks, self));
             }
         }

@@ -57,7 +57,7 @@ fn about(name: &str, text: &str) -> String {
 
 fn pascal(name: &str) -> String {
     let word = |word: &str| match word {
-        "ca" | "id" | "tls" | "ttl" => word.to_uppercase(),
+        "ca" | "id" | "sql" | "tls" | "ttl" => word.to_uppercase(),
         "pubsub" => "PubSub".to_owned(),
         _ => camel(&format!("_{word}")),
     };

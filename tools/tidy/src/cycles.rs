@@ -7,13 +7,15 @@ use crate::scrub::{is_word, scrub, without_tests};
 use crate::tree::{self, Source};
 
 /// The crates whose modules are looked at.
-const CRATES: [&str; 14] = [
+const CRATES: [&str; 16] = [
     "apps/src/",
     "cli/src/",
     "core/src/",
+    "core/crates/applier/src/",
     "core/crates/base/src/",
     "core/crates/model/src/",
     "core/crates/pool-model/src/",
+    "core/crates/postgres/src/",
     "core/crates/ring/src/",
     "core/crates/ring-model/src/",
     "core/crates/sqlite/src/",

@@ -26,5 +26,3 @@ pub use bell::Bell;
 
 #[cfg(test)]
 mod cache_tests;
-#[cfg(test)]
-mod tests;

@@ -91,7 +91,9 @@ fn method(
     let (returned, read, zero) = &answer(surface, operation)
         .ok_or_else(|| format!("Go has no form for {result}: teach tools/apigen/src/go/calls.rs"))?;
     let mut given = Given::default();
-    if *waits {
+    // Middleware gets the context.
+    let has_context = *waits || operation.adds_tasks();
+    if has_context {
         given.takes.push("ctx context.Context".to_owned());
     }
     let codec = format!("{}.of({id:?}).Encode", &receiver[..1]);
@@ -101,7 +103,7 @@ fn method(
     }
     let Given { takes, sends, mut body } = given;
     let sends: String = sends.iter().map(|sent| format!(", {sent}")).collect();
-    let context = if *waits { "ctx" } else { "context.Background()" };
+    let context = if has_context { "ctx" } else { "context.Background()" };
     let is_step = operation.arguments.iter().any(|(_, kind)| kind.is_one("Step"));
     let call = match read.as_str() {
         "" if is_step => format!("step.tell({context}, {on}, {id:?}{sends})"),
@@ -360,9 +362,9 @@ pub(super) fn documentation(name: &str, text: &str) -> String {
 /// What a call returns, what reads its answer, and what there is with an error.
 pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String, String, String)> {
     let result = operation.result.as_str();
-    // What is read here needs no error, unless a codec reads it or a name may be none.
+    // What is read here needs no error, unless a codec reads it, a name may be none, or the engine has no statements.
     let fails =
-        operation.waits || ["Value", "Option<Value>", "Task"].contains(&result) || surface.is_uncoded(result);
+        operation.waits || ["Value", "Option<Value>", "Task", "Statement"].contains(&result) || surface.is_uncoded(result);
     let form = |returned: &str, read: &str, zero: &str| {
         let returned = if fails { format!("({returned}, error)") } else { returned.to_owned() };
         Some((returned, read.to_owned(), zero.to_owned()))

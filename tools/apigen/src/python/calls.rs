@@ -20,7 +20,7 @@ const TYPE: &str = "The type that the value is restored as; one that does not fi
 codec of the pool reads the value.";
 
 /// The operations that take a value whose type the receiver declares.
-const TAKE_ANY_VALUE: [&str; 3] = ["job.call", "job.start", "task.signal"];
+const TAKE_ANY_VALUE: [&str; 4] = ["job.call", "job.start", "task.signal", "task.signal_statement"];
 
 /// The operation during which a handler lends its room.
 const LENDS: &str = "task.result";

@@ -1,0 +1,169 @@
+"""Measures one system on a Postgres of its own, at a round trip of a millisecond. It prints samples as JSON lines."""
+
+import argparse
+import json
+import os
+import queue
+import re
+import statistics
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+from systems import ROOT, SYSTEMS, proxy
+
+sys.path.append(str(ROOT / "tests/postgres"))
+
+from postgres_server import Postgres, programs
+
+WORKERS = 4
+CONCURRENCY = 64
+PATIENCE = 120
+PLAIN_INSERT = "INSERT INTO plain (payload) VALUES (repeat('x', 100))"
+ENQUEUE = "SELECT ponos.enqueue('bench', 'work', json_build_object('sent', 0, 'data', repeat('x', 100)))"
+
+Sample = dict[str, object]
+Reports = queue.Queue[tuple[float, str, int]]
+
+
+@contextmanager
+def running(*command: str | Path) -> Iterator[subprocess.Popen[str]]:
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def first_line(process: subprocess.Popen[str]) -> str:
+    assert process.stdout
+    return process.stdout.readline().strip()
+
+
+def tell(process: subprocess.Popen[str], line: str) -> None:
+    print(line, file=process.stdin, flush=True)
+
+
+def collect(worker: subprocess.Popen[str], reports: Reports) -> None:
+    for line in worker.stdout or []:
+        word, number = line.split()
+        reports.put((time.monotonic(), word, int(number)))
+
+
+class Bench:
+    """A system's program, and its server."""
+
+    def __init__(self, program: list[str], server: Postgres, url: str, tasks: int) -> None:
+        self.program = [*program, url]
+        self.server = server
+        self.url = url
+        self.tasks = tasks
+
+    def fill(self, tasks: int) -> None:
+        subprocess.run([*self.program, "fill", str(tasks)], check=True)
+
+    @contextmanager
+    def workers(self) -> Iterator[Reports]:
+        """Starts all workers at one moment. Their reports have a time, a word and a number."""
+        reports: Reports = queue.Queue()
+        with ExitStack() as endings:
+            workers = [endings.enter_context(running(*self.program, "work", str(CONCURRENCY))) for _ in range(WORKERS)]
+            assert all(first_line(worker) == "ready" for worker in workers)
+            for worker in workers:
+                tell(worker, "")
+                threading.Thread(target=collect, args=(worker, reports), daemon=True).start()
+            yield reports
+
+    def spent(self) -> tuple[float, int]:
+        """The processor seconds of the server's processes, and the bytes of its WAL."""
+        assert self.server.process
+        pid = self.server.process.pid
+        ticks = 0
+        for process in [pid, *Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]:
+            try:
+                ticks += sum(map(int, Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()[11:15]))
+            except OSError:
+                continue
+        return ticks / os.sysconf("SC_CLK_TCK"), int(self.server.sql("SELECT pg_current_wal_lsn() - '0/0'"))
+
+    def drain(self) -> tuple[float, float, float]:
+        """Runs a backlog. Returns the rate of its middle 80 %, and the server's microseconds and WAL bytes for a task."""
+        self.fill(self.tasks)
+        self.server.sql("ANALYZE; CHECKPOINT")
+        seconds, wal = self.spent()
+        marks = []
+        done = 0
+        with self.workers() as reports:
+            while done < self.tasks:
+                at, word, count = reports.get(timeout=PATIENCE)
+                done += count if word == "done" else 0
+                if 0.1 * self.tasks <= done <= 0.9 * self.tasks:
+                    marks.append((at, done))
+            # Some systems report the last ends later.
+            time.sleep(0.5)
+            seconds_after, wal_after = self.spent()
+        rate = (marks[-1][1] - marks[0][1]) / (marks[-1][0] - marks[0][0])
+        return rate, (seconds_after - seconds) * 1e6 / done, (wal_after - wal) / done
+
+    def backlog(self) -> Iterator[Sample]:
+        rate, microseconds, wal = self.drain()
+        yield {"bench": "backlog", "ops_per_s": rate}
+        yield {"bench": "server_time", "mean_us": microseconds}
+        yield {"bench": "wal_bytes", "count": wal}
+
+    def waits(self, per_second: int, seconds: float) -> list[int]:
+        """Another process adds tasks at a rate. Returns their waits in microseconds, without the first fifth."""
+        with self.workers() as reports:
+            time.sleep(2)
+            with running(*self.program, "send", str(per_second)) as caller:
+                time.sleep(seconds)
+                caller.communicate()
+            time.sleep(0.5)
+        waits = [number for _, word, number in reports.queue if word == "waited"]
+        return waits[len(waits) // 5 :]
+
+    def wait(self) -> Iterator[Sample]:
+        yield {"bench": "idle_wait", "p50_us": statistics.median(self.waits(20, 8))}
+
+    def statements_per_second(self, statement: str) -> float:
+        options = ["--no-vacuum", "--protocol=extended", "--client=8", "--time=5", "--file=-", self.url]
+        report = subprocess.check_output([programs() / "pgbench", *options], input=statement, text=True)
+        return float(re.findall(r"tps = ([\d.]+)", report)[0])
+
+    def sql(self) -> Iterator[Sample]:
+        self.server.sql("CREATE TABLE plain (id bigserial PRIMARY KEY, payload text)")
+        yield {"bench": "plain_insert", "ops_per_s": self.statements_per_second(PLAIN_INSERT)}
+        yield {"bench": "sql_enqueue", "ops_per_s": self.statements_per_second(ENQUEUE)}
+
+    def snapshot(self, minutes: float) -> Iterator[Sample]:
+        yield {"bench": "before_snapshot", "ops_per_s": self.drain()[0]}
+        with running(programs() / "psql", "--no-psqlrc", "--quiet", "--tuples-only", self.server.url) as holder:
+            tell(holder, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;")
+            first_line(holder)
+            yield {"bench": "wait_beside_snapshot", "p50_us": statistics.median(self.waits(300, minutes * 60))}
+            yield {"bench": "beside_snapshot", "ops_per_s": self.drain()[0]}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("system", choices=SYSTEMS)
+    parser.add_argument("parts", nargs="+", choices=["backlog", "wait", "sql", "snapshot"])
+    parser.add_argument("--tasks", type=int, default=40_000, help="the size of a backlog")
+    parser.add_argument("--minutes", type=float, default=10, help="how long the snapshot is held")
+    arguments = parser.parse_args()
+    program = SYSTEMS[arguments.system]()
+    for part in arguments.parts:
+        with Postgres("shared_buffers=512MB", "max_wal_size=4GB") as server, running(*proxy(), str(server.port)) as slow:
+            url = f"postgres://ponos@127.0.0.1:{first_line(slow)}/postgres?sslmode=disable"
+            bench = Bench(program, server, url, arguments.tasks)
+            bench.fill(0)
+            for sample in bench.snapshot(arguments.minutes) if part == "snapshot" else getattr(bench, part)():
+                print(json.dumps({"params": {}, **sample}), flush=True)
+
+
+if __name__ == "__main__":
+    main()
