@@ -56,6 +56,18 @@ func Send[T any](ctx context.Context, stream *ponos.Stream[T], topic string, pay
 	return published, err
 }
 
+// SendIn is [Send] in a Postgres transaction of your own: see [ponos.Stream.PublishStatement].
+func SendIn[T any](ctx context.Context, tx ponos.SQLTx, stream *ponos.Stream[T], topic string, payload T, options ...ponos.PublishOption) error {
+	given, others := splitHeaders(options)
+	return send(ctx, stream.Name(), 1, []headers{given}, func(ctx context.Context, traced []headers) error {
+		statement, err := stream.PublishStatement(topic, payload, joinHeaders(others, traced[0], ponos.Header[[]byte])...)
+		if err != nil {
+			return err
+		}
+		return ponos.Submit(ctx, tx, statement)
+	})
+}
+
 // SendBatch publishes events in one span. Each keeps a trace context that its headers have, or else gets that of the span.
 func SendBatch[T any](ctx context.Context, stream *ponos.Stream[T], messages []ponos.Message[T], options ...ponos.PublishCondition) ([]ponos.Published, error) {
 	var published []ponos.Published

@@ -30,6 +30,7 @@ export type { CheckpointOptions } from "./checkpoint_codecs.js";
 export type { Client } from "./client.js";
 export { type BytesCodec, bytes, type Codec, json, str, type TextCodec, text } from "./codec.js";
 export type { Changed, Conditions, PublishConditions, ReadFrom, RemoveEvent } from "./deprecated_types.js";
+export { type SqlConnection, submit, viaDrizzle } from "./drivers.js";
 export type { EnqueueRequest } from "./enqueuing.js";
 export { type ErrorCode, PonosError } from "./error.js";
 export { exactJson } from "./exact.js";
