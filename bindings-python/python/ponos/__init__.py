@@ -55,6 +55,7 @@ from .codec import Codec, raw, text
 
 # These have names of builtins or of the standard library: `from ponos import *` leaves them out.
 from .codec import json as json
+from .drivers import submit
 from .error import PonosError
 from .errors import *
 from .errors import TimeoutError as TimeoutError
@@ -106,4 +107,5 @@ __all__ += ["ChannelLeft", "ChannelMessage", "ChannelPeer", "ChannelReset", "Cha
 __all__ += ["CheckpointInfo", "Command", "Decision", "Invocation", "Limiter", "SuspendedError"]
 __all__ += ["BlockedTasks", "ConsumerInfo", "ErrorGroup", "GroupSample", "LogLine", "PoolSample"]
 __all__ += ["ScheduleRun", "SeekPreview", "TaskLog", "WaitingTasks"]
+__all__ += ["Statement", "submit"]
 __all__ += ["PubSub", "Sent", "Subscription", "TopicEvent", "TopicGap", "TopicMessage"]

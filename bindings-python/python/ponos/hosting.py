@@ -1,5 +1,5 @@
 """What `ponos.app` needs beyond the public API: to run a handler in another process, to convert values, and to add
-tasks in the background."""
+tasks in the background or on a connection."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from typing import Any
 from .adding import AddingTask, finish_enqueues, wait_for_enqueues
 from .calls import Job
 from .codec import Codec, known
+from .drivers import runner_of
 from .error import PonosError
 from .errors import SuspendedError
 from .failure import decline_if_unreadable
@@ -35,6 +36,7 @@ __all__ = [
     "lease_end",
     "lender",
     "passing_results",
+    "runner_of",
     "set_timed",
     "task_codec",
     "unwind",

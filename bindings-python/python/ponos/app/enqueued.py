@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Coroutine, Generator
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
@@ -61,14 +61,22 @@ class TypedTask(Generic[R]):
 
 class Enqueued(Generic[R]):
     """What `add.enqueue(4, 4)` returns. Without an event loop it is the stored task, whose methods wait. On an event loop
-    the task is on its way: `await` this to know that it is stored, and to get a `TypedTask`."""
+    the task is on its way: `await` this to know that it is stored, and to get a `TypedTask`.
 
-    def __init__(self, task: sync.Task[Any] | asyncio.Task[Task[Any]], restore: Callable[[Any], R]) -> None:
+    With `enqueue_in`, the connection decides which of both it is. On an async one, nothing happens until this is awaited."""
+
+    def __init__(
+        self,
+        task: sync.Task[Any] | asyncio.Task[Task[Any]] | Coroutine[Any, Any, Task[Any]],
+        restore: Callable[[Any], R],
+    ) -> None:
         self._task, self._restore = task, restore
 
     def __await__(self) -> Generator[Any, None, TypedTask[R]]:
-        if not isinstance(self._task, asyncio.Task):
-            raise InvalidError("this task was added without an event loop: use its methods without await")
+        if not isinstance(self._task, (asyncio.Task, Coroutine)):
+            raise InvalidError(
+                "this task was added without an event loop, or on a connection that blocks: use its methods without await"
+            )
         if isinstance(self._task, hosting.AddingTask):
             self._task.is_awaited = True
         return TypedTask((yield from self._task.__await__()), self._restore)
@@ -79,7 +87,7 @@ class Enqueued(Generic[R]):
 
         Errors: `InvalidError` if it was added on an event loop and is not awaited; so do the other methods.
         """
-        if isinstance(self._task, asyncio.Task):
+        if isinstance(self._task, (asyncio.Task, Coroutine)):
             raise InvalidError("on an event loop, enqueue is awaited: task = await function.enqueue(…)")
         return self._task
 

@@ -23,6 +23,7 @@ Around = Callable[[Any], Any]
 #: The methods that add tasks, and what each takes before its options.
 ADDING = {
     "enqueue": ("kind", "payload"),
+    "enqueue_statement": ("kind", "payload"),
     "enqueue_many": ("kind", "payloads"),
     "enqueue_batch": ("kind", "payloads", "then", "then_payload"),
     "enqueue_batch_with": ("kind", "payloads", "then", "then_payload"),
@@ -39,7 +40,7 @@ class Enqueue:
     method: Literal[
         "enqueue", "enqueue_many", "enqueue_batch", "enqueue_batch_with", "schedule", "call", "start"
     ]
-    """The method that was called."""
+    """The method that was called. It is "enqueue" also for a task in a transaction of the program."""
     kind: str
     """The kind of the tasks."""
     payloads: list[Any]
@@ -73,6 +74,8 @@ class Middleware:
     def around_enqueue(self, function: F) -> F:
         """Adds a function that takes an `Enqueue`. It runs around `enqueue`, `enqueue_many`, `enqueue_batch`, `enqueue_batch_with` and
         `schedule` of a pool, and around `enqueue`, `call` and `start` of a job. If it raises before its `yield`, nothing is added.
+
+        It also runs around `Pool.enqueue_statement`, which is never awaited, and `TaskFunction.enqueue_in`. It then ends before the commit.
 
         It ends before `call` waits for the child. Each run of a task passes it again, though only the first adds the child."""
         self._enqueue.append(_as_context(function))
@@ -137,7 +140,10 @@ class _Wrapped:
             )  # it says why
         payloads = list(given["payloads"]) if "payloads" in given else [given["payload"]]
         result_type = options.pop("type", None) if method == "call" else None
-        call = Enqueue(method, given["kind"], payloads, cast(TaskOptions, options))
+        is_statement = method == "enqueue_statement"
+        # What middleware does for an enqueue has to hold in a transaction too.
+        shown = "enqueue" if is_statement else method
+        call = Enqueue(shown, given["kind"], payloads, cast(TaskOptions, options))
 
         def send() -> Any:
             changed = {"payloads": call.payloads} if "payloads" in given else {"payload": call.payloads[0]}
@@ -145,10 +151,23 @@ class _Wrapped:
             return add(**(given | changed | {"kind": call.kind}), **call.options)
 
         is_awaited = isinstance(inner, Pool) or (isinstance(inner, Job) and on_event_loop())
-        added = (_awaited_within if is_awaited else _called_within)(self._middleware._enqueue, call, send)
+        within = _awaited_within if is_awaited and not is_statement else _called_within
+        added = within(self._middleware._enqueue, call, send)
         if method == "call":
             return then(added, lambda _: inner.join(given["name"], type=result_type))
         return added
+
+    def _add_by(self, run: Around, kind: str, payload: object, options: TaskOptions) -> Any:
+        """Adds a task by a function that runs its statement, and returns the task. Both are awaited if the pool's calls are."""
+        inner = self._inner
+        call = Enqueue("enqueue", kind, [payload], options.copy())
+
+        def send() -> Any:
+            statement = inner.enqueue_statement(call.kind, call.payloads[0], **call.options)
+            return then(run(statement), lambda _: inner.task(statement.task_id))
+
+        within = _awaited_within if isinstance(inner, Pool) else _called_within
+        return within(self._middleware._enqueue, call, send)
 
     def __repr__(self) -> str:
         return repr(self._inner)

@@ -91,6 +91,47 @@ class TaskFunction(Generic[P, R]):
         return connection.pool.enqueue(self.kind, payload, **self._options)
 
     @overload
+    def enqueue_in(
+        self: TaskFunction[Concatenate[Job[Any], Q], Coroutine[Any, Any, T]],
+        connection: object,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> Enqueued[T]: ...
+    @overload
+    def enqueue_in(
+        self: TaskFunction[Concatenate[sync.Job[Any], Q], T],
+        connection: object,
+        /,
+        *args: Q.args,
+        **named: Q.kwargs,
+    ) -> Enqueued[T]: ...
+    @overload
+    def enqueue_in(
+        self: TaskFunction[Q, Coroutine[Any, Any, T]], connection: object, /, *args: Q.args, **named: Q.kwargs
+    ) -> Enqueued[T]: ...
+    @overload
+    def enqueue_in(self, connection: object, /, *args: P.args, **named: P.kwargs) -> Enqueued[R]: ...
+
+    def enqueue_in(self, connection: object, /, *args: Any, **named: Any) -> Enqueued[Any]:
+        """As `enqueue`, in the Postgres transaction of a connection: the task exists when that commits. `await` it if the
+        connection is async. See `Pool.enqueue_statement` for what differs, and `ponos.submit` and `ponos.sync.submit` for the drivers.
+
+        Errors: `TypeError` as in `enqueue`, and for what is no connection; those of `Pool.enqueue_statement` and of the driver.
+        """
+        runner = hosting.runner_of(connection)
+        payload, restore = self.payload(*args, **named), self._arguments.returned.read_result
+
+        def add(opened: Any) -> Any:
+            return opened.pool._add_by(runner.run, self.kind, payload, self._options)
+
+        async def enqueue_in() -> Any:
+            return await add(await self._app.open())
+
+        # Not in the background as `enqueue`: the statement could then run after its transaction has ended.
+        return Enqueued(enqueue_in() if runner.is_async else add(self._app.open_sync()), restore)
+
+    @overload
     def call(
         self: TaskFunction[Concatenate[Job[Any], Q], Coroutine[Any, Any, T]],
         job: Job[Any],

@@ -13,7 +13,8 @@ from django.core import checks
 from django.db import connections
 from django.utils import timezone
 
-from .. import App, InvalidError, NotFoundError, json
+from .. import App, InvalidError, NotFoundError, TaskOptions, json, sync
+from .database import is_in_transaction, url_of
 from .framework import BaseTaskBackend, Task, TaskResult, TaskResultDoesNotExist, TaskResultStatus, signals
 from .options import BackendOptions, read_options
 from .results import read_result, update
@@ -56,7 +57,7 @@ class PonosBackend(BaseTaskBackend):
 
     def _new_app(self) -> App[Any]:
         return App(
-            self.settings.url,
+            self._url(),
             self.settings.pool,
             codec=json,
             name=f"django:{self.alias}",
@@ -64,11 +65,22 @@ class PonosBackend(BaseTaskBackend):
             keep_dead_for=self.settings.keep_dead_for,
         )
 
+    def _url(self) -> str:
+        database = self.settings.database
+        return self.settings.url if database is None else url_of(database, self.settings.parameters)
+
+    def _pool(self) -> sync.Pool[Any]:
+        if self.settings.database is not None:
+            self.app.url = self._url()
+        return self.app.open_sync().pool
+
     def enqueue(self, task: Task[P, R], args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskResult[P, R]:
-        """Adds a task. Within `atomic()` it is added at the commit, unless `enqueue_on_commit` is off.
+        """Adds a task. Within `atomic()` it is added at the commit, unless `enqueue_on_commit` is off. With the
+        option `database`, it is a part of that database's transaction.
 
         Errors: `TypeError` or `ValueError` if an argument is not JSON. The errors of `Pool.enqueue`, such as
-        `UnavailableError`; within `atomic()` they are raised at the end of the block, after the commit.
+        `UnavailableError`; within `atomic()` they are raised at the end of the block, after the commit. A task that is
+        a part of the transaction raises them at once, and also Django's `DatabaseError`.
         Cost: one round trip.
         """
         self.validate_task(task)
@@ -89,24 +101,39 @@ class PonosBackend(BaseTaskBackend):
             errors=[],
             worker_ids=[],
         )
-        store = partial(self._store, result, name, call)
-        if self.settings.enqueue_on_commit:
-            _after_commits(store)
-        else:
+        options = TaskOptions(
+            task_id=name, priority=int(task.priority) + PRIORITY_OFFSET, not_before=run_after
+        )
+        kind = kind_of(task.queue_name, task.module_path)
+        store = partial(self._store, result, kind, call, options)
+        database = self.settings.database
+        if not self.settings.enqueue_on_commit:
             store()
+        elif database is not None and is_in_transaction(database):
+            self._store_in(database, result, kind, call, options)
+        else:
+            _after_commits(store)
         return result
 
-    def _store(self, result: TaskResult[..., Any], name: str, call: Call) -> None:
-        task = result.task
-        stored = self.app.open_sync().pool.enqueue(
-            kind_of(task.queue_name, task.module_path),
-            call.to_json(),
-            task_id=name,
-            priority=int(task.priority) + PRIORITY_OFFSET,
-            not_before=call.run_after,
-        )
+    def _store(self, result: TaskResult[..., Any], kind: str, call: Call, options: TaskOptions) -> None:
+        stored = self._pool().enqueue(kind, call.to_json(), **options)
         # The id differs if middleware has set a tenant.
-        update(result, id=stored.id, enqueued_at=timezone.now())
+        update(result, id=stored.id)
+        self._announce(result)
+
+    def _store_in(
+        self, database: str, result: TaskResult[..., Any], kind: str, call: Call, options: TaskOptions
+    ) -> None:
+        connection = connections[database]
+        statement = self._pool().enqueue_statement(kind, call.to_json(), **options)
+        update(result, id=sync.submit(connection, statement))
+        if connection.in_atomic_block:
+            connection.on_commit(partial(self._announce, result))
+        else:  # Django does not tell of a manual commit
+            self._announce(result)
+
+    def _announce(self, result: TaskResult[..., Any]) -> None:
+        update(result, enqueued_at=timezone.now())
         signals.task_enqueued.send(type(self), task_result=result)
 
     def get_result(self, result_id: str) -> TaskResult[..., Any]:
@@ -116,7 +143,7 @@ class PonosBackend(BaseTaskBackend):
         project; `TimeoutError` and `UnavailableError` of Ponos.
         Cost: a few round trips.
         """
-        pool = self.app.open_sync().pool
+        pool = self._pool()
         try:
             return read_result(self.alias, pool.task(str(result_id)))
         except (InvalidError, NotFoundError, msgspec.ValidationError) as error:

@@ -8,6 +8,8 @@ import msgspec
 from django.core.exceptions import ImproperlyConfigured
 from msgspec import Meta
 
+from .database import check_database
+
 _COUNT = Meta(ge=0)
 _NAME = Meta(min_length=1)
 _SECONDS = Meta(gt=0)
@@ -27,9 +29,9 @@ class RetryOptions:
 
 @dataclass(frozen=True, kw_only=True)
 class BackendOptions:
-    """The keys of `OPTIONS`. Only `url` is required."""
+    """The keys of `OPTIONS`. Either `url` or `database` is required."""
 
-    url: Annotated[str, _NAME]
+    url: Annotated[str, _NAME] = ""
     """The engine, such as `redis://localhost:6379` or `sqlite://tasks.db`: see `ponos.open`."""
     pool: Annotated[str, _NAME] = "django"
     """The name of the pool. Projects that share a server need different names."""
@@ -47,6 +49,10 @@ class BackendOptions:
     """How many seconds the result of a successful task is kept. Default: one day."""
     keep_dead_for: Annotated[float, _SECONDS] | None = None
     """How many seconds a failed task is kept. Default: 14 days."""
+    database: Annotated[str, _NAME] | None = None
+    """The alias of a Postgres database in `DATABASES`, which then stores the tasks. They commit with its transactions."""
+    parameters: dict[str, str] = field(default_factory=dict)
+    """Parameters for the URL that is made of `database`, such as `{"schema": "jobs"}`. They cannot name another database."""
 
 
 def read_options(alias: str, params: Mapping[str, Any]) -> BackendOptions:
@@ -57,6 +63,13 @@ def read_options(alias: str, params: Mapping[str, Any]) -> BackendOptions:
     options: BackendOptions = _convert(f"{place}['OPTIONS']", given, BackendOptions)
     for path, own in given.get("tasks", {}).items():
         _convert(f"{place}['OPTIONS']['tasks'][{path!r}]", own, RetryOptions)
+    if not options.url and options.database is None:
+        raise ImproperlyConfigured(f"{place}['OPTIONS']: missing required field `url` or `database`")
+    # Nobody could tell whether both name the same database.
+    if options.url and (options.database is not None or options.parameters):
+        raise ImproperlyConfigured(f"{place}['OPTIONS'] has a url, so it cannot have database or parameters")
+    if options.database is not None:
+        check_database(f"{place}['OPTIONS']", options.database, options.parameters)
     return options
 
 

@@ -50,6 +50,7 @@ from .calls import (
     Watcher,
     Worker,
 )
+from .drivers import submit
 from .functions import connect_ring, join_ring, merge
 from .functions import open as open
 
@@ -86,4 +87,5 @@ __all__ = [
     "connect_ring",
     "join_ring",
     "merge",
+    "submit",
 ]

@@ -1,0 +1,47 @@
+"""The database of Django that stores the tasks. The URL is made of its settings, so the two cannot differ."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from urllib.parse import quote, urlencode
+
+from django.core.exceptions import ImproperlyConfigured
+from django.db import connections
+
+#: The keywords of libpq that choose a database.
+_PLACE = {"host", "hostaddr", "port", "dbname", "service"}
+
+#: The keys of a database's `OPTIONS` that are for Django or psycopg. All others are keywords of libpq.
+_NOT_LIBPQ = {"assume_role", "isolation_level", "pool", "server_side_binding"}
+_NOT_LIBPQ |= {"connection_factory", "context", "cursor_factory", "prepare_threshold", "row_factory"}
+
+_KEYWORDS = {"NAME": "dbname", "HOST": "host", "PORT": "port", "USER": "user", "PASSWORD": "password"}
+
+
+def check_database(place: str, alias: str, parameters: Mapping[str, str]) -> None:
+    """Raises `ImproperlyConfigured` unless the alias is that of a Postgres database, and the parameters stay with it."""
+    if alias not in connections or connections[alias].vendor != "postgresql":
+        raise ImproperlyConfigured(f"{place}['database']: DATABASES has no PostgreSQL database {alias!r}")
+    if moving := sorted(_PLACE & parameters.keys()):
+        raise ImproperlyConfigured(f"{place}['parameters'] cannot have {moving[0]!r}: DATABASES decides that")
+
+
+def url_of(alias: str, parameters: Mapping[str, str]) -> str:
+    """The URL of a database as its settings are now. Django's test runner changes them."""
+    settings = connections[alias].settings_dict
+    options = settings["OPTIONS"]
+    keywords = {
+        name: value for name, value in options.items() if name not in _NOT_LIBPQ and value is not None
+    }
+    keywords |= {keyword: settings[name] for name, keyword in _KEYWORDS.items() if settings[name]}
+    if role := options.get("assume_role"):
+        escaped = role.replace("\\", "\\\\").replace(" ", "\\ ")
+        keywords["options"] = f"{keywords.get('options', '')} -c role={escaped}".strip()
+    return f"postgres://?{urlencode({**keywords, **parameters}, quote_via=quote)}"
+
+
+def is_in_transaction(alias: str) -> bool:
+    """Whether this thread has a transaction on the database. It does not connect to find that out."""
+    connection = connections[alias]
+    is_manual = connection.connection is not None and not connection.get_autocommit()
+    return connection.in_atomic_block or is_manual
