@@ -120,8 +120,8 @@ func (c *Client) Objects(ctx context.Context) (Listing, error) {
 	return do(ctx, c.client, "client.objects", readListing)
 }
 
-// Check checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a SQLite file.
-// "memory://" has no findings.
+// Check checks the version, eviction, memory, persistence and replicas of each primary, the disk of a SQLite file, or
+// the settings of Postgres. "memory://" has no findings.
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: one round trip to each primary.
@@ -1193,13 +1193,13 @@ func (p *Pool[T]) Shutdown(ctx context.Context) error {
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-func (p *Pool[T]) EnqueueStatement(kind string, payload T, options ...TaskOption) Statement {
-	add := func(ctx context.Context, options []TaskOption) Statement {
+func (p *Pool[T]) EnqueueStatement(ctx context.Context, kind string, payload T, options ...TaskOption) (Statement, error) {
+	add := func(ctx context.Context, options []TaskOption) (Statement, error) {
 		encoded, err := p.of("pool.enqueue_statement").Encode(payload)
 		if err != nil {
 			return Statement{}, err
 		}
-		return local(p.handle, "pool.enqueue_statement", readStatement, kind, encoded, named(options))
+		return do(ctx, p.handle, "pool.enqueue_statement", readStatement, kind, encoded, named(options))
 	}
 	return addThrough(ctx, p.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
 }
@@ -1617,12 +1617,12 @@ func (t *Task[T]) Signal(ctx context.Context, name string, value T) error {
 //
 // Errors: [ErrInvalid] for a value over max_value, and on other engines; [ErrClosed].
 // Cost: none; the statement inserts one row.
-func (t *Task[T]) SignalStatement(name string, value T) Statement {
+func (t *Task[T]) SignalStatement(name string, value T) (Statement, error) {
 	encoded, err := t.of("task.signal_statement").Encode(value)
 	if err != nil {
 		return Statement{}, err
 	}
-	return local(t.handle, "task.signal_statement", readStatement, name, encoded)
+	return do(context.Background(), t.handle, "task.signal_statement", readStatement, name, encoded)
 }
 
 // Checkpoints returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
@@ -2377,7 +2377,7 @@ func (s *Stream[T]) Request(ctx context.Context, topic string, payload T, timeou
 
 // Reply replies to an event that was published by Request. Returns whether the reply could be delivered: on Redis and
 // SQLite, whether the client that asked is still connected, even if the request has timed out; in memory, whether the
-// call still waits.
+// call still waits; on Postgres, true unless the call was of this client.
 //
 // Errors: [ErrInvalid] if the event is not a request, or for a payload over max_value.
 // Cost: one round trip.
@@ -2434,12 +2434,12 @@ func (s *Stream[T]) Disband(ctx context.Context, group string) (bool, error) {
 //   - [Delay]: how long to wait before the event is published, up to 365 days. Default: no delay.
 //   - [ExpectLast]: only if the last event has this number; 0 means that there is no event.
 //   - [IfExists]: only if the stream exists.
-func (s *Stream[T]) PublishStatement(topic string, payload T, options ...PublishOption) Statement {
+func (s *Stream[T]) PublishStatement(topic string, payload T, options ...PublishOption) (Statement, error) {
 	encoded, err := s.of("stream.publish_statement").Encode(payload)
 	if err != nil {
 		return Statement{}, err
 	}
-	return local(s.handle, "stream.publish_statement", readStatement, topic, encoded, named(options))
+	return do(context.Background(), s.handle, "stream.publish_statement", readStatement, topic, encoded, named(options))
 }
 
 // Reader opens a reader. It gets every event from its start on, in order, each once.
@@ -3535,14 +3535,16 @@ type CodecOption interface {
 
 // Open opens a client of the engine that the URL names. "memory://name" keeps the data in this process; it lasts until
 // the last client of that name is closed, or dropped with all its maps and streams. "sqlite://app.db" is a file that
-// the processes of one machine share. "redis://user:password@host:6379/0" is a Redis server; use "rediss://" for TLS,
-// and "unix:///run/redis.sock?db=0" for a socket. The address of any node of a Redis Cluster opens the cluster;
-// "redis+sentinel://host1,host2/name" follows the primary that sentinels name.
+// the processes of one machine share. "postgres://user:password@host:5432/database" is read as libpq reads it.
+// "redis://user:password@host:6379/0" is a Redis server; use "rediss://" for TLS, and "unix:///run/redis.sock?db=0" for
+// a socket. The address of any node of a Redis Cluster opens the cluster; "redis+sentinel://host1,host2/name" follows
+// the primary that sentinels name.
 //
 // The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in bytes) and "log_len";
-// for SQLite also "sync" and "create"; for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert"
-// and "key"; for memory also "clock=test", see Advance. User, password and parameters can be given as options instead.
-// With "confirm=replica" a write returns when a replica has it.
+// for SQLite also "sync" and "create"; for Postgres also "schema", "migrate" and "listen_url"; for Redis also "prefix"
+// and "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory also "clock=test", see Advance. User,
+// password and parameters can be given as options instead. With "confirm=replica" a write returns when a replica has
+// it.
 //
 // Errors: [ErrInvalid] for a bad URL, an unknown parameter or a refused login; [ErrUnavailable] or [ErrTimeout] if the
 // engine does not answer in time.

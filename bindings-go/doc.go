@@ -1,7 +1,7 @@
 // Package ponos gives Go the same primitives for distributed programs that it gives Rust, Python and Node.
 //
 // A map is replicated: every node reads its own copy with no round trip, writes are atomic operations at the
-// engine, and changes arrive in order, with data, without gaps. The same program runs in memory, on SQLite or on
+// engine, and changes arrive in order, with data, without gaps. The same program runs in memory, on SQLite, on Postgres or on
 // Redis, by changing a URL.
 //
 //	client, err := ponos.Open(ctx, "memory://") // redis://host:6379 runs the same program

@@ -1811,8 +1811,8 @@ func readSetResult(a *answer) (r SetResult) {
 // Statement is a statement of SQL for a transaction of your own, on the database of a "postgres://" client. Nothing
 // happens until that commits.
 type Statement struct {
-	// Sql: its text, with "$1" for its one parameter. Some drivers want "?" or "%s" there.
-	Sql string
+	// SQL: its text, with "$1" for its one parameter. Some drivers want "?" or "%s" there.
+	SQL string
 	// Parameter: that parameter, a text.
 	Parameter string
 	// TaskID: the id of its task; empty for an event.
@@ -1823,7 +1823,7 @@ func readStatement(a *answer) (r Statement) {
 	if a.list() < 0 {
 		return r
 	}
-	r.Sql = a.text()
+	r.SQL = a.text()
 	r.Parameter = a.text()
 	r.TaskID = a.text()
 	return r

@@ -3,7 +3,7 @@
  *
  * A **map** is replicated: every process reads its own copy with no round trip, writes are atomic operations,
  * and changes arrive in order, with data, without gaps. A **stream** is a log of events: readers see all of it, and
- * sinks share the work and answer for each event. The same program runs in memory, on SQLite or on Redis,
+ * sinks share the work and answer for each event. The same program runs in memory, on SQLite, Postgres or Redis,
  * by changing a URL.
  *
  * @example

@@ -87,7 +87,13 @@ impl Database {
     #[must_use]
     pub fn new() -> Arc<Self> {
         let began = Instant::now();
-        Arc::new(Self { model: Mutex::default(), costs: Mutex::default(), clock_ahead: Mutex::default(), began, lines: Mutex::default() })
+        Arc::new(Self {
+            model: Mutex::default(),
+            costs: Mutex::default(),
+            clock_ahead: Mutex::default(),
+            began,
+            lines: Mutex::default(),
+        })
     }
 
     fn now(&self) -> u64 {
@@ -100,7 +106,12 @@ impl Database {
         let bell = Arc::new(Bell::default());
         bell.connected(!is_deaf);
         let condition = Mutex::new(Condition { is_deaf, ..Condition::default() });
-        let line = Arc::new(Line { condition, database: Arc::downgrade(self), bell: bell.clone(), client: hub.id() });
+        let line = Arc::new(Line {
+            condition,
+            database: Arc::downgrade(self),
+            bell: bell.clone(),
+            client: hub.id(),
+        });
         self.kill(number);
         self.lines.lock().insert(number, line.clone());
         Ok((Remote::open(line, bell, hub.clone(), Duration::from_secs(5)).await?, hub))
@@ -145,9 +156,14 @@ impl Database {
             let late = |bytes: usize| Mishap::Late(Duration::from_millis(10 * bytes as u64));
             match fault {
                 Fault::Silence(client, ..) => self.pause(client, time),
-                Fault::Cut(..) => self.applier().into_iter().for_each(|client| self.pause(client, Duration::from_millis(600))),
+                Fault::Cut(..) => self
+                    .applier()
+                    .into_iter()
+                    .for_each(|client| self.pause(client, Duration::from_millis(600))),
                 Fault::Break { client, up, bytes, .. } => {
-                    self.strike(client, |line| line.mishap = Some(if up { late(bytes) } else { Mishap::AnswerLost }));
+                    self.strike(client, |line| {
+                        line.mishap = Some(if up { late(bytes) } else { Mishap::AnswerLost })
+                    });
                 }
                 _ => self.model.lock().restart(),
             }
@@ -155,7 +171,11 @@ impl Database {
     }
 
     fn ring(&self, ring: impl Fn(&Bell)) {
-        self.lines.lock().values().filter(|line| !line.condition.lock().is_deaf).for_each(|line| ring(&line.bell));
+        self.lines
+            .lock()
+            .values()
+            .filter(|line| !line.condition.lock().is_deaf)
+            .for_each(|line| ring(&line.bell));
     }
 
     fn submit(&self, batches: Vec<Bytes>) {
@@ -168,7 +188,9 @@ impl Database {
             return false;
         }
         let channels: Vec<_> = commit.messages.iter().map(|(channel, _)| *channel).collect();
-        self.ring(|bell| bell.committed(commit.mark().number, Some(&channels[..]).filter(|_| commit.applier != NOBODY)));
+        self.ring(|bell| {
+            bell.committed(commit.mark().number, Some(&channels[..]).filter(|_| commit.applier != NOBODY))
+        });
         let mut costs = self.costs.lock();
         costs.commits += 1;
         costs.rows += commit.inserted.len() + commit.deleted.len();
@@ -191,7 +213,8 @@ impl Line {
     async fn call<T>(&self, call: impl FnOnce(Arc<Database>) -> Result<T>) -> Result<T> {
         self.end_of_pause().await;
         sleep(ROUND_TRIP).await;
-        let database = self.database.upgrade().filter(|_| !self.condition.lock().is_killed).ok_or_else(broken)?;
+        let database =
+            self.database.upgrade().filter(|_| !self.condition.lock().is_killed).ok_or_else(broken)?;
         database.costs.lock().calls += 1;
         let answer = call(database);
         self.end_of_pause().await;
@@ -230,7 +253,9 @@ impl Server for Line {
     fn commit<'a>(&'a self, commit: &'a Commit, then: &'a Poll) -> Reply<'a, Option<Polled>> {
         let commit = commit.clone();
         let then = then.clone();
-        Box::pin(self.write(move |database| database.commit(&commit).then(|| database.model.lock().poll(database.now(), &then))))
+        Box::pin(self.write(move |database| {
+            database.commit(&commit).then(|| database.model.lock().poll(database.now(), &then))
+        }))
     }
 
     fn fetch<'a>(&'a self, needs: &'a [Need], purpose: Purpose) -> Reply<'a, Fetched> {

@@ -195,7 +195,9 @@ impl Fault {
             return match chance.below(10) {
                 0..3 => Self::Silence(client, Which::All, time(chance)),
                 3..5 => Self::Cut(client, which),
-                5..9 => Self::Break { client, which, up: chance.percent(50), bytes: chance.below(200) as usize },
+                5..9 => {
+                    Self::Break { client, which, up: chance.percent(50), bytes: chance.below(200) as usize }
+                }
                 _ => Self::Restart(0),
             };
         }

@@ -13,8 +13,8 @@ use tokio::task::JoinSet;
 use tokio::time::sleep_until;
 
 use crate::case::{Case, QUIET};
-pub use crate::deployment::BEGINNING;
 use crate::database::Database;
+pub use crate::deployment::BEGINNING;
 use crate::disk::Disk;
 use crate::fault::{Climate, Fault};
 use crate::history::{History, Read, Run, Shared};
@@ -147,8 +147,15 @@ fn play(case: &Case, pulse: Arc<Pulse>, recorded: bool) -> (Report, Vec<Asked>) 
         if let Some(database) = database.clone() {
             tokio::spawn(database.suffer(case.faults.clone(), case.active));
         }
-        let stage =
-            Stage { number, case: Arc::new(case.clone()), net, disk, database, history, players: Arc::default() };
+        let stage = Stage {
+            number,
+            case: Arc::new(case.clone()),
+            net,
+            disk,
+            database,
+            history,
+            players: Arc::default(),
+        };
         if beside(&mut world, conduct(&stage)).await.is_none() {
             let (haste, last) = (world.haste, world.last_requests());
             stage.wrong(format!("something spins: {haste} commands in one second, the last of them{last}"));

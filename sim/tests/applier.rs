@@ -1,5 +1,9 @@
 //! The applier's protocol on a model of the server: each command counts once, nobody is held up, and what a task costs.
-#![allow(clippy::disallowed_methods, clippy::unwrap_used, reason = "the clock is simulated, and tests may panic")]
+#![allow(
+    clippy::disallowed_methods,
+    clippy::unwrap_used,
+    reason = "the clock is simulated, and tests may panic"
+)]
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -33,9 +37,16 @@ fn simulate(seed: u64, story: impl AsyncFnOnce(Arc<Database>) + Send + 'static) 
 
 /// A publish that would be appended twice if it were applied twice.
 fn event(id: OpId) -> Command {
-    let item = Item { record: Record::pack(Draft { id, topic: "t", ..Draft::default() }), dedup: "".into(), delay: 0 };
+    let item = Item {
+        record: Record::pack(Draft { id, topic: "t", ..Draft::default() }),
+        dedup: "".into(),
+        delay: 0,
+    };
     let publish = Publish { items: [item].into(), ..Publish::default() };
-    Command::Stream(Object::new("s", Kind::Stream, "s", "bytes"), StreamCommand::Publish(publish, Retention::default()))
+    Command::Stream(
+        Object::new("s", Kind::Stream, "s", "bytes"),
+        StreamCommand::Publish(publish, Retention::default()),
+    )
 }
 
 /// Publishes in bursts, without retries. Returns the numbers that are certainly stored, and those that certainly are not.
@@ -64,11 +75,14 @@ async fn strike_at_random(database: Arc<Database>, mut chance: Chance) {
     let mut has_killed = false;
     loop {
         sleep(ms(chance.below(300))).await;
-        let client = database.applier().filter(|_| chance.percent(50)).unwrap_or_else(|| chance.below(4) as usize);
+        let client =
+            database.applier().filter(|_| chance.percent(50)).unwrap_or_else(|| chance.below(4) as usize);
         match chance.below(40) {
             0..10 => database.pause(client, ms(*chance.pick(&[10, 300, 300, 700, 3_000]))),
             10..22 => database.strike(client, |line| line.mishap = Some(Mishap::AnswerLost)),
-            22..34 => database.strike(client, |line| line.mishap = Some(Mishap::Late(ms(*chance.pick(&[5, 50, 900, 20_000]))))),
+            22..34 => database.strike(client, |line| {
+                line.mishap = Some(Mishap::Late(ms(*chance.pick(&[5, 50, 900, 20_000]))))
+            }),
             34..37 => database.model.lock().restart(),
             37 if chance.percent(30) => database.pause(client, ms(18_000)),
             38 if !std::mem::replace(&mut has_killed, true) => database.kill(client),
@@ -169,7 +183,10 @@ fn a_backlog_shares_commits_and_reads_ahead() {
     simulate(1, async |database| {
         let (producer, tasks) = pool(&database, 9, false).await;
         for _ in 0..TASKS / 1_000 {
-            tasks.enqueue_many("k", vec![Bytes::from(vec![0; 100]); 1_000], BatchOptions::default()).await.unwrap();
+            tasks
+                .enqueue_many("k", vec![Bytes::from(vec![0; 100]); 1_000], BatchOptions::default())
+                .await
+                .unwrap();
         }
         producer.close().await;
         costs(&database);
@@ -190,7 +207,8 @@ fn a_backlog_shares_commits_and_reads_ahead() {
 
 #[test]
 fn an_applier_that_is_killed_or_stopped_holds_nobody_up_for_a_second() {
-    for (seed, is_killed, is_deaf) in [(1, true, false), (2, false, false), (3, true, true), (4, false, true)] {
+    for (seed, is_killed, is_deaf) in [(1, true, false), (2, false, false), (3, true, true), (4, false, true)]
+    {
         simulate(seed, async move |database| {
             let mut maps = Vec::new();
             for number in 0..3 {
@@ -198,7 +216,11 @@ fn an_applier_that_is_killed_or_stopped_holds_nobody_up_for_a_second() {
             }
             maps[0].incr("n", 1).await.unwrap();
             assert_eq!(database.applier(), Some(0));
-            if is_killed { database.kill(0) } else { database.pause(0, ms(3_000)) }
+            if is_killed {
+                database.kill(0)
+            } else {
+                database.pause(0, ms(3_000))
+            }
             let began = Instant::now();
             let (one, other) = tokio::join!(maps[1].incr("n", 1), maps[2].incr("n", 1));
             assert_eq!(one.unwrap().value + other.unwrap().value, 5);
@@ -243,8 +265,12 @@ fn a_command_that_the_applier_does_not_know_is_left_to_its_sender() {
 }
 
 fn request(id: usize) -> Request {
-    let fields = [("operation", "enqueue"), ("scope", "p"), ("name", "p"), ("kind", "k"), ("id", &format!("t.{id}"))];
-    Request { fields: fields.map(|(name, value)| (name.to_owned(), value.to_owned())).into(), data: id.to_string().into() }
+    let fields =
+        [("operation", "enqueue"), ("scope", "p"), ("name", "p"), ("kind", "k"), ("id", &format!("t.{id}"))];
+    Request {
+        fields: fields.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
+        data: id.to_string().into(),
+    }
 }
 
 #[test]
@@ -284,6 +310,9 @@ fn commits_that_a_promoted_replica_lacks_are_reported_and_copies_follow_it() {
         for map in [writer, reader] {
             assert_eq!(["kept", "lost", "new"].map(|key| map.get(key).is_some()), [true, false, true]);
         }
-        assert_eq!(log.lines().iter().filter(|line| line.contains("has lost acknowledged writes")).count(), 2);
+        assert_eq!(
+            log.lines().iter().filter(|line| line.contains("has lost acknowledged writes")).count(),
+            2
+        );
     });
 }

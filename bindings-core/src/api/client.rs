@@ -13,13 +13,15 @@ use crate::names::SCHEMA;
 
 /// Opens a client of the engine that the URL names. "memory://name" keeps the data in this process; it lasts
 /// until the last client of that name is closed, or dropped with all its maps and streams.
-/// "sqlite://app.db" is a file that the processes of one machine share.
+/// "sqlite://app.db" is a file that the processes of one machine share. "postgres://user:password@host:5432/database" is
+/// read as libpq reads it.
 /// "redis://user:password@host:6379/0" is a Redis server; use "rediss://" for TLS, and
 /// "unix:///run/redis.sock?db=0" for a socket. The address of any node of a Redis Cluster opens the cluster;
 /// "redis+sentinel://host1,host2/name" follows the primary that sentinels name.
 ///
 /// The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in bytes) and
-/// "log_len"; for SQLite also "sync" and "create"; for Redis also "prefix" and "connect_timeout"; for "rediss"
+/// "log_len"; for SQLite also "sync" and "create"; for Postgres also "schema", "migrate" and "listen_url";
+/// for Redis also "prefix" and "connect_timeout"; for "rediss"
 /// also "ca", "cert" and "key"; for memory also "clock=test", see `advance`. User, password and parameters can
 /// be given as options instead. With "confirm=replica" a write returns when a replica has it.
 ///

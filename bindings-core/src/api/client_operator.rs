@@ -75,7 +75,7 @@ impl Client {
         self.0.objects().await
     }
 
-    /// Checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a SQLite file.
+    /// Checks the version, eviction, memory, persistence and replicas of each primary, the disk of a SQLite file, or the settings of Postgres.
     /// "memory://" has no findings.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip to each primary.

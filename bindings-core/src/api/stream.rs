@@ -141,7 +141,7 @@ impl Stream {
 
     /// Replies to an event that was published by `request`. Returns whether the reply could be delivered: on
     /// Redis and SQLite, whether the client that asked is still connected, even if the request has timed out; in memory,
-    /// whether the call still waits.
+    /// whether the call still waits; on Postgres, true unless the call was of this client.
     ///
     /// *Errors*: `Invalid` if the event is not a request, or for a payload over `max_value`. *Cost*: one
     /// round trip.

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use ponos::{Result, Statement};
 use ponos::pool::{CheckpointInfo, Done};
+use ponos::{Result, Statement};
 
 use super::{Job, Step, Task, TaskOptions};
 use crate::args::Value;

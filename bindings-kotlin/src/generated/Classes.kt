@@ -14,15 +14,16 @@ public object Ponos {
      * Opens a client of the engine that the URL names. "memory://name" keeps the data in this process; it
      * lasts until the last client of that name is closed, or dropped with all its maps and streams.
      * "sqlite://app.db" is a file that the processes of one machine share.
+     * "postgres://user:password@host:5432/database" is read as libpq reads it.
      * "redis://user:password@host:6379/0" is a Redis server; use "rediss://" for TLS, and
      * "unix:///run/redis.sock?db=0" for a socket. The address of any node of a Redis Cluster opens the
      * cluster; "redis+sentinel://host1,host2/name" follows the primary that sentinels name.
      *
      * The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in
-     * bytes) and "log_len"; for SQLite also "sync" and "create"; for Redis also "prefix" and
-     * "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory also "clock=test", see
-     * `advance`. User, password and parameters can be given as options instead. With "confirm=replica" a
-     * write returns when a replica has it.
+     * bytes) and "log_len"; for SQLite also "sync" and "create"; for Postgres also "schema", "migrate" and
+     * "listen_url"; for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert" and
+     * "key"; for memory also "clock=test", see `advance`. User, password and parameters can be given as
+     * options instead. With "confirm=replica" a write returns when a replica has it.
      *
      * Errors: [PonosException.Invalid] for a bad URL, an unknown parameter or a refused login;
      * [PonosException.Unavailable] or [PonosException.Timeout] if the engine does not answer in time.
@@ -552,8 +553,8 @@ public class Client internal constructor(
     }
 
     /**
-     * Checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a
-     * SQLite file. "memory://" has no findings.
+     * Checks the version, eviction, memory, persistence and replicas of each primary, the disk of a SQLite
+     * file, or the settings of Postgres. "memory://" has no findings.
      *
      * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
      *
@@ -2926,6 +2927,120 @@ public class Pool<T : Any> internal constructor(
         )
         val answer = handle.now("pool.enqueue_statement", kind, codec.write(payload), options)
         return answer.asStatement()
+    }
+
+    /**
+     * As `enqueue` for a kind with types, in the Postgres transaction of a connection: the task exists when that commits.
+     * See [enqueueStatement] for what differs. The thread blocks for one round trip, and an error of the driver is thrown as it is.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker. Default: none.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly. Default: none.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting. Default: 0.
+     * @param delay How long to wait before it may start. Default: no delay.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
+     * or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not. Default: until it has ended.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB. Default: none.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     */
+    public fun <P : Any, R : Any> enqueueIn(
+        connection: java.sql.Connection,
+        kind: TaskKind<P, R>,
+        payload: P,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+    ): Task<R> {
+        val statement = withCodec(kind.payload).enqueueStatement(
+            kind.name,
+            payload,
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers,
+            keepResult,
+        )
+        val task = task(statement.taskId).withCodec(kind.result)
+        connection.submit(statement)
+        return task
     }
 
     /**
@@ -5455,7 +5570,7 @@ public class Stream<T : Any> internal constructor(
     /**
      * Replies to an event that was published by `request`. Returns whether the reply could be delivered:
      * on Redis and SQLite, whether the client that asked is still connected, even if the request has timed
-     * out; in memory, whether the call still waits.
+     * out; in memory, whether the call still waits; on Postgres, true unless the call was of this client.
      *
      * Errors: [PonosException.Invalid] if the event is not a request, or for a payload over `maxValue`.
      *

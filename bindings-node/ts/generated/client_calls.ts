@@ -141,8 +141,8 @@ export abstract class ClientCalls extends Scope {
   }
 
   /**
-   * Checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a SQLite
-   * file. "memory://" has no findings.
+   * Checks the version, eviction, memory, persistence and replicas of each primary, the disk of a SQLite file,
+   * or the settings of Postgres. "memory://" has no findings.
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.
    * *Cost*: one round trip to each primary.

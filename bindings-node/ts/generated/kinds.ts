@@ -1,5 +1,6 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
+import { type SqlConnection, submit } from "../drivers.js";
 import type { HandlerContext, TaskHandler } from "../handling.js";
 import { handleWith, type KindCodecs, withCodecs } from "../kind_codecs.js";
 import type { CallOptions } from "../queue.js";
@@ -55,6 +56,23 @@ export class TaskKind<P, R = void> {
   /** Does `job.join` for a child of this kind. */
   join(job: Job<unknown>, name: string, options?: CallOptions): Promise<R> {
     return withCodecs(job, this.#codecs).join(name, options) as Promise<R>;
+  }
+
+  /**
+   * As `enqueue`, in the Postgres transaction of a connection: the task exists when that commits. See
+   * {@link Pool.enqueueStatement} for what differs, and {@link submit} for the errors.
+   */
+  async enqueueIn(
+    connection: SqlConnection,
+    pool: Pool<unknown>,
+    payload: P,
+    options?: Options.TaskOptions,
+  ): Promise<TypedTask<P, R>> {
+    const typed = withCodecs(pool, this.#codecs);
+    const statement = await typed.enqueueStatement(this.name, payload, options);
+    const task = typed.task(statement.taskId);
+    await submit(connection, statement);
+    return task as TypedTask<P, R>;
   }
 
   /** Makes a handler for this kind, to be spread into those of `pool.work`. */

@@ -185,8 +185,9 @@ export class Task<T> extends Held<T> {
    * *Errors*: `invalid` for a value over `max_value`, and on other engines; `closed`.
    * *Cost*: none; the statement inserts one row.
    */
-  signalStatement(name: string, value: T): records.Statement {
-    return records.statement(read(this[NATIVE], "task.signal_statement", [name, this[VALUES].encode(value)]));
+  signalStatement<S = T>(name: string, value: S, options: CheckpointOptions<S> = {}): records.Statement {
+    const encoded = signalValues(this[VALUES], checked(options).codec).encode(value);
+    return records.statement(read(this[NATIVE], "task.signal_statement", [name, encoded]));
   }
 
   /**

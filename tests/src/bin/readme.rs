@@ -12,11 +12,12 @@ use ponos_tests::driver::compile_kotlin;
 use ponos_tests::report::Report;
 
 /// Their blocks are files of larger projects, which tests of their own run.
-const PROJECTS: [&str; 5] = [
+const PROJECTS: [&str; 6] = [
     "docs/django.md",
     "docs/frameworks.md",
     "docs/kubernetes-workers.md",
     "docs/limiter-recipes.md",
+    "docs/transactions.md",
     "docs/tutorial.md",
 ];
 /// It has a folder for each example that stands in all languages.

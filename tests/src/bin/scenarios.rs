@@ -66,7 +66,8 @@ fn plays(
             let schema = name.replace('-', "_");
             let postgres = Place::Postgres(format!("{}?schema={schema}", database.url()));
             for (engine, place) in [("sqlite", Place::Sqlite), ("postgres", postgres)] {
-                if scenario.is_for(engine) && !file.name.starts_with("ring") && (on_all_engines || needs_sql) {
+                if scenario.is_for(engine) && !file.name.starts_with("ring") && (on_all_engines || needs_sql)
+                {
                     plays.push(on(engine, actors(scenario), place));
                 }
             }

@@ -499,8 +499,8 @@ class ClientCalls:
         return Listing._of(do(self._ask, "client.objects"))
 
     def check(self) -> list[Finding]:
-        """Checks the version, eviction, memory, persistence and replicas of each primary, or the disk of a SQLite file.
-        "memory://" has no findings.
+        """Checks the version, eviction, memory, persistence and replicas of each primary, the disk of a SQLite file, or
+        the settings of Postgres. "memory://" has no findings.
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: one round trip to each primary.
@@ -2896,14 +2896,14 @@ class Task(Held[V]):
         """
         do(self._ask, "task.signal", name, encode_any(self._codec, value))
 
-    def signal_statement(self, name: str, value: V) -> Statement:
+    def signal_statement(self, name: str, value: object) -> Statement:
         """Returns the statement that sends a signal in a Postgres transaction of your own. One that the task does not
         take is kept in the view "requests", with the reason.
 
         Errors: `InvalidError` for a value over `max_value`, and on other engines; `ClosedError`.
         Cost: none; the statement inserts one row.
         """
-        return Statement(*self._ask("task.signal_statement", name, self._encode(value)))
+        return Statement(*self._ask("task.signal_statement", name, encode_any(self._codec, value)))
 
     def checkpoints(self) -> list[CheckpointInfo]:
         """Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
@@ -4218,7 +4218,7 @@ class Stream(Held[V]):
     def reply(self, event: StreamEvent[Any], payload: V) -> bool:
         """Replies to an event that was published by `request`. Returns whether the reply could be delivered: on Redis
         and SQLite, whether the client that asked is still connected, even if the request has timed out; in memory,
-        whether the call still waits.
+        whether the call still waits; on Postgres, true unless the call was of this client.
 
         Errors: `InvalidError` if the event is not a request, or for a payload over `max_value`.
         Cost: one round trip.

@@ -363,8 +363,9 @@ pub(super) fn documentation(name: &str, text: &str) -> String {
 pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String, String, String)> {
     let result = operation.result.as_str();
     // What is read here needs no error, unless a codec reads it, a name may be none, or the engine has no statements.
-    let fails =
-        operation.waits || ["Value", "Option<Value>", "Task", "Statement"].contains(&result) || surface.is_uncoded(result);
+    let fails = operation.waits
+        || ["Value", "Option<Value>", "Task", "Statement"].contains(&result)
+        || surface.is_uncoded(result);
     let form = |returned: &str, read: &str, zero: &str| {
         let returned = if fails { format!("({returned}, error)") } else { returned.to_owned() };
         Some((returned, read.to_owned(), zero.to_owned()))

@@ -1,8 +1,12 @@
 -- The functions for users' own transactions. Each inserts one row, takes no lock that another transaction wants, and does not notify.
 
-CREATE FUNCTION ponos.bytes_of(payload bytea) RETURNS bytea LANGUAGE sql IMMUTABLE RETURN payload;
+-- It casts no value of the caller's type: a cast can be a function of the caller, which would run with the rights of the owner.
 CREATE FUNCTION ponos.bytes_of(payload anyelement) RETURNS bytea LANGUAGE sql STABLE AS $$
-    SELECT pg_catalog.convert_to(payload::pg_catalog.text, 'UTF8')
+    SELECT CASE
+        WHEN num_nulls(payload) = 1 THEN NULL
+        WHEN pg_typeof(payload) = 'bytea'::regtype THEN format('%s', payload)::bytea
+        WHEN pg_typeof(payload) = 'boolean'::regtype THEN convert_to(format('%s', payload)::boolean::text, 'UTF8')
+        ELSE convert_to(format('%s', payload), 'UTF8') END
 $$;
 
 CREATE FUNCTION ponos.milliseconds(span interval) RETURNS bigint LANGUAGE sql IMMUTABLE
