@@ -1,11 +1,14 @@
 # shellcheck shell=bash
 # Ponos in frameworks and on Kubernetes, for tools/stages.toml: one function for each stage. To be sourced at the root, after full-suites.sh.
-# Only test_frameworks is quick. The others install their frameworks, and are for `make test-full`.
+# Only test_frameworks and test_transactions are quick. The others install their frameworks, and are for `make test-full`.
 
 frameworks=$PWD/target/frameworks
 
 # Django 5.2 with the backport, the manifests' commands and KEDA's queries.
 test_frameworks() { test_python tests/frameworks; }
+
+# Tasks in the transactions of Python's drivers and of node-postgres. PONOS_FULL=1 adds Drizzle, Prisma, Go and JDBC.
+test_transactions() { test_python tests/postgres/transactions; }
 
 # from_conda FOLDER PROGRAM PACKAGE…: installs the packages, unless the folder has the program.
 from_conda() {

@@ -103,7 +103,7 @@ extract_programs() {
         printf '@file:JvmName("Main") package %s; ' "$name" | cat - "$file" >"$1/$name.kt"
     done
     awk -v folder="$1" '
-        FILENAME == "docs/frameworks.md" { next }
+        FILENAME == "docs/frameworks.md" || FILENAME == "docs/transactions.md" { next }
         /^ *```$/ { file = "" }
         file { print >file }
         /^ *```kotlin$/ {
@@ -133,7 +133,7 @@ lint() {
     [ -f "$build/ktlint-cli-$ktlint-all.jar" ] || maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
         -Dartifact="com.pinterest.ktlint:ktlint-cli:$ktlint:jar:all" -DoutputDirectory="$build"
     java "${short_lived[@]}" --add-opens java.base/java.lang=ALL-UNNAMED -jar "$build/ktlint-cli-$ktlint-all.jar" --relative "$@" \
-        bindings-kotlin/src/main bindings-kotlin/tests tests/drivers/kotlin tests/handlers/kotlin examples/kotlin examples/spring-boot docs/programs benches/bindings/kotlin
+        bindings-kotlin/src/main bindings-kotlin/tests tests/drivers/kotlin tests/handlers/kotlin tests/postgres/transactions/kotlin examples/kotlin examples/spring-boot docs/programs benches/bindings/kotlin
 }
 
 case ${1:-} in

@@ -65,6 +65,19 @@ python_clients() {
     cp tests/sidecar/requirements.txt .venv/sidecar/ponos-setup
 }
 
+# The Postgres drivers of tests/postgres/transactions, likewise.
+python_drivers() {
+    local wanted=tests/postgres/transactions/requirements.txt
+    if cmp --silent "$wanted" .venv/transactions/ponos-setup; then
+        say "python drivers: skipped, .venv/transactions is as $wanted says"
+        return
+    fi
+    say "python drivers: making .venv/transactions"
+    rm -rf .venv/transactions
+    .venv/bin/pip install --quiet --target .venv/transactions --requirement "$wanted"
+    cp "$wanted" .venv/transactions/ponos-setup
+}
+
 # What the installed packages depend on: a changed answer means that they are to be installed again.
 node_state() {
     node --version
@@ -118,6 +131,8 @@ server "${PONOS_CHROMIUM:-chromium}" chromium
 nextest
 python_tools
 python_clients
+python_drivers
 node_packages bindings-node
 node_packages tests/browser
 node_packages tests/sidecar
+node_packages tests/postgres/transactions

@@ -114,5 +114,21 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>transactions</id>
+      <activation>
+        <property>
+          <name>program</name>
+          <value>transactions</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.postgresql</groupId>
+          <artifactId>postgresql</artifactId>
+          <version>42.7.15</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

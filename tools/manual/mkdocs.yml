@@ -48,6 +48,7 @@ nav:
   - Guides:
       - Worker pools:
           - pool.md
+          - transactions.md
           - schedules.md
           - tenants.md
           - durable.md
