@@ -16,6 +16,13 @@ export function checked<O extends object>(options: O): O {
   return options;
 }
 
+/** The options of a call that never waits. Its signal matters only if it has fired already. */
+export function unlessAborted(options: object): object {
+  const { signal, ...named } = checked(options) as { signal?: AbortSignal };
+  if (signal?.aborted) throw signal.reason;
+  return named;
+}
+
 /** Refuses a string with half of a surrogate pair: Node would replace it by another character. */
 export function wellFormed(text: string): string {
   if (!text.isWellFormed()) throw new TypeError("a string has half of a surrogate pair");

@@ -33,6 +33,8 @@ class Shop:
 
     def close(self) -> None:
         self.endings.close()
+        with psycopg.connect(self.server.url, autocommit=True) as connection:
+            connection.execute(f"DROP DATABASE {self.name} WITH (FORCE)")
 
     def connect(self) -> psycopg.Connection[Any]:
         """A connection with autocommit. Waiting for a lock fails, so that a test does not hang."""

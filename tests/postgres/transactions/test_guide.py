@@ -107,12 +107,18 @@ def test_no_committed_task_is_dropped(shop: Shop) -> None:
         connection.execute("SELECT ponos.enqueue('shpo', 'invoice', 7)")
     shop.pool.enqueue("invoice", "first", task_id="7", unique="daily")
     assert submit(task_id="7").payload() == "first"
-    for options, reason in [({"unique": "daily"}, "unique"), ({"after": ["t.absent"]}, "t.absent")]:
+    for options, reason in [({"unique": "daily"}, "unique"), ({"after": ["t.absent"]}, "is unknown")]:
         info = submit(**options).info()
         assert info.state == "dead"
         assert reason in info.error
 
+    debounced = [submit(unique="latest", debounce=HANG) for _ in range(2)]
+    assert debounced[0].info().state == "delayed"
+    with pytest.raises(ponos.NotFoundError):
+        debounced[1].info()
+
     shop.pool.limit_queue(waiting=1)
+    shop.pool.enqueue("invoice", "first")
     with pytest.raises(ponos.LimitedError):
         shop.pool.enqueue("invoice", "second")
     assert submit().info().state == "queued"
