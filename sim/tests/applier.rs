@@ -21,8 +21,9 @@ use ponos_sim::database::{Costs, Database, Mishap};
 use ponos_sim::run::stage;
 use ponos_store::backend::Backend;
 use ponos_store::machine::requests::Request;
-use ponos_store::machine::{Command, StreamCommand};
+use ponos_store::machine::{Command, StreamCommand, log};
 use ponos_store::object::{Kind, Object};
+use ponos_store::transaction::Transaction;
 use ponos_test_support::{Chance, Log};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
@@ -32,7 +33,7 @@ const fn ms(count: u64) -> Duration {
 }
 
 fn simulate(seed: u64, story: impl AsyncFnOnce(Arc<Database>) + Send + 'static) {
-    stage(seed, &[], async |_| story(Database::new()).await);
+    stage(seed, 0, &[], async |_| story(Database::new()).await);
 }
 
 /// A publish that would be appended twice if it were applied twice.
@@ -124,8 +125,7 @@ fn no_command_is_applied_twice_lost_or_out_of_order() {
 async fn stored_ids(reader: &Remote) -> Vec<OpId> {
     let object = Object::new("s", Kind::Stream, "s", "bytes");
     let found = reader.read(Box::new(move |snapshot, moment| {
-        let read = |tx: &_| ponos_store::machine::log::read(tx, &object, 1, 100_000);
-        let batches = ponos_store::transaction::Transaction::query(snapshot, moment, |tx| read(tx))?;
+        let batches = Transaction::query(snapshot, moment, |tx| log::read(tx, &object, 1, 100_000))?;
         Ok(Box::new(batches.iter().flat_map(|batch| &batch.records).map(Record::id).collect::<Vec<_>>()))
     }));
     *found.await.unwrap().downcast().unwrap()
@@ -142,7 +142,7 @@ async fn work(pool: &Pool, starts: mpsc::Sender<Bytes>) -> Worker {
     let handler = move |job: Job| {
         let starts = starts.clone();
         async move {
-            starts.send(job.payload().clone()).await.unwrap();
+            starts.send(Bytes::copy_from_slice(job.payload())).await.unwrap();
             sleep(ms(10)).await;
             Ok::<_, Error>("")
         }
@@ -281,7 +281,7 @@ fn requests_are_seen_without_a_worker_and_start_soon_with_one() {
         assert_eq!(tasks.task("t.39").unwrap().info().await.unwrap().state, TaskState::Queued);
         sleep(ms(5_000)).await;
         database.model.lock().request(request(40));
-        assert_eq!(tasks.info().await.unwrap().queued, 41);
+        assert_eq!(tasks.info().await.unwrap().kinds[0].queued, 41);
         let (starts, mut started) = mpsc::channel(99);
         let _worker = work(&pool(&database, 1, false).await.1, starts).await;
         sleep(ms(60_000)).await;

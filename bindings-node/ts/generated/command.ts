@@ -1,6 +1,6 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
-import { checked } from "../checks.js";
+import { unlessAborted } from "../checks.js";
 import { Held, NATIVE, VALUES } from "../held.js";
 import type { Content } from "../packed.js";
 import { read } from "../queue.js";
@@ -51,7 +51,7 @@ export class Command<T> extends Held<T> {
 
   /** Replaces the state of the key. */
   keep(state: T, options?: Options.KeepOptions): void {
-    read(this[NATIVE], "command.keep", [this[VALUES].encode(state), checked(options ?? {})]);
+    read(this[NATIVE], "command.keep", [this[VALUES].encode(state), unlessAborted(options ?? {})]);
   }
 
   /** Removes the key, and its time to live. */

@@ -1,6 +1,6 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
-import { checked } from "../checks.js";
+import { unlessAborted } from "../checks.js";
 import { Held, NATIVE } from "../held.js";
 import { type CallOptions, call, read } from "../queue.js";
 import type * as Options from "./options.js";
@@ -19,7 +19,7 @@ export class Limiter extends Held {
    * *Cost*: none.
    */
   also(count: number, perMs: number, options?: Options.AlsoOptions): Limiter {
-    return new Limiter(read(this[NATIVE], "limiter.also", [count, perMs, checked(options ?? {})]));
+    return new Limiter(read(this[NATIVE], "limiter.also", [count, perMs, unlessAborted(options ?? {})]));
   }
 
   /**

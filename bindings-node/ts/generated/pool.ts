@@ -1,6 +1,6 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
-import { checked } from "../checks.js";
+import { unlessAborted } from "../checks.js";
 import { addThrough } from "../enqueuing.js";
 import type { Handle } from "../handle.js";
 import { callable, type TaskHandler } from "../handling.js";
@@ -355,7 +355,7 @@ export class Pool<T> extends Named<T> {
         read(this[NATIVE], "pool.enqueue_statement", [
           kind,
           this[VALUES].encode(payload),
-          checked(options ?? {}),
+          unlessAborted(options ?? {}),
         ]),
       );
     });

@@ -1,6 +1,6 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
-import { checked } from "../checks.js";
+import { unlessAborted } from "../checks.js";
 import { type Opening, opening } from "../feed.js";
 import type { Message } from "../given.js";
 import * as give from "../given.js";
@@ -157,7 +157,7 @@ export class Stream<T> extends Named<T> {
       read(this[NATIVE], "stream.publish_statement", [
         topic,
         this[VALUES].encode(payload),
-        checked(options ?? {}),
+        unlessAborted(options ?? {}),
       ]),
     );
   }

@@ -18,7 +18,7 @@ use crate::error::Error;
 use crate::model::pool::command::{self, Command, Notice};
 use crate::model::pool::keys::Key;
 use crate::model::pool::records::Settings;
-use crate::model::pool::store::Table;
+use crate::model::pool::store::{TASKS_PER_SYNC, Table};
 use crate::model::pool::{FORMAT, WorkerId};
 
 /// Names one pool of an engine.
@@ -63,6 +63,11 @@ pub trait PoolEngine: Send + Sync {
 
     /// Applies a command.
     fn apply(&self, command: Arc<Command>) -> Reply<'_, command::Reply>;
+
+    /// How many tasks a worker ends in one sync.
+    fn tasks_per_sync(&self) -> usize {
+        TASKS_PER_SYNC
+    }
 
     /// Reads records, all at one moment.
     fn get(&self, keys: &[Key]) -> Reply<'_, Vec<Option<Bytes>>> {

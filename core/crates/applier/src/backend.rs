@@ -19,6 +19,7 @@ use crate::driver::Driver;
 use crate::outbox::Job;
 use crate::reader::{Hints, Rows};
 use crate::server::{Fetched, Need, Purpose, Server};
+use crate::turn::TASKS_PER_SYNC;
 
 /// How often a query may find that it lacks rows. A binary search takes the most.
 const ROUNDS: usize = 100;
@@ -157,6 +158,10 @@ impl Backend for Remote {
     /// The server does not know its clients.
     fn has_subscriber(&self, _id: u64) -> bool {
         true
+    }
+
+    fn tasks_per_sync(&self) -> usize {
+        TASKS_PER_SYNC
     }
 
     fn takes_requests(&self) -> bool {

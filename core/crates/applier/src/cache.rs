@@ -6,7 +6,7 @@ use std::ops::Bound::{Excluded, Included, Unbounded};
 
 use bytes::Bytes;
 use ponos_model::hash::FixedMap;
-use ponos_store::rows::{Key, NO_END, Range, Table, Visitor};
+use ponos_store::rows::{Key, NO_END, Range, Table, Visitor, end_of_prefix};
 
 use crate::server::{Need, Part, Wanted};
 
@@ -176,8 +176,9 @@ impl Cache {
     }
 
     /// The reads that an applier makes for a miss. They bring the following rows too, and more of those each time that a table is
-    /// read in order: tasks mostly start in the order of their ids.
-    pub(crate) fn readahead(&self, table: Table, from: Key, expected: usize) -> Vec<Need> {
+    /// read in order: tasks mostly start in the order of their ids. For the first miss among keys of its sort, that also goes past
+    /// rows that are known, because the ids of a batch sort by their digits and leave many small holes.
+    pub(crate) fn readahead(&self, table: Table, from: Key, expected: usize, is_first: bool) -> Vec<Need> {
         let page = |from: Key, end: Key, rows: usize| Need {
             table,
             from,
@@ -188,9 +189,13 @@ impl Cache {
         let Some(known) = self.tables.get(&table) else {
             return vec![page(Key::new(), from.clone(), FRONT), page(from, NO_END.into(), least.max(FRONT))];
         };
-        let rows = known.span_at(&from).map_or(least, |span| (span.readahead * 4).clamp(least, READAHEAD.1));
-        let next_span = known.spans.range::<Key, _>((Excluded(&from), Unbounded)).next();
-        vec![page(from, next_span.map_or_else(|| NO_END.into(), |(start, _)| start.clone()), rows)]
+        let grown = known.span_at(&from).map(|span| (span.readahead * 4).clamp(least, READAHEAD.1));
+        let end = match known.spans.range::<Key, _>((Excluded(&from), Unbounded)).next() {
+            Some(_) if is_first && grown.is_some() => end_of_prefix(&from[..from.len().min(1)]),
+            Some((next, _)) => next.clone(),
+            None => NO_END.into(),
+        };
+        vec![page(from, end, grown.unwrap_or(least))]
     }
 
     /// Takes in what was read for a need.

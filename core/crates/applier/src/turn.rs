@@ -21,6 +21,9 @@ use crate::server::{Commit, Need};
 /// The most reads of one fetch.
 const NEEDS: usize = 1_000;
 
+/// As many as one sweep of a pool deletes, so that retention keeps up.
+pub(crate) const TASKS_PER_SYNC: usize = 64;
+
 /// A batch to apply. It has no commands if this release cannot read them.
 pub(crate) type Batch<'a> = (Header, Option<&'a [Command]>);
 
@@ -39,13 +42,16 @@ pub(crate) struct Turn {
 struct Cached<'a> {
     cache: &'a Cache,
     needs: RefCell<BTreeSet<Need>>,
+    /// The tables and the first bytes of the keys that were missed.
+    sorts: RefCell<BTreeSet<(Table, Option<u8>)>>,
 }
 
 impl Cached<'_> {
     fn note(&self, table: Table, Miss(key): Miss, expected: usize) -> Error {
         let mut needs = self.needs.borrow_mut();
         if needs.len() < NEEDS {
-            needs.extend(self.cache.readahead(table, key, expected));
+            let is_first = self.sorts.borrow_mut().insert((table, key.first().copied()));
+            needs.extend(self.cache.readahead(table, key, expected, is_first));
         }
         Error::internal("the row is not cached")
     }
@@ -60,6 +66,10 @@ impl Snapshot for Cached<'_> {
         debug_assert!(!range.is_reversed, "only queries read backwards");
         self.cache.scan(table, range, visit).map_err(|miss| self.note(table, miss, range.expected))
     }
+
+    fn tasks_per_sync(&self) -> usize {
+        TASKS_PER_SYNC
+    }
 }
 
 /// Applies requests and then batches, or returns what has to be fetched first.
@@ -69,7 +79,7 @@ pub(crate) fn run(
     requests: &[(u64, Request)],
     batches: &[Batch<'_>],
 ) -> Result<Turn, Vec<Need>> {
-    let base = Cached { cache, needs: RefCell::default() };
+    let base = Cached { cache, needs: RefCell::default(), sorts: RefCell::default() };
     let mut turn = Turn::default();
     for (number, request) in requests {
         let applied =

@@ -12,7 +12,7 @@ use ponos_model::error::{Error, Result};
 use ponos_store::machine::requests::Request;
 use ponos_store::notice::Channel;
 use ponos_store::rows::Key;
-use tokio_postgres::types::Type;
+use tokio_postgres::types::{FromSql, ToSql, Type};
 use tokio_postgres::{Client, Row};
 
 use crate::errors::{is_lost_race, of_driver};
@@ -35,12 +35,17 @@ fn signed(numbers: impl Iterator<Item = u64>) -> Vec<i64> {
     numbers.map(u64::cast_signed).collect()
 }
 
+/// The numbers of a row; none if one of them is null.
 fn numbers(row: &Row) -> Vec<u64> {
-    row.get::<_, Vec<i64>>(1).into_iter().map(i64::cast_unsigned).collect()
+    row.try_get::<_, Vec<i64>>(1).unwrap_or_default().into_iter().map(i64::cast_unsigned).collect()
+}
+
+fn column<'a, T: FromSql<'a>>(row: &'a Row, index: usize) -> Result<T> {
+    row.try_get(index).map_err(|_| unexpected())
 }
 
 fn unexpected() -> Error {
-    Error::internal("a function of the schema has answered otherwise than ponos expects")
+    Error::unavailable("the schema has no last commit: it is being restored, or its tables were changed")
 }
 
 /// The columns of some keys.
@@ -92,7 +97,7 @@ impl Calls {
     }
 
     pub(crate) async fn poll(&self, client: &Client, poll: &Poll) -> Result<Polled> {
-        let parameters: [(&(dyn tokio_postgres::types::ToSql + Sync), Type); 5] = [
+        let parameters: [(&(dyn ToSql + Sync), Type); 5] = [
             (&poll.after.map(|mark| mark.number.cast_signed()), Type::INT8),
             (&poll.after.map(|mark| mark.token.cast_signed()), Type::INT8),
             (&poll.client.cast_signed(), Type::INT8),
@@ -133,7 +138,7 @@ impl Calls {
         let values: Vec<_> = inserted.iter().map(|(.., value)| &value[..]).collect();
         let notices: Vec<_> = messages.iter().map(|(_, message)| &message[..]).collect();
         let reasons: Vec<_> = requests.iter().map(|(_, reason)| reason.as_deref()).collect();
-        let parameters: [(&(dyn tokio_postgres::types::ToSql + Sync), Type); 20] = [
+        let parameters: [(&(dyn ToSql + Sync), Type); 20] = [
             (&FORMAT, Type::INT4),
             (&after.number.cast_signed(), Type::INT8),
             (&after.token.cast_signed(), Type::INT8),
@@ -169,7 +174,7 @@ impl Calls {
             Purpose::Query => Some(time::whole_ms(VACANT).cast_signed()),
             Purpose::CatchUp => Some(0),
         };
-        let parameters: [(&(dyn tokio_postgres::types::ToSql + Sync), Type); 7] = [
+        let parameters: [(&(dyn ToSql + Sync), Type); 7] = [
             (&modes, Type::CHAR_ARRAY),
             (&signed(needs.iter().map(|need| need.table.0)), Type::INT8_ARRAY),
             (&froms, Type::BYTEA_ARRAY),
@@ -193,14 +198,14 @@ fn read_polled(rows: &[Row]) -> Result<Polled> {
     let mut inbox = Inbox::default();
     for row in rows {
         let id = || numbers(row).first().copied().ok_or_else(unexpected);
-        let data = || Bytes::copy_from_slice(row.get(3));
-        match row.get::<_, i8>(0).cast_unsigned() {
-            b'm' => messages.push((Channel(id()?), data())),
-            b'b' => inbox.batches.push((id()?, data())),
-            b'r' => {
-                inbox.requests.push((id()?, Request { fields: schema::fields_of(row.get(2)), data: data() }))
-            }
-            b'c' => inbox.cursor = row.get(2),
+        let data = || column(row, 3).map(Bytes::copy_from_slice);
+        match column::<i8>(row, 0)?.cast_unsigned() {
+            b'm' => messages.push((Channel(id()?), data()?)),
+            b'b' => inbox.batches.push((id()?, data()?)),
+            b'r' => inbox
+                .requests
+                .push((id()?, Request { fields: schema::fields_of(column(row, 2)?), data: data()? })),
+            b'c' => inbox.cursor = column(row, 2)?,
             _ => {}
         }
     }
@@ -225,12 +230,18 @@ fn read_fetched(needs: &[Need], rows: &[Row]) -> Result<Fetched> {
     let [now, run, number, token, ref requests @ ..] = numbers(first)[..] else { return Err(unexpected()) };
     let mut parts = vec![Part::default(); needs.len()];
     for row in rows {
-        let place = usize::try_from(row.get::<_, i32>(0) - 1).ok().filter(|place| *place < needs.len());
+        let place = usize::try_from(column::<i32>(row, 0)? - 1).ok().filter(|place| *place < needs.len());
         let place = place.ok_or_else(unexpected)?;
-        match row.get(2) {
+        match column(row, 2)? {
             Some(front) => {
-                let rest: Option<&[u8]> = row.get(3);
-                keys::add_row(&mut parts[place], &needs[place], front, rest.unwrap_or_default(), row.get(4));
+                let rest: Option<&[u8]> = column(row, 3)?;
+                keys::add_row(
+                    &mut parts[place],
+                    &needs[place],
+                    front,
+                    rest.unwrap_or_default(),
+                    column(row, 4)?,
+                );
             }
             None => parts[place].count = numbers(row).first().map_or(0, |count| *count as usize),
         }

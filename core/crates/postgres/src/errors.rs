@@ -28,10 +28,11 @@ pub(crate) fn of_driver(error: tokio_postgres::Error) -> Error {
             "{REFUSED} without a password: put it into the url, PGPASSWORD or ~/.pgpass"
         ));
     }
-    let is_broken = error.source().and_then(|source| source.downcast_ref::<std::io::Error>());
-    let is_broken = is_broken.is_some_and(|error| error.kind() != std::io::ErrorKind::InvalidData);
-    if what.contains("TLS") && !is_broken {
-        return Error::invalid(format!("TLS has failed: {cause}; check sslmode and sslrootcert"));
+    let of_socket = error.source().and_then(|source| source.downcast_ref::<std::io::Error>());
+    let is_broken = of_socket.is_some_and(|error| error.kind() != std::io::ErrorKind::InvalidData);
+    // With TLS 1.3, a server refuses the client's certificate only after the handshake.
+    if (what.contains("TLS") || cause.contains("fatal alert")) && !is_broken {
+        return Error::invalid(format!("TLS has failed: {cause}; check sslmode, sslrootcert and sslcert"));
     }
     if what.contains("authentication") || what.contains("configuration") {
         return Error::invalid(format!("{what}: {cause}"));

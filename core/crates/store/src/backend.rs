@@ -17,6 +17,7 @@ use std::path::Path;
 use std::pin::Pin;
 
 use ponos_model::error::{Error, Result};
+use ponos_pool_model::pool::store::TASKS_PER_SYNC;
 
 use crate::machine::{Answer, Command};
 use crate::notice::{Channel, Notice};
@@ -49,6 +50,11 @@ pub trait Backend: Send + Sync {
     /// Whether the [subscriber](Subscriber::id) of another client has the store open.
     fn has_subscriber(&self, _id: u64) -> bool {
         false
+    }
+
+    /// How many tasks a worker ends and claims in one command. Where commits are scarce, it is more than usual.
+    fn tasks_per_sync(&self) -> usize {
+        TASKS_PER_SYNC
     }
 
     /// Whether users' transactions can add [requests](crate::machine::requests).

@@ -6,6 +6,7 @@ use std::ops::Bound;
 use bytes::Bytes;
 use ponos_model::error::Result;
 use ponos_model::hash::FixedMap;
+use ponos_pool_model::pool::store::TASKS_PER_SYNC;
 use smallvec::SmallVec;
 
 /// The number of a table. A table without rows does not exist, so none has to be created.
@@ -84,6 +85,11 @@ pub trait Snapshot {
             true
         })?;
         Ok(count)
+    }
+
+    /// How many tasks a worker may claim in one command on it: see [`Backend::tasks_per_sync`](crate::backend::Backend::tasks_per_sync).
+    fn tasks_per_sync(&self) -> usize {
+        TASKS_PER_SYNC
     }
 }
 

@@ -83,6 +83,10 @@ impl<'a> Transaction<'a> {
         self.notices.clear();
     }
 
+    pub(crate) fn tasks_per_sync(&self) -> usize {
+        self.base.unwrap_or(self.buffer).tasks_per_sync()
+    }
+
     fn checked<T: Default>(&self, read: Result<T>) -> T {
         read.unwrap_or_else(|error| {
             self.failure.get_or_init(|| error);

@@ -76,6 +76,10 @@ impl PoolEngine for StoredPool {
         self.with_requests(send, |reply| *reply == command::Reply::NotFound(()))
     }
 
+    fn tasks_per_sync(&self) -> usize {
+        self.handle.store.backend.tasks_per_sync()
+    }
+
     fn rows(&self, table: Table, keys: &[Key]) -> Reply<'_, Vec<Option<Bytes>>> {
         let keys: Arc<[Key]> = keys.into();
         let head = keys::head("");

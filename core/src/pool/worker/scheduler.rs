@@ -11,6 +11,7 @@ use super::runner::{Runner, State};
 use crate::error::{Error, ErrorKind, Result};
 use crate::model::backoff::doubled;
 use crate::model::pool::command::{Command, Reply, Sync};
+use crate::model::pool::store::TASKS_PER_SYNC;
 use crate::model::pool::task::NEWS;
 use crate::model::pool::{NEVER, TaskId, keys};
 use crate::pool::shared::accepted;
@@ -22,13 +23,15 @@ const BACKOFF: (u64, u64) = (20, 1_000);
 /// How long a worker leaves a timer to the timekeeper.
 const SECOND_IN_LINE: Duration = Duration::from_millis(350);
 
-/// The most ends in one call, and about the most bytes.
-const ENDS: (usize, usize) = (24, 1 << 20);
+/// About the most bytes of the ends in one call.
+const END_BYTES: usize = 1 << 20;
 
 /// What the scheduler does next.
 enum Next {
     Sync(Sync),
     Sweep,
+    /// Both at once, so that they share a commit.
+    SweepAndSync(Sync),
     Wait(Option<Instant>),
     Leave,
 }
@@ -89,6 +92,10 @@ impl Runner {
                 match self.next() {
                     Next::Sync(sync) => self.sync(sync).await,
                     Next::Sweep => self.sweep().await,
+                    Next::SweepAndSync(sync) => {
+                        let (swept, synced) = tokio::join!(biased; self.sweep(), self.sync(sync));
+                        synced.and(swept)
+                    }
                     Next::Leave => return Ok(()),
                     Next::Wait(until) => {
                         self.wait(until).await;
@@ -158,7 +165,12 @@ impl Runner {
         let has_turn = session.swept_after != session.confirmed || !(must_sync || state.due <= now);
         if session.sweep <= now && has_turn && !state.is_closing {
             state.session.swept_after = session.confirmed;
-            return Next::Sweep;
+            let are_commits_scarce = self.link.tasks_per_sync() > TASKS_PER_SYNC;
+            return if must_sync && are_commits_scarce {
+                Next::SweepAndSync(self.request(state))
+            } else {
+                Next::Sweep
+            };
         }
         if must_sync {
             return Next::Sync(self.request(state));
@@ -193,8 +205,8 @@ impl Runner {
         let (room, running) = self.runtime.with(|calls| (calls.room(), calls.admitted()));
         let room = if takes_work && !self.pool.shared.quarantine.is_closed() { room } else { 0 };
         let mut bytes = 0;
-        let ends = state.ends.iter().take(ENDS.0).take_while(|end| {
-            let fits = bytes < ENDS.1;
+        let ends = state.ends.iter().take(self.link.tasks_per_sync()).take_while(|end| {
+            let fits = bytes < END_BYTES;
             bytes += end.value.len();
             fits
         });

@@ -189,7 +189,7 @@ fn method(
         }
     } else if operation.options.is_some() {
         takes.push(options(operation, &fields).0);
-        format!("read(this[NATIVE], {id:?}, [{sends}, checked(options ?? {{}})])")
+        format!("read(this[NATIVE], {id:?}, [{sends}, unlessAborted(options ?? {{}})])")
     } else if sends.is_empty() {
         format!("read(this[NATIVE], {id:?})")
     } else {

@@ -27,6 +27,9 @@ pub enum Table {
 
 codes!(Table { Records, Accounts, Limits, Routes });
 
+/// How many tasks a sync ends and claims at most. With a page of timers, a full sync then takes Redis about 5 ms.
+pub const TASKS_PER_SYNC: usize = 24;
+
 /// Tables, one sorted index and the heartbeats of workers.
 pub trait Store {
     /// Reads a value.
@@ -45,4 +48,8 @@ pub trait Store {
     fn heartbeat(&self, worker: WorkerId) -> Option<u64>;
     /// Writes the heartbeat of a worker, or deletes it.
     fn set_heartbeat(&mut self, worker: WorkerId, beat: Option<u64>);
+    /// Its own [`TASKS_PER_SYNC`].
+    fn tasks_per_sync(&self) -> usize {
+        TASKS_PER_SYNC
+    }
 }

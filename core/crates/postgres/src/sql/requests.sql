@@ -24,7 +24,9 @@ DECLARE
     object bytea := convert_to(fields ->> 'scope', 'UTF8') || CASE WHEN is_stream THEN '\x0073' ELSE '\x0077' END::bytea
         || convert_to(fields ->> 'name', 'UTF8');
 BEGIN
-    IF data IS NULL OR length(data) > 68157440 THEN
+    IF object IS NULL THEN
+        PERFORM ponos.refuse('the name of the pool or stream must not be null');
+    ELSIF data IS NULL OR length(data) > 68157440 THEN
         PERFORM ponos.refuse('the payload must not be null, and may have up to 64 MiB');
     END IF;
     IF headers IS NOT NULL THEN

@@ -44,7 +44,7 @@ SELECT p.scope, p.pool, ponos.text_of(substr(task.key, 2)) AS id, ponos.name_at(
     ponos.number_at(task.value, 53, 4) AS attempts,
     to_timestamp(ponos.number_at(task.value, 9, 8) / 1000 / 1e3) AS created,
     CASE WHEN letter IN ('d', 'y') THEN to_timestamp(least(ponos.number_at(task.value, 1, 8), 253402300799000) / 1e3) END AS due,
-    CASE WHEN letter IN ('o', 'c', 'x') THEN to_timestamp(ponos.number_at(task.value, 1, 8) / 1000 / 1e3) END AS ended,
+    CASE WHEN letter IN ('o', 'c', 'x', 'p') THEN to_timestamp(ponos.number_at(task.value, 1, 8) / 1000 / 1e3) END AS ended,
     (SELECT ponos.text_of(value) FROM ponos.rows WHERE tbl = p.records AND key = 'q'::bytea || substr(task.value, 10, 8)
         || int2send((length(task.key) - 1)::smallint) || substr(task.key, 2) || 'e'::bytea) AS error,
     (SELECT ponos.payload_of(value) FROM ponos.rows

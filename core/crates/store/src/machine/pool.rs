@@ -59,6 +59,10 @@ impl Store for Tables<'_, '_> {
         let beat = beat.map(|beat| beat.to_be_bytes().to_vec().into());
         self.tx.set(self.pool.tables[HEARTBEATS], &worker.to_be_bytes(), beat);
     }
+
+    fn tasks_per_sync(&self) -> usize {
+        self.tx.tasks_per_sync()
+    }
 }
 
 /// The first `limit` entries of a range, as far as they have a prefix.

@@ -11,8 +11,7 @@ use super::super::wire::Wire;
 use super::fronts::Front;
 use super::{FEW_CLASSES, Machine, include};
 
-/// The most tasks in one reply, and about the most bytes. With a page of timers, a full sync then takes Redis about 5 ms at most.
-pub(super) const CLAIMS: usize = 24;
+/// About the most bytes of the tasks in one reply.
 const BYTES: usize = 1 << 20;
 
 /// What a worker can still start.
@@ -57,7 +56,7 @@ impl Machine<'_> {
             let Some((_, tenant)) = turn.filter(|_| candidates.iter().any(|each| !each.is_foreign)) else {
                 return;
             };
-            let is_long = self.synced.claimed.len() >= CLAIMS || bytes >= BYTES;
+            let is_long = self.synced.claimed.len() >= self.store.tasks_per_sync() || bytes >= BYTES;
             if is_long || self.effort <= 0 {
                 self.synced.more = true;
                 return;

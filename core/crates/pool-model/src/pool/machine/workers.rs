@@ -8,7 +8,7 @@ use super::super::records::{Member, Served, Session, State};
 use super::super::task::shadow;
 use super::super::wire::Wire;
 use super::super::{NEVER, WorkerId};
-use super::claim::{CLAIMS, Room};
+use super::claim::Room;
 use super::{CONFLICT, DONE, FENCED, Machine, Notice, PAGE, Reply, Table};
 
 /// How late a timer may be before another worker becomes the timekeeper.
@@ -187,7 +187,9 @@ impl Machine<'_> {
     /// Hands over the claims of a reply that was lost.
     fn recover(&mut self, sync: &Sync) {
         let prefix = keys::claims(sync.worker);
-        for claim in self.store.range(&prefix, &prefix.clone().number(sync.seen + 1), CLAIMS) {
+        for claim in
+            self.store.range(&prefix, &prefix.clone().number(sync.seen + 1), self.store.tasks_per_sync())
+        {
             let (fence, id) = keys::split(&prefix, &claim);
             if let Some(task) = self.listed_task(&prefix, fence, id) {
                 self.hand_over(&task);
