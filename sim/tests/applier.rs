@@ -37,7 +37,7 @@ fn simulate(seed: u64, story: impl AsyncFnOnce(Arc<Database>) + Send + 'static) 
 }
 
 /// A publish that would be appended twice if it were applied twice.
-fn event(id: OpId) -> Command {
+fn event_in(stream: &str, id: OpId) -> Command {
     let item = Item {
         record: Record::pack(Draft { id, topic: "t", ..Draft::default() }),
         dedup: "".into(),
@@ -45,7 +45,7 @@ fn event(id: OpId) -> Command {
     };
     let publish = Publish { items: [item].into(), ..Publish::default() };
     Command::Stream(
-        Object::new("s", Kind::Stream, "s", "bytes"),
+        Object::new("s", Kind::Stream, stream, "bytes"),
         StreamCommand::Publish(publish, Retention::default()),
     )
 }
@@ -58,7 +58,7 @@ async fn publish(backend: Remote, writer: u64, mut chance: Chance) -> [BTreeSet<
         let mut replies = Vec::new();
         for _ in 0..=chance.below(6) {
             seq += 1;
-            replies.push((seq, backend.apply(event(OpId { writer, seq }))));
+            replies.push((seq, backend.apply(event_in("s", OpId { writer, seq }))));
             sleep(ms(chance.below(3))).await;
         }
         for (seq, reply) in replies {
@@ -200,8 +200,11 @@ fn a_backlog_shares_commits_and_reads_ahead() {
             started.recv().await;
         }
         let Costs { calls, misses, commits, rows } = costs(&database);
-        println!("for 1,000 tasks: {:?}", [calls, misses, commits, rows].map(|count| count * 1_000 / TASKS));
-        assert!(calls < TASKS / 4 && misses < TASKS / 100 && commits < TASKS / 16 && rows < TASKS * 16);
+        let costs = [calls, misses, commits, rows].map(|count| count * 1_000 / TASKS);
+        assert!(
+            costs.iter().zip([120, 12, 25, 12_000]).all(|(cost, most)| *cost <= most),
+            "for 1,000 tasks: {costs:?}"
+        );
     });
 }
 
@@ -302,17 +305,35 @@ fn commits_that_a_promoted_replica_lacks_are_reported_and_copies_follow_it() {
         writer.set("kept", "1").await.unwrap();
         let mut replica = database.model.lock().clone();
         writer.set("lost", "1").await.unwrap();
+        let (_producer, tasks) = pool(&database, 2, false).await;
+        sleep(ms(3_000)).await;
         sleep(ms(10)).await;
         replica.restart();
         *database.model.lock() = replica;
         writer.set("new", "1").await.unwrap();
         sleep(ms(2_000)).await;
-        for map in [writer, reader] {
+        for map in [&writer, &reader] {
             assert_eq!(["kept", "lost", "new"].map(|key| map.get(key).is_some()), [true, false, true]);
         }
-        assert_eq!(
-            log.lines().iter().filter(|line| line.contains("has lost acknowledged writes")).count(),
-            2
-        );
+        let reports =
+            || log.lines().iter().filter(|line| line.contains("has lost acknowledged writes")).count();
+        assert_eq!(reports(), 2);
+        for _ in 0..9 {
+            sleep(ms(9_000)).await;
+            writer.incr("n", 1).await.unwrap();
+        }
+        tasks.enqueue("k", "x").await.unwrap();
+        assert_eq!(reports(), 3, "an idle client learns of it too, when that commit would be trimmed");
+    });
+}
+
+#[test]
+fn a_turn_that_creates_many_objects_fetches_their_rows_together() {
+    simulate(1, async |database| {
+        let (backend, _) = database.backend(0, false).await.unwrap();
+        join_all((0..200).map(|number| backend.apply(event_in(&format!("s{number}"), OpId::default()))))
+            .await;
+        let Costs { misses, commits, .. } = costs(&database);
+        assert!(commits == 1 && misses < 4, "{commits} commits and {misses} fetches");
     });
 }

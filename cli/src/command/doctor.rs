@@ -62,8 +62,10 @@ impl Doctor {
     }
 
     async fn of_server(&self, context: &Context) -> Outcome<Vec<Problem>> {
-        let is_file = doctor::is_file(context.url()?);
-        let findings = if is_file { context.client().await?.check().await? } else { Vec::new() };
+        let url = context.url()?;
+        let is_sql =
+            doctor::is_file(url) || url.split(':').take(2).any(|scheme| scheme.starts_with("postgres"));
+        let findings = if is_sql { context.client().await?.check().await? } else { Vec::new() };
         let mut listing = context.listing().await?;
         if listing.objects.is_empty() && listing.unreachable.is_empty() {
             terminal::note(
@@ -72,7 +74,8 @@ impl Doctor {
         }
         listing.objects.retain(|object| object.kind != ObjectKind::Map);
         let survey = survey(context.client().await?, &listing.objects, Some(self.patience)).await?;
-        Ok([doctor::of_file(&findings), doctor::unreachable(&listing.unreachable), survey.problems].concat())
+        Ok([doctor::of_findings(&findings), doctor::unreachable(&listing.unreachable), survey.problems]
+            .concat())
     }
 }
 

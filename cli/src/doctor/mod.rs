@@ -115,16 +115,18 @@ pub(crate) fn is_file(url: &str) -> bool {
     url.starts_with("sqlite")
 }
 
-/// The problems of a SQLite file, which answers reads also while it takes no writes.
-pub(crate) fn of_file(findings: &[ponos::Finding]) -> Vec<Problem> {
+/// The problems of a SQLite file, which answers reads also while it takes no writes, and the refused requests of Postgres.
+pub(crate) fn of_findings(findings: &[ponos::Finding]) -> Vec<Problem> {
     let problem = |finding: &ponos::Finding| {
         let (severity, cause, remedy) = match (&*finding.subject, finding.severity) {
             ("writes", _) => (Severity::Critical, "unreachable", FREE_FILE),
             ("disk", ponos::Severity::Danger) => (Severity::Critical, "disk_full", &*finding.remedy),
             ("disk", ponos::Severity::Warning) => (Severity::Warning, "disk_full", &*finding.remedy),
+            ("requests", ponos::Severity::Warning) => (Severity::Warning, "refused", &*finding.remedy),
             _ => return None,
         };
-        Some(Problem::new(severity, cause, finding.message.clone(), remedy).about(json!({ "type": "file" })))
+        let place = if finding.subject == "requests" { "server" } else { "file" };
+        Some(Problem::new(severity, cause, finding.message.clone(), remedy).about(json!({ "type": place })))
     };
     findings.iter().filter_map(problem).collect()
 }

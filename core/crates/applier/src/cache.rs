@@ -217,6 +217,12 @@ impl Cache {
         }
     }
 
+    /// Takes in a new table.
+    pub(crate) fn add_empty(&mut self, table: Table) {
+        self.bytes += size(&[], NO_END);
+        self.tables.entry(table).or_default().add_span(Key::new(), Span { end: NO_END.into(), readahead: 0 });
+    }
+
     /// Takes in a write.
     pub(crate) fn set(&mut self, table: Table, key: &[u8], value: Option<Bytes>) {
         let rows = &mut self.tables.entry(table).or_default().rows;

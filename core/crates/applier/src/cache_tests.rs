@@ -58,7 +58,7 @@ fn fetches_of_a_pool(seed: u64, cache_bytes: usize) -> usize {
         let (_, message) = commit.messages.iter().find(|(channel, _)| channel.0 == 1).unwrap();
         assert_eq!(batch::decode_outcomes(message), [(header.id, Outcome::Applied(wanted))], "seed {seed}");
         assert!(model.commit(0, &commit));
-        turn.writes.writes().for_each(|(table, key, value)| cache.set(table, key, value.cloned()));
+        turn.update(&mut cache);
         cache.tick(cache_bytes);
         assert!(cache.bytes() <= cache_bytes);
     }

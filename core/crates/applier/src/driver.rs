@@ -312,7 +312,7 @@ impl Driver {
         let best = foreign.iter().map(|(header, _)| header).max_by_key(|header| header.rank);
         let commit = Commit {
             after: self.head.mark,
-            token: time::random_u64(),
+            token: Mark::new_token(self.run),
             applier: best
                 .filter(|best| best.rank > self.pace.rank)
                 .map_or(self.pace.client, |best| best.id.client),
@@ -364,10 +364,7 @@ impl Driver {
 
     /// Takes in a commit that is stored.
     fn finish(&mut self, commit: &Commit, turn: &Turn, had_requests: bool) {
-        // A value may be a slice of a whole batch, which it must not keep in memory.
-        for (table, key, value) in turn.writes.writes() {
-            self.cache.set(table, key, value.map(|value| bytes::Bytes::copy_from_slice(value)));
-        }
+        turn.update(&mut self.cache);
         self.cache.tick(CACHE);
         self.cached = commit.mark();
         self.reached = Some(commit.mark());
@@ -391,7 +388,7 @@ impl Driver {
         if self.head.applier == self.pace.client && self.failures == 0 && !self.shared.bell.rings().is_cut {
             let commit = Commit {
                 after: self.head.mark,
-                token: time::random_u64(),
+                token: Mark::new_token(self.run),
                 applier: NOBODY,
                 at: self.head.at,
                 ..Commit::default()

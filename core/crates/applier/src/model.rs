@@ -31,6 +31,8 @@ pub struct Model {
     commits: VecDeque<Stored>,
     batches: BTreeMap<u64, Bytes>,
     requests: BTreeMap<u64, Request>,
+    /// The last commit of each era, but for the head.
+    eras: BTreeMap<u64, u64>,
     last_number: u64,
     run: u64,
     /// The requests that were refused, with the reasons.
@@ -44,6 +46,7 @@ impl Default for Model {
             commits: [Stored::default()].into(),
             batches: BTreeMap::new(),
             requests: BTreeMap::new(),
+            eras: BTreeMap::new(),
             last_number: 0,
             run: 2,
             refused: Vec::new(),
@@ -79,6 +82,11 @@ impl Model {
         Head { age: Duration::from_millis(now.abs_diff(last.committed)), ..last.head }
     }
 
+    fn last_of(&self, era: u64) -> Option<u64> {
+        let head = self.head(0).mark;
+        if head.era() == era { Some(head.number) } else { self.eras.get(&era).copied() }
+    }
+
     /// See [`Server::poll`](crate::server::Server::poll).
     #[must_use]
     pub fn poll(&self, now: u64, poll: &Poll) -> Polled {
@@ -86,7 +94,7 @@ impl Model {
         let after = poll.after.unwrap_or(head.mark);
         let continuity = match self.commits.iter().find(|commit| commit.head.mark.number == after.number) {
             Some(commit) if commit.head.mark == after => Continuity::Whole,
-            None if after.number < head.mark.number => Continuity::Trimmed,
+            None if self.last_of(after.era()).is_some_and(|last| after.number <= last) => Continuity::Trimmed,
             _ => Continuity::Forked,
         };
         let is_new =
@@ -123,6 +131,7 @@ impl Model {
         if self.head(now).mark != commit.after {
             return false;
         }
+        self.eras.insert(commit.after.era(), commit.after.number);
         commit.deleted.iter().for_each(|key| drop(self.rows.remove(key)));
         for (table, key, value) in commit.inserted.iter().cloned() {
             assert!(self.rows.insert((table, key), value).is_none(), "a row has two versions");

@@ -3,6 +3,8 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_base::time;
+use ponos_model::hash;
 use ponos_store::backend::Reply;
 use ponos_store::machine::requests::Request;
 use ponos_store::notice::Channel;
@@ -38,8 +40,22 @@ pub trait Server: Send + Sync {
 pub struct Mark {
     /// Its place in the history.
     pub number: u64,
-    /// A random number. After a failover, another commit may have the same place.
+    /// After a failover, another commit may have the same place, but has another token. Its high half is its [era](Mark::era), and
+    /// the rest is random.
     pub token: u64,
+}
+
+impl Mark {
+    /// Stands for the run of the server in which it was made. A server keeps the last number of each era for ever, so it can tell
+    /// whether it has lost a commit that it would have trimmed by now.
+    #[must_use]
+    pub const fn era(self) -> u64 {
+        self.token >> 32
+    }
+
+    pub(crate) fn new_token(run: u64) -> u64 {
+        hash::stable(&run.to_be_bytes()) << 32 | time::random_u64() >> 32
+    }
 }
 
 /// See [`Server::poll`].

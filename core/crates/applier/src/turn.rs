@@ -9,7 +9,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use bytes::Bytes;
 use ponos_model::error::{Error, Result};
 use ponos_store::machine::requests::{self, Request};
-use ponos_store::machine::{self, Command, sessions};
+use ponos_store::machine::{self, Command, catalog, sessions};
 use ponos_store::notice::{Channel, Notice};
 use ponos_store::rows::{Buffer, Range, Snapshot, Table, Visitor};
 use ponos_store::transaction::Moment;
@@ -30,7 +30,9 @@ pub(crate) type Batch<'a> = (Header, Option<&'a [Command]>);
 /// The result of a run without a miss.
 #[derive(Default)]
 pub(crate) struct Turn {
-    pub(crate) writes: Buffer,
+    writes: Buffer,
+    /// The numbers of the tables that it has made.
+    new_tables: std::ops::Range<u64>,
     pub(crate) notices: Vec<Notice>,
     /// By client.
     pub(crate) outcomes: BTreeMap<u64, Outcomes>,
@@ -42,6 +44,8 @@ pub(crate) struct Turn {
 struct Cached<'a> {
     cache: &'a Cache,
     needs: RefCell<BTreeSet<Need>>,
+    /// The tables from this one on are empty. Without this, each new object of a turn would take a fetch of its own.
+    unused: Table,
     /// The tables and the first bytes of the keys that were missed.
     sorts: RefCell<BTreeSet<(Table, Option<u8>)>>,
 }
@@ -59,11 +63,17 @@ impl Cached<'_> {
 
 impl Snapshot for Cached<'_> {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>> {
+        if table >= self.unused {
+            return Ok(None);
+        }
         self.cache.get(table, key).map_err(|miss| self.note(table, miss, 0))
     }
 
     fn scan(&self, table: Table, range: Range<'_>, visit: Visitor<'_>) -> Result<()> {
         debug_assert!(!range.is_reversed, "only queries read backwards");
+        if table >= self.unused {
+            return Ok(());
+        }
         self.cache.scan(table, range, visit).map_err(|miss| self.note(table, miss, range.expected))
     }
 
@@ -79,7 +89,9 @@ pub(crate) fn run(
     requests: &[(u64, Request)],
     batches: &[Batch<'_>],
 ) -> Result<Turn, Vec<Need>> {
-    let base = Cached { cache, needs: RefCell::default(), sorts: RefCell::default() };
+    let mut base =
+        Cached { cache, needs: RefCell::default(), unused: Table(u64::MAX), sorts: RefCell::default() };
+    base.unused = catalog::first_unused(&base).unwrap_or(base.unused);
     let mut turn = Turn::default();
     for (number, request) in requests {
         let applied =
@@ -92,6 +104,8 @@ pub(crate) fn run(
             commands.map_or(Outcome::Unknown, |commands| turn.apply(&base, moment, header, commands));
         turn.outcomes.entry(header.id.client).or_default().push((header.id, outcome));
     }
+    // The buffer has the counter only if a table was made.
+    turn.new_tables = base.unused.0..catalog::first_unused(&turn.writes).map_or(0, |table| table.0);
     let needs = base.needs.into_inner();
     if needs.is_empty() { Ok(turn) } else { Err(needs.into_iter().collect()) }
 }
@@ -114,11 +128,21 @@ impl Turn {
         Outcome::Applied(answers.collect())
     }
 
+    /// Brings the cache up to its commit.
+    pub(crate) fn update(&self, cache: &mut Cache) {
+        self.new_tables.clone().for_each(|table| cache.add_empty(Table(table)));
+        // A value may be a slice of a whole batch, which it must not keep in memory.
+        for (table, key, value) in self.writes.writes() {
+            cache.set(table, key, value.map(|value| Bytes::copy_from_slice(value)));
+        }
+    }
+
     /// The rows and the messages of its commit.
     pub(crate) fn changes(&mut self, cache: &Cache) -> Commit {
         let mut commit = Commit { requests: std::mem::take(&mut self.requests), ..Commit::default() };
         for (table, key, value) in self.writes.writes() {
-            let before = cache.get(table, key).ok();
+            let before =
+                if self.new_tables.contains(&table.0) { Some(None) } else { cache.get(table, key).ok() };
             if before.as_ref().is_some_and(|before| before.as_ref() == value) {
                 continue;
             }

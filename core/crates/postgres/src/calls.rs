@@ -48,6 +48,18 @@ fn unexpected() -> Error {
     Error::unavailable("the schema has no last commit: it is being restored, or its tables were changed")
 }
 
+/// A text that a database of any encoding can store.
+fn in_ascii(text: &str) -> String {
+    let is_plain = |character: char| character.is_ascii() && character != '\0';
+    text.chars()
+        .map(
+            |character| {
+                if is_plain(character) { character.into() } else { character.escape_unicode().to_string() }
+            },
+        )
+        .collect()
+}
+
 /// The columns of some keys.
 fn key_columns<'a>(keys: impl Iterator<Item = &'a Key>) -> (Vec<&'a [u8]>, Vec<Option<&'a [u8]>>) {
     keys.map(|key| keys::split(key)).unzip()
@@ -137,7 +149,7 @@ impl Calls {
         let versions = keys::versions(commit.mark().number, inserted.iter().map(|(_, key, _)| &key[..]));
         let values: Vec<_> = inserted.iter().map(|(.., value)| &value[..]).collect();
         let notices: Vec<_> = messages.iter().map(|(_, message)| &message[..]).collect();
-        let reasons: Vec<_> = requests.iter().map(|(_, reason)| reason.as_deref()).collect();
+        let reasons: Vec<_> = requests.iter().map(|(_, reason)| reason.as_deref().map(in_ascii)).collect();
         let parameters: [(&(dyn ToSql + Sync), Type); 20] = [
             (&FORMAT, Type::INT4),
             (&after.number.cast_signed(), Type::INT8),

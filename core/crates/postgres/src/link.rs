@@ -41,6 +41,16 @@ async fn first_row(client: &Client, question: &str) -> Result<SimpleQueryRow> {
         .ok_or_else(|| Error::invalid("the server does not answer as Postgres does"))
 }
 
+/// Whether two connections visibly share or change their sessions. A `LISTEN` would then stay in a session of others.
+async fn is_pooled(one: &Client, other: &Client) -> Result<bool> {
+    let mut sessions = Vec::new();
+    for client in [one, one, other, one] {
+        sessions
+            .push(first_row(client, "SELECT pg_catalog.pg_backend_pid()").await?.get(0).map(str::to_owned));
+    }
+    Ok(sessions[0] != sessions[1] || sessions[0] == sessions[2] || sessions[0] != sessions[3])
+}
+
 /// Makes the connections of one link.
 struct Dialer<'a> {
     bell: &'a Arc<Bell>,
@@ -105,9 +115,7 @@ impl Dialer<'_> {
 
     /// Listens, if a notification from another connection arrives. Through a pooler it does not, although `LISTEN` succeeds.
     async fn listen(&self, listener: &Client, other: &Client) -> Result<bool> {
-        // A pooler that is not busy gives both the same session, and then there is nothing to wait for.
-        let session = "SELECT pg_catalog.pg_backend_pid()";
-        if first_row(listener, session).await?.get(0) == first_row(other, session).await?.get(0) {
+        if is_pooled(listener, other).await? {
             return Ok(false);
         }
         let probe = format!("ponos_probe_{:x}", time::random_u64());

@@ -26,6 +26,9 @@ const PAUSE_AFTER_REFUSAL: Duration = Duration::from_secs(1);
 /// The least time that a statement gets, however short the timeout of calls is.
 const LEAST_PATIENCE: Duration = Duration::from_secs(2);
 
+/// For this long after a statement has taken too long, the next ones get twice the time. It may be large, and stay first in the inbox.
+const LENIENT: Duration = Duration::from_secs(60);
+
 /// Whether a client reaches its database.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {
@@ -72,6 +75,8 @@ pub struct Postgres {
     calls: Calls,
     bell: Arc<Bell>,
     timeout: Duration,
+    /// A longer one, and until when it counts.
+    longer_timeout: Mutex<Option<(Duration, Instant)>>,
     targets: Mutex<Arc<Targets>>,
     link: Mutex<Option<Arc<Link>>>,
     /// Is held while connecting. It has the last failure, and until when that counts.
@@ -100,6 +105,7 @@ impl Postgres {
             calls: Calls::new(&url.schema),
             bell,
             timeout: timeout.max(LEAST_PATIENCE),
+            longer_timeout: Mutex::default(),
             targets: Mutex::new(Arc::new(targets)),
             link: Mutex::default(),
             connecting: tokio::sync::Mutex::default(),
@@ -159,10 +165,13 @@ impl Postgres {
 
     /// Waits for a call. If it hangs or the server is in trouble, the link is given up: the primary may be another one now.
     async fn call<T>(&self, link: &Link, call: impl Future<Output = Result<T>>) -> Result<T> {
+        let longer = self.longer_timeout.lock().filter(|(_, until)| time::awake() < *until);
+        let timeout = longer.map_or(self.timeout, |(timeout, _)| timeout);
         let answer = tokio::select! {
             biased;
             answer = call => answer,
-            () = time::sleep_awake(time::awake() + self.timeout) => {
+            () = time::sleep_awake(time::awake() + timeout) => {
+                *self.longer_timeout.lock() = Some(((timeout * 2).min(LENIENT.max(timeout)), time::awake() + LENIENT));
                 Err(Error::unavailable(format!("{} has not answered in time", link.host)).with_maybe_applied(true))
             }
         };

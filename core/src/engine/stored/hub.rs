@@ -159,6 +159,10 @@ impl Hub {
         all.by_object.keys().filter_map(|key| Some((Object::of_key(key)?, count(key)))).collect()
     }
 
+    pub(super) fn has_lost_writes(&self, object: &Object) -> bool {
+        self.listeners.lock().losses.contains_key(object.key())
+    }
+
     fn mailbox_name(&self) -> String {
         format!("{:016x}", self.id)
     }

@@ -125,6 +125,10 @@ impl PoolEngine for StoredPool {
         self.handle.read(pool::heartbeats)
     }
 
+    fn has_lost_writes(&self) -> Reply<'_, bool> {
+        Box::pin(ready(Ok(self.handle.store.hub.has_lost_writes(&self.handle.object))))
+    }
+
     fn destroy(&self) -> Reply<'_, bool> {
         self.handle.store.apply(machine::Command::DestroyPool(self.handle.object.clone()))
     }

@@ -50,7 +50,9 @@ BEGIN
     IF known IS NOT NULL AND (known <> head.number OR known_token <> head.token) THEN
         continuity := coalesce(
             (SELECT CASE WHEN token = known_token THEN 0 ELSE 2 END FROM ponos.commits WHERE number = known),
-            CASE WHEN known < head.number THEN 1 ELSE 2 END);
+            CASE WHEN known_token >> 32 = head.token >> 32 AND known < head.number THEN 1 END,
+            (SELECT 1 FROM ponos.eras WHERE era = known_token >> 32 AND known <= last_commit),
+            2);
     END IF;
     IF known < head.number AND continuity <> 2 THEN
         FOR item IN
@@ -161,6 +163,10 @@ BEGIN
     END IF;
     IF current_setting('synchronous_commit') = 'off' THEN
         PERFORM set_config('synchronous_commit', 'on', true);
+    END IF;
+    IF new_token >> 32 <> known_token >> 32 THEN
+        DELETE FROM ponos.eras WHERE era = known_token >> 32;
+        INSERT INTO ponos.eras VALUES (known_token >> 32, known);
     END IF;
     IF cardinality(old_keys) > 0 THEN
         DELETE FROM ponos.rows WHERE ctid = ANY (ARRAY(

@@ -35,6 +35,10 @@ BEGIN
         END IF;
         fields := fields || coalesce((SELECT jsonb_object_agg('header:' || key, value) FROM jsonb_each_text(headers)), '{}');
     END IF;
+    -- The applier has to be able to read it: this also fails for a text of SQL_ASCII that is not UTF-8.
+    IF length(convert_to(fields::text, 'UTF8')) > 65536 THEN
+        PERFORM ponos.refuse('the options of a request may have up to 64 KiB');
+    END IF;
     IF NOT (is_stream AND fields ? 'codec')
         AND (SELECT version FROM ponos.rows WHERE tbl = 1 AND key = object ORDER BY version DESC LIMIT 1) IS NULL
     THEN

@@ -31,6 +31,9 @@ CREATE TABLE ponos.commits (
 ) WITH (vacuum_truncate = off);
 INSERT INTO ponos.commits VALUES (0, (random() * 1e15)::bigint, 0, 0, 0, 0, 0, '{0,NULL,NULL}');
 
+-- The last commit of each run of a server that has ended, by the high half of its token.
+CREATE TABLE ponos.eras (era bigint PRIMARY KEY, last_commit bigint NOT NULL);
+
 -- The notices and answers of those commits.
 CREATE TABLE ponos.messages (
     number bigint NOT NULL,

@@ -10,7 +10,7 @@ use smol_str::SmolStr;
 use crate::notice::Notice;
 use crate::object::{Kind, Object};
 use crate::records::{corrupt, u64_at};
-use crate::rows::{Range, Table};
+use crate::rows::{Range, Snapshot, Table};
 use crate::transaction::{Limit, Transaction};
 
 /// By the key of an object: its [`Entry`]. Table 0 stays empty, and stands for those of an object that does not exist.
@@ -151,6 +151,15 @@ fn allocate(tx: &mut Transaction<'_>, count: u64) -> u64 {
     counters.tables += count;
     counters.save(tx);
     first
+}
+
+/// The lowest number that no table has had. So all tables from it on are empty.
+///
+/// # Errors
+/// If the read fails.
+pub fn first_unused(snapshot: &dyn Snapshot) -> Result<Table> {
+    let counters = snapshot.get(COUNTERS, &[])?.and_then(|row| Counters::read(&row));
+    Ok(Table(FIRST_TABLE + counters.unwrap_or_default().tables))
 }
 
 /// Lists a table as garbage, unless it is empty. Returns whether it has.
