@@ -192,6 +192,11 @@ async def main(pool: ponos.Pool[int]) -> None:
     d: bytes = crop.enqueue(1).result()
     app.schedule("s", crop.kind, crop.payload(1), every=1)
     pool.work({"plain": plain, "echo": lambda job: job.payload}).close()
+    in_sync: int = add.enqueue_in(object(), 4, 4).result()
+    in_async: list[str] = await (await send.enqueue_in(object(), "ann")).result()
+    with_jobs: tuple[float, bytes] = resize.enqueue_in(object(), width=1).result(), crop.enqueue_in(object(), 1).result()
+    add.enqueue_in(4, 4)  # wrong
+    not_text: str = crop.enqueue_in(object(), 1).result()  # wrong
     add.enqueue(4, "4")  # wrong
     resize.enqueue()  # wrong
     crop.payload("1")  # wrong

@@ -75,7 +75,9 @@ const tasks = new Map();
 async function place({ connection, execute }, item) {
   await execute(INSERT, item);
   await execute(PLAIN, item);
-  await send(orders, (headers) => submit(connection, orders.publishStatement("placed", { item }, { headers })));
+  await send(orders, (headers) =>
+    submit(connection, orders.publishStatement("placed", { item }, { headers })),
+  );
   await submit(connection, shop.task("t.cart").signalStatement(item, { item }));
   const options = { priority: 7, signal: new AbortController().signal };
   tasks.set(item, await invoice.enqueueIn(connection, shop, { item, day }, options));
@@ -94,7 +96,10 @@ async function refuseWrongArguments({ connection }) {
   for (const wrong of [undefined, null, url, {}, shop])
     await assert.rejects(invoice.enqueueIn(wrong, shop, order), /^TypeError: the connection must have query/);
   const unawaited = shop.enqueueStatement("invoice", {});
-  await assert.rejects(submit(connection, unawaited), /^TypeError: submit takes a connection and a statement/);
+  await assert.rejects(
+    submit(connection, unawaited),
+    /^TypeError: submit takes a connection and a statement/,
+  );
   await assert.rejects(invoice.enqueueIn(connection, shop, order, { priority: 300 }), /priority/);
   await assert.rejects(invoice.enqueueIn(connection, shop, order, { signal: AbortSignal.abort(undo) }), undo);
 }

@@ -142,7 +142,7 @@ class _Wrapped:
         result_type = options.pop("type", None) if method == "call" else None
         is_statement = method == "enqueue_statement"
         # What middleware does for an enqueue has to hold in a transaction too.
-        shown = "enqueue" if is_statement else method
+        shown: Any = "enqueue" if is_statement else method
         call = Enqueue(shown, given["kind"], payloads, cast(TaskOptions, options))
 
         def send() -> Any:
