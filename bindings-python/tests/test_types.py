@@ -195,7 +195,7 @@ async def main(pool: ponos.Pool[int]) -> None:
     in_sync: int = add.enqueue_in(object(), 4, 4).result()
     in_async: list[str] = await (await send.enqueue_in(object(), "ann")).result()
     with_jobs: tuple[float, bytes] = resize.enqueue_in(object(), width=1).result(), crop.enqueue_in(object(), 1).result()
-    add.enqueue_in(4, 4)  # wrong
+    add.enqueue_in(object(), 4, "4")  # wrong
     not_text: str = crop.enqueue_in(object(), 1).result()  # wrong
     add.enqueue(4, "4")  # wrong
     resize.enqueue()  # wrong

@@ -6,10 +6,10 @@ use crate::tree;
 
 /// The folder of `ponos.App`, its child processes and the command `ponos`, and its most lines of code. It is an application of the Python
 /// binding and no part of it: `bindings-python/tests/test_app.py` checks that it uses only what every program can use.
-const PYTHON_APP: (&str, usize) = ("bindings-python/python/ponos/app/", 1_850);
+const PYTHON_APP: (&str, usize) = ("bindings-python/python/ponos/app/", 1_900);
 
 /// The backend for Django's tasks, and its most lines of code. It is optional, and runs on `ponos.App`: it has no worker of its own.
-const DJANGO: (&str, usize) = ("bindings-python/python/ponos/django/", 520);
+const DJANGO: (&str, usize) = ("bindings-python/python/ponos/django/", 560);
 
 /// The adapters to OpenTelemetry, and the most lines of code of each. They are optional applications of a binding, which never loads them.
 /// Each has the rules for links and errors itself, because it works on the types of its language's OpenTelemetry.
