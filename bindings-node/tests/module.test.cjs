@@ -19,9 +19,11 @@ test("require gives the same classes and the same event loop as import", async (
     "open",
     "setLogger",
     "str",
+    "submit",
     "text",
     "typedJson",
     "version",
+    "viaDrizzle",
   ];
   assert.deepEqual(Object.keys(ponos).sort(), names);
   for (const [name, value] of Object.entries(ponos)) assert.equal(imported[name], value);
