@@ -23,8 +23,9 @@ from postgres_server import Postgres, programs
 WORKERS = 4
 CONCURRENCY = 64
 PATIENCE = 120
-PLAIN_INSERT = "INSERT INTO plain (payload) VALUES (repeat('x', 100))"
-ENQUEUE = "SELECT ponos.enqueue('bench', 'work', json_build_object('sent', 0, 'data', repeat('x', 100)))"
+PAYLOAD = json.dumps({"sent": 0, "data": "x" * 100})
+PLAIN_INSERT = f"INSERT INTO plain (payload) VALUES ('{PAYLOAD}')"
+ENQUEUE = f"SELECT ponos.enqueue('bench', 'work', '{PAYLOAD}')"
 
 Sample = dict[str, object]
 Reports = queue.Queue[tuple[float, str, int]]
@@ -71,7 +72,10 @@ class Bench:
         """Starts all workers at one moment. Their reports have a time, a word and a number."""
         reports: Reports = queue.Queue()
         with ExitStack() as endings:
-            workers = [endings.enter_context(running(*self.program, "work", str(CONCURRENCY))) for _ in range(WORKERS)]
+            workers = [
+                endings.enter_context(running(*self.program, "work", str(CONCURRENCY)))
+                for _ in range(WORKERS)
+            ]
             assert all(first_line(worker) == "ready" for worker in workers)
             for worker in workers:
                 tell(worker, "")
@@ -85,7 +89,9 @@ class Bench:
         ticks = 0
         for process in [pid, *Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]:
             try:
-                ticks += sum(map(int, Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()[11:15]))
+                ticks += sum(
+                    map(int, Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()[11:15])
+                )
             except OSError:
                 continue
         return ticks / os.sysconf("SC_CLK_TCK"), int(self.server.sql("SELECT pg_current_wal_lsn() - '0/0'"))
@@ -141,10 +147,15 @@ class Bench:
 
     def snapshot(self, minutes: float) -> Iterator[Sample]:
         yield {"bench": "before_snapshot", "ops_per_s": self.drain()[0]}
-        with running(programs() / "psql", "--no-psqlrc", "--quiet", "--tuples-only", self.server.url) as holder:
+        with running(
+            programs() / "psql", "--no-psqlrc", "--quiet", "--tuples-only", self.server.url
+        ) as holder:
             tell(holder, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;")
             first_line(holder)
-            yield {"bench": "wait_beside_snapshot", "p50_us": statistics.median(self.waits(300, minutes * 60))}
+            yield {
+                "bench": "wait_beside_snapshot",
+                "p50_us": statistics.median(self.waits(300, minutes * 60)),
+            }
             yield {"bench": "beside_snapshot", "ops_per_s": self.drain()[0]}
 
 
@@ -157,7 +168,10 @@ def main() -> None:
     arguments = parser.parse_args()
     program = SYSTEMS[arguments.system]()
     for part in arguments.parts:
-        with Postgres("shared_buffers=512MB", "max_wal_size=4GB") as server, running(*proxy(), str(server.port)) as slow:
+        with (
+            Postgres("shared_buffers=512MB", "max_wal_size=4GB") as server,
+            running(*proxy(), str(server.port)) as slow,
+        ):
             url = f"postgres://ponos@127.0.0.1:{first_line(slow)}/postgres?sslmode=disable"
             bench = Bench(program, server, url, arguments.tasks)
             bench.fill(0)

@@ -24,7 +24,9 @@ def go(name: str, module: Path, sources: list[str], environment: dict[str, str] 
 
 def ponos_go() -> list[str]:
     # These would override the file.
-    kept = {name: value for name, value in os.environ.items() if name not in ("GOPROXY", "GOFLAGS", "GONOSUMDB")}
+    kept = {
+        name: value for name, value in os.environ.items() if name not in ("GOPROXY", "GOFLAGS", "GONOSUMDB")
+    }
     return go("ponos", INSTALLED / "go", ["roles", "ponos"], {**kept, "GOENV": str(INSTALLED / "go/goenv")})
 
 

@@ -33,7 +33,7 @@ pub enum Work {
 
 impl Work {
     /// All of them, in their order.
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 13] = [
         Self::Maps,
         Self::Streams,
         Self::Pools,

@@ -62,6 +62,8 @@ pub enum Mishap {
 pub struct Condition {
     /// Until when its process stands still.
     pub paused_until: Option<Instant>,
+    /// How much longer than usual its round trips take.
+    pub distance: Duration,
     /// Whether its process has ended.
     pub is_killed: bool,
     /// Whether notifications are lost, as behind a pooler.
@@ -162,7 +164,7 @@ impl Database {
                     .for_each(|client| self.pause(client, Duration::from_millis(600))),
                 Fault::Break { client, up, bytes, .. } => {
                     self.strike(client, |line| {
-                        line.mishap = Some(if up { late(bytes) } else { Mishap::AnswerLost })
+                        line.mishap = Some(if up { late(bytes) } else { Mishap::AnswerLost });
                     });
                 }
                 _ => self.model.lock().restart(),
@@ -189,7 +191,7 @@ impl Database {
         }
         let channels: Vec<_> = commit.messages.iter().map(|(channel, _)| *channel).collect();
         self.ring(|bell| {
-            bell.committed(commit.mark().number, Some(&channels[..]).filter(|_| commit.applier != NOBODY))
+            bell.committed(commit.mark().number, Some(&channels[..]).filter(|_| commit.applier != NOBODY));
         });
         let mut costs = self.costs.lock();
         costs.commits += 1;
@@ -212,7 +214,8 @@ impl Line {
     /// Makes a call. A process may stop before it, and before it gets the answer.
     async fn call<T>(&self, call: impl FnOnce(Arc<Database>) -> Result<T>) -> Result<T> {
         self.end_of_pause().await;
-        sleep(ROUND_TRIP).await;
+        let distance = self.condition.lock().distance;
+        sleep(ROUND_TRIP + distance).await;
         let database =
             self.database.upgrade().filter(|_| !self.condition.lock().is_killed).ok_or_else(broken)?;
         database.costs.lock().calls += 1;

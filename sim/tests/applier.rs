@@ -14,7 +14,7 @@ use futures_util::future::join_all;
 use ponos::model::op_id::OpId;
 use ponos::model::stream::log::{Item, Publish, Retention};
 use ponos::model::stream::record::{Draft, Record};
-use ponos::pool::{BatchOptions, Handlers, Job, Pool, TaskState, WorkOptions, Worker};
+use ponos::pool::{BatchOptions, Handlers, Job, Pool, TaskOptions, TaskState, WorkOptions, Worker};
 use ponos::{Error, Ponos};
 use ponos_applier::Remote;
 use ponos_sim::database::{Costs, Database, Mishap};
@@ -293,6 +293,48 @@ fn requests_are_seen_without_a_worker_and_start_soon_with_one() {
         let began = Instant::now();
         assert_eq!(started.recv().await.unwrap(), "41");
         assert!(began.elapsed() < ms(60), "{:?}", began.elapsed());
+    });
+}
+
+#[test]
+fn a_call_does_not_overtake_the_requests_that_were_committed_before_it() {
+    for (caller, backlog) in [(0, 1), (1, 1), (0, 100), (1, 100)] {
+        simulate(1, async move |database| {
+            let pools = [pool(&database, 0, false).await, pool(&database, 1, false).await];
+            let (starts, mut started) = mpsc::channel(999);
+            let _worker = work(&pools[0].1, starts).await;
+            sleep(ms(2_000)).await;
+            for id in 0..backlog {
+                let mut keyed = request(id);
+                keyed.fields.insert("key".to_owned(), "a".to_owned());
+                database.model.lock().request(keyed);
+            }
+            pools[caller]
+                .1
+                .enqueue_with("k", backlog.to_string(), TaskOptions::default().key("a"))
+                .await
+                .unwrap();
+            for id in 0..=backlog {
+                assert_eq!(started.recv().await.unwrap(), id.to_string(), "client {caller}");
+            }
+        });
+    }
+}
+
+#[test]
+fn a_distant_worker_leaves_the_turn_to_a_near_client() {
+    simulate(1, async |database| {
+        let (_far, theirs) = pool(&database, 0, false).await;
+        database.strike(0, |line| line.distance = ms(100));
+        let _worker = work(&theirs, mpsc::channel(9).0).await;
+        sleep(ms(30_000)).await;
+        let map = database.open(1, false).await.unwrap().map("m").await.unwrap();
+        for round in 0..20 {
+            let began = Instant::now();
+            map.incr("n", 1).await.unwrap();
+            assert!(round == 0 || began.elapsed() < ms(10), "{:?}", began.elapsed());
+            sleep(ms(300)).await;
+        }
     });
 }
 

@@ -30,7 +30,9 @@ def free_port() -> int:
 
 
 def run(*command: str | Path) -> str:
-    done = subprocess.run(command, user=NOBODY, group=NOBODY, cwd="/", capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        command, user=NOBODY, group=NOBODY, cwd="/", capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0, done.stderr
     return done.stdout.strip()
 

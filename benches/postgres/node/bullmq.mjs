@@ -9,7 +9,12 @@ export async function connect(connectionString) {
     enqueue: (task) => queue.add("work", task),
     enqueueMany: (tasks) => queue.addBulk(tasks.map((data) => ({ name: "work", data }))),
     work: (concurrency, handler) =>
-      new Worker("bench", async (job) => handler(job.data), { connection, concurrency }, createPostgresBackend),
+      new Worker(
+        "bench",
+        async (job) => handler(job.data),
+        { connection, concurrency },
+        createPostgresBackend,
+      ),
     close: () => queue.close(),
   };
 }

@@ -65,8 +65,8 @@ impl Doctor {
         let url = context.url()?;
         let is_sql =
             doctor::is_file(url) || url.split(':').take(2).any(|scheme| scheme.starts_with("postgres"));
-        let findings = if is_sql { context.client().await?.check().await? } else { Vec::new() };
         let mut listing = context.listing().await?;
+        let findings = if is_sql { context.client().await?.check().await? } else { Vec::new() };
         if listing.objects.is_empty() && listing.unreachable.is_empty() {
             terminal::note(
                 "there are no maps, streams or pools; does the URL have the database and prefix of your programs?",

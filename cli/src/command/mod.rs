@@ -152,7 +152,7 @@ impl Command {
             Self::Export(command) => command.run(context).await,
             Self::Import(command) => command.run(context).await,
             Self::Backup(command) => command.run(context).await,
-            Self::Sql(command) => command.run(),
+            Self::Sql(command) => command.run(context),
             Self::Metrics(command) => command.run(context).await,
             Self::Completions(command) => command.run(grammar),
         }

@@ -115,14 +115,14 @@ pub(crate) fn is_file(url: &str) -> bool {
     url.starts_with("sqlite")
 }
 
-/// The problems of a SQLite file, which answers reads also while it takes no writes, and the refused requests of Postgres.
+/// The problems of a SQLite file, which answers reads also while it takes no writes, and the requests in Postgres that are not done.
 pub(crate) fn of_findings(findings: &[ponos::Finding]) -> Vec<Problem> {
     let problem = |finding: &ponos::Finding| {
         let (severity, cause, remedy) = match (&*finding.subject, finding.severity) {
             ("writes", _) => (Severity::Critical, "unreachable", FREE_FILE),
             ("disk", ponos::Severity::Danger) => (Severity::Critical, "disk_full", &*finding.remedy),
             ("disk", ponos::Severity::Warning) => (Severity::Warning, "disk_full", &*finding.remedy),
-            ("requests", ponos::Severity::Warning) => (Severity::Warning, "refused", &*finding.remedy),
+            ("requests", ponos::Severity::Warning) => (Severity::Warning, "requests", &*finding.remedy),
             _ => return None,
         };
         let place = if finding.subject == "requests" { "server" } else { "file" };

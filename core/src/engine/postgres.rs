@@ -165,6 +165,11 @@ fn isolation(facts: &Facts) -> Judgement {
 }
 
 fn requests(facts: &Facts) -> Judgement {
+    if facts.unapplied > 0 && facts.refused == 0 {
+        let message =
+            format!("{} request(s) of transactions wait, and no program applies them", facts.unapplied);
+        return (Severity::Warning, message, "start a worker");
+    }
     if facts.refused == 0 {
         return fine("no request of a transaction was refused");
     }

@@ -16,7 +16,7 @@ use tokio::sync::oneshot;
 use crate::bell::Bell;
 use crate::clock::Clock;
 use crate::driver::Driver;
-use crate::outbox::Job;
+use crate::outbox::{Job, behind};
 use crate::reader::{Hints, Rows};
 use crate::server::{Fetched, Need, Purpose, Server};
 use crate::turn::TASKS_PER_SYNC;
@@ -105,9 +105,8 @@ impl Remote {
             // Without any worker, a dashboard or an exporter would not see the tasks of users' transactions.
             if let Some((_, last)) = fetched.requests.filter(|_| !has_caught_up) {
                 has_caught_up = true;
-                if self.apply_requests(last).await.is_ok() {
-                    continue;
-                }
+                drop(self.apply_requests(last, self.shared.timeout / 4).await);
+                continue;
             }
             let moment = Moment { now: fetched.now, run: fetched.run };
             match self.hints.run(&query, moment, &Rows::new(&needs, fetched.parts)) {
@@ -118,14 +117,22 @@ impl Remote {
         Err(Error::unavailable("the rows of a read have changed too often: try again"))
     }
 
-    /// Has the requests up to this one applied, or as many as a part of the timeout allows.
-    async fn apply_requests(&self, last: u64) -> Result<()> {
-        let deadline = time::awake() + self.shared.timeout / 4;
+    /// Waits until the requests up to this one are applied, and sees to that if it may.
+    async fn apply_requests(&self, last: u64, patience: Duration) -> Result<()> {
+        let deadline = time::awake() + patience;
         loop {
-            self.apply(Command::Ping).await?;
+            let applied = self.apply(Command::Ping).await;
             let waiting = self.fetch(&[], Purpose::CatchUp).await?.requests;
-            if waiting.is_none_or(|(first, _)| first > last) || time::awake() >= deadline {
+            if waiting.is_none_or(|(first, _)| first > last) {
                 return Ok(());
+            }
+            if applied.is_err() && self.fetch(&[], Purpose::Query).await?.requests.is_some() {
+                return Err(Error::unavailable(
+                    "tasks or events of transactions wait, and this client may not apply them: start a worker, or use its role",
+                ));
+            }
+            if time::awake() >= deadline {
+                return Err(behind());
             }
         }
     }
@@ -171,11 +178,7 @@ impl Backend for Remote {
     fn catch_up(&self) -> Reply<'_, ()> {
         Box::pin(async {
             let Some((_, last)) = self.fetch(&[], Purpose::CatchUp).await?.requests else { return Ok(()) };
-            match self.apply_requests(last).await {
-                // A user who may only read cannot apply them.
-                Err(error) if error.kind() == ErrorKind::Invalid => Ok(()),
-                applied => applied.map_err(|error| error.with_maybe_applied(false)),
-            }
+            self.apply_requests(last, self.shared.timeout * 3 / 4).await
         })
     }
 

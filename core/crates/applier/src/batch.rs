@@ -10,6 +10,22 @@ use ponos_store::machine::{Answer, Command};
 use serde::{Deserialize, Serialize};
 
 /// How well a client is suited to be the applier. An applier hands its turn to a better one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Fitness {
+    pub(crate) rank: Rank,
+    /// Its round trip to the server, in milliseconds.
+    pub(crate) round_trip: u64,
+}
+
+impl Fitness {
+    /// All clients wait for the applier's round trips, so a far greater distance counts before the rank.
+    pub(crate) fn is_better_than(self, other: Self) -> bool {
+        let is_far = |one: Self, other: Self| one.round_trip > 3 * other.round_trip + 10;
+        is_far(other, self) || (self.rank > other.rank && !is_far(self, other))
+    }
+}
+
+/// How steadily a client is there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Rank {
     /// It may be idle or frozen between its calls.
@@ -25,7 +41,7 @@ pub(crate) struct Header {
     pub(crate) id: BatchId,
     /// Up to which batch of this session the client has its answers.
     pub(crate) answered: u64,
-    pub(crate) rank: Rank,
+    pub(crate) fitness: Fitness,
 }
 
 /// A batch that was read from the inbox.
@@ -35,9 +51,13 @@ pub(crate) struct Received {
     pub(crate) commands: Option<Vec<Command>>,
 }
 
-/// An error on its way to another process.
+/// Why a command was not applied.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Failure(ErrorKind, String);
+pub(crate) enum Failure {
+    Error(ErrorKind, String),
+    /// It would overtake requests that were committed before it. Its client sends it again.
+    Behind,
+}
 
 /// What became of a batch.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -54,14 +74,7 @@ pub(crate) type Outcomes = Vec<(BatchId, Outcome)>;
 
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
-        Self(error.kind(), error.message().to_owned())
-    }
-}
-
-impl Failure {
-    /// No `From`: programs rely on `?` having only one conversion to `Error` to choose from.
-    pub(crate) fn into_error(self) -> Error {
-        Error::new(self.0, self.1)
+        Self::Error(error.kind(), error.message().to_owned())
     }
 }
 

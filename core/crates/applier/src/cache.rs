@@ -6,23 +6,24 @@ use std::ops::Bound::{Excluded, Included, Unbounded};
 
 use bytes::Bytes;
 use ponos_model::hash::FixedMap;
-use ponos_store::rows::{Key, NO_END, Range, Table, Visitor, end_of_prefix};
+use ponos_store::rows::{Key, NO_END, Range, Table, Visitor};
 
 use crate::server::{Need, Part, Wanted};
 
 /// About what a row or a span takes beside its bytes.
 const OVERHEAD: usize = 128;
 
-/// How many rows a miss fetches at first, and at most once a table is read in order.
-const READAHEAD: (usize, usize) = (8, 1_024);
-/// How many rows are fetched from the front of a table that is not known at all. Most tables have no more.
-const FRONT: usize = 64;
-/// How many bytes are fetched for each row that is asked for.
-const ROW_BYTES: usize = 1 << 10;
-
 /// A row is not known. From this key on, or up to it in a reversed scan, the rows have to be fetched.
 #[derive(Debug)]
 pub(crate) struct Miss(pub(crate) Key);
+
+/// Keys between two spans.
+pub(crate) struct Hole {
+    pub(crate) from: Key,
+    pub(crate) end: Key,
+    /// That of the span that it begins at, or 0.
+    pub(crate) readahead: usize,
+}
 
 #[derive(Debug)]
 struct Row {
@@ -119,7 +120,7 @@ impl Known {
             let is_cold = row.used.get() < since;
             match runs.last_mut() {
                 Some((first, last)) if is_cold && is_in_run && first.first() == key.first() => {
-                    last.clone_from(key)
+                    last.clone_from(key);
                 }
                 _ if is_cold => runs.push((key.clone(), key.clone())),
                 _ => {}
@@ -175,27 +176,13 @@ impl Cache {
         }
     }
 
-    /// The reads that an applier makes for a miss. They bring the following rows too, and more of those each time that a table is
-    /// read in order: tasks mostly start in the order of their ids. For the first miss among keys of its sort, that also goes past
-    /// rows that are known, because the ids of a batch sort by their digits and leave many small holes.
-    pub(crate) fn readahead(&self, table: Table, from: Key, expected: usize, is_first: bool) -> Vec<Need> {
-        let page = |from: Key, end: Key, rows: usize| Need {
-            table,
-            from,
-            end,
-            wanted: Wanted::Page { is_reversed: false, rows, bytes: rows * ROW_BYTES },
-        };
-        let least = expected.clamp(READAHEAD.0, READAHEAD.1);
-        let Some(known) = self.tables.get(&table) else {
-            return vec![page(Key::new(), from.clone(), FRONT), page(from, NO_END.into(), least.max(FRONT))];
-        };
-        let grown = known.span_at(&from).map(|span| (span.readahead * 4).clamp(least, READAHEAD.1));
-        let end = match known.spans.range::<Key, _>((Excluded(&from), Unbounded)).next() {
-            Some(_) if is_first && grown.is_some() => end_of_prefix(&from[..from.len().min(1)]),
-            Some((next, _)) => next.clone(),
-            None => NO_END.into(),
-        };
-        vec![page(from, end, grown.unwrap_or(least))]
+    /// The hole in what it knows that has a key, or follows the span of that key; `None` if it knows nothing of the table.
+    pub(crate) fn hole(&self, table: Table, key: &[u8]) -> Option<Hole> {
+        let known = self.tables.get(&table)?;
+        let from = known.known_until(key);
+        let next = known.spans.range::<[u8], _>((Excluded(from), Unbounded)).next();
+        let end = next.map_or(NO_END, |(start, _)| start).into();
+        Some(Hole { from: from.into(), end, readahead: known.span_at(key).map_or(0, |span| span.readahead) })
     }
 
     /// Takes in what was read for a need.

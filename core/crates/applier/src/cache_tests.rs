@@ -12,10 +12,10 @@ use ponos_store::transaction::Moment;
 use proptest::collection::{btree_set, vec};
 use proptest::prelude::*;
 
-use crate::batch::{self, Header, Outcome, Rank};
+use crate::batch::{self, Fitness, Header, Outcome, Rank};
 use crate::cache::Cache;
 use crate::model::Model;
-use crate::server::{Commit, Need, Purpose, Wanted};
+use crate::server::{Commit, Inbox, Need, Purpose, Wanted};
 use crate::turn;
 
 fn fill(cache: &mut Cache, model: &Model, needs: &[Need]) {
@@ -44,11 +44,19 @@ fn fetches_of_a_pool(seed: u64, cache_bytes: usize) -> usize {
             wanted.push(Ok(machine::apply(None, &mut whole, moment, &command).unwrap().0));
             encoded = batch::append(encoded, &command);
         }
-        let header =
-            Header { id: BatchId { client: 1, deadline: u64::MAX, number }, answered: 0, rank: Rank::Caller };
+        let header = Header {
+            id: BatchId { client: 1, deadline: u64::MAX, number },
+            answered: 0,
+            fitness: Fitness { rank: Rank::Caller, round_trip: 0 },
+        };
         let received = batch::decode(&batch::encode(&header, &encoded)).unwrap();
         let mut turn = loop {
-            match turn::run(&cache, moment, &[], &[(received.header, received.commands.as_deref())]) {
+            match turn::run(
+                &cache,
+                moment,
+                &Inbox::default(),
+                &[(received.header, received.commands.as_deref())],
+            ) {
                 Ok(turn) => break turn,
                 Err(needs) => fill(&mut cache, &model, &needs),
             }

@@ -11,7 +11,7 @@ use ponos_store::notice::{self, Channel};
 use ponos_store::transaction::Moment;
 
 use crate::backend::Shared;
-use crate::batch::{self, Outcome, Outcomes, Rank};
+use crate::batch::{self, Fitness, Outcome, Outcomes, Rank};
 use crate::cache::Cache;
 use crate::outbox::Outbox;
 use crate::pace::{Backlog, Pace, Step};
@@ -39,6 +39,11 @@ pub(crate) struct Driver {
     run: u64,
     /// The inbox as of the head, while this client may make the next commit.
     inbox: Option<Inbox>,
+    /// Whether it has a command that is newer than its last poll, and must not overtake a request that came between the two.
+    is_inbox_old: bool,
+    has_polled_for_order: bool,
+    /// Its shortest round trip lately, in milliseconds.
+    round_trip: u64,
     /// The rows as of the commit `cached`.
     cache: Cache,
     cached: Mark,
@@ -66,6 +71,9 @@ impl Driver {
             head: Head::default(),
             run: 0,
             inbox: None,
+            is_inbox_old: false,
+            has_polled_for_order: false,
+            round_trip: u64::MAX,
             cache: Cache::default(),
             cached: Mark::default(),
             channels: Vec::new(),
@@ -111,13 +119,16 @@ impl Driver {
         self.outbox.expire(now);
         let has_slept = time::wall_ms().abs_diff(self.polled_at) > time::whole_ms(KEPT);
         self.pace.must_poll |= !self.outbox.is_empty() && (has_slept || self.pace.is_stale(now));
-        if !self.pace.must_poll {
-            self.outbox.seal(now, self.shared.clock.now());
+        // More commands would call for another poll, and so on for ever.
+        if !std::mem::take(&mut self.has_polled_for_order) && !self.pace.must_poll {
+            self.is_inbox_old |= self.outbox.seal(now, self.shared.clock.now());
         }
         self.pace.inbox = self.inbox.as_ref().map(|inbox| !inbox.is_empty());
         let has_unsubmitted = self.outbox.has_unsubmitted();
         let backlog = self.outbox.open_since().map(|since| Backlog { since, has_unsubmitted });
         self.pace.must_apply &= backlog.is_some();
+        self.has_polled_for_order = self.is_inbox_old && self.inbox.is_some();
+        self.pace.must_poll |= self.has_polled_for_order;
         self.pace.next(now, self.shared.bell.rings(), backlog)
     }
 
@@ -200,11 +211,15 @@ impl Driver {
 
     async fn submit(&mut self) -> Result<()> {
         self.pace.submitted = time::awake();
-        let submitted = self.shared.server.submit(self.outbox.submit(self.pace.rank)).await;
+        let submitted = self.shared.server.submit(self.outbox.submit(self.fitness())).await;
         if submitted.as_ref().err().is_none_or(Error::maybe_applied) {
             self.outbox.mark_sent();
         }
         submitted
+    }
+
+    const fn fitness(&self) -> Fitness {
+        Fitness { rank: self.pace.rank, round_trip: self.round_trip }
     }
 
     fn request(&self, after: Option<Mark>, patience: Option<Duration>) -> Poll {
@@ -214,7 +229,9 @@ impl Driver {
 
     async fn poll(&mut self, patience: Option<Duration>) -> Result<()> {
         let asked = time::steady_ms();
+        self.is_inbox_old = false;
         let polled = self.shared.server.poll(&self.request(self.reached, patience)).await?;
+        self.round_trip = (time::steady_ms() - asked).min(self.round_trip.saturating_add(1));
         self.receive(asked, polled);
         Ok(())
     }
@@ -309,13 +326,14 @@ impl Driver {
         };
         // If the answer to the commit is lost, so are these. The callers then repeat their commands, as on any engine.
         let own = turn.outcomes.remove(&self.pace.client).unwrap_or_default();
-        let best = foreign.iter().map(|(header, _)| header).max_by_key(|header| header.rank);
+        let better = foreign
+            .iter()
+            .map(|(header, _)| header)
+            .find(|header| header.fitness.is_better_than(self.fitness()));
         let commit = Commit {
             after: self.head.mark,
             token: Mark::new_token(self.run),
-            applier: best
-                .filter(|best| best.rank > self.pace.rank)
-                .map_or(self.pace.client, |best| best.id.client),
+            applier: better.map_or(self.pace.client, |better| better.id.client),
             at,
             batches: inbox.batches.iter().map(|(number, _)| *number).collect(),
             cursor: inbox.cursor.clone(),
@@ -345,12 +363,11 @@ impl Driver {
             self.cache = Cache::default();
             self.cached = self.head.mark;
         }
-        let batches: Vec<_> = foreign.iter().copied().chain(self.outbox.batches(self.pace.rank)).collect();
+        let batches: Vec<_> = foreign.iter().copied().chain(self.outbox.batches(self.fitness())).collect();
         loop {
             let clock = self.shared.clock.now();
             let now = if self.head.at.saturating_sub(clock) < HELD { clock.max(self.head.at) } else { clock };
-            let needs = match turn::run(&self.cache, Moment { now, run: self.run }, &inbox.requests, &batches)
-            {
+            let needs = match turn::run(&self.cache, Moment { now, run: self.run }, inbox, &batches) {
                 Ok(turn) => return Ok(Some((turn, now))),
                 Err(needs) => needs,
             };

@@ -17,6 +17,7 @@ mod driver;
 pub mod model;
 mod outbox;
 mod pace;
+mod readahead;
 mod reader;
 pub mod server;
 mod turn;

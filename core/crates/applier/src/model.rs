@@ -109,6 +109,7 @@ impl Model {
                 .take(PAGE)
                 .map(|(number, request)| (*number, request.clone()))
                 .collect(),
+            behind: self.requests.values().skip(PAGE).map(Request::object_key).collect(),
             cursor: None,
         });
         Polled {

@@ -13,7 +13,7 @@ use ponos_store::machine::sessions::{BatchId, Rejection};
 use ponos_store::machine::{Answer, Command};
 use tokio::sync::oneshot;
 
-use crate::batch::{self, Failure, Header, Outcome, Rank};
+use crate::batch::{self, Failure, Fitness, Header, Outcome};
 use crate::turn::Batch;
 
 /// A batch ends with the command that reaches one of these.
@@ -38,7 +38,8 @@ struct Open {
     commands: Vec<Command>,
     /// The bytes of the commands.
     encoded: Vec<u8>,
-    callers: Vec<Caller>,
+    /// Each with the time of its call.
+    callers: Vec<(Caller, Instant)>,
     sealed: Instant,
     is_submitted: bool,
     /// Whether the server may have it, or its writes.
@@ -64,6 +65,13 @@ pub(crate) struct Outbox {
 
 fn maybe_applied(message: &str) -> Error {
     Error::unavailable(message).with_maybe_applied(true)
+}
+
+/// The error of a call that would have to wait too long for requests.
+pub(crate) fn behind() -> Error {
+    Error::unavailable(
+        "tasks or events that transactions have committed before this call are not applied yet: try again",
+    )
 }
 
 impl Outbox {
@@ -119,22 +127,25 @@ impl Outbox {
         self.open.drain(..).for_each(|open| open.fail(error));
     }
 
-    /// Puts waiting commands into batches. `clock` is the server's time.
-    pub(crate) fn seal(&mut self, now: Instant, clock: u64) {
+    /// Puts waiting commands into batches. `clock` is the server's time. Returns whether one of them has to follow requests.
+    pub(crate) fn seal(&mut self, now: Instant, clock: u64) -> bool {
         if self.session.is_abandoned || now >= self.session.began + SESSION {
             if !self.open.is_empty() || !self.has_waiting() {
-                return;
+                return false;
             }
             let deadline =
                 (clock + time::whole_ms(SESSION + self.timeout)).max(self.session.last.deadline + 1);
             let last = BatchId { deadline, number: 0, ..self.session.last };
             self.session = Session { began: now, last, is_abandoned: false };
         }
+        let mut follows_requests = false;
         while self.has_waiting() && self.open.len() < OPEN {
             self.session.last.number += 1;
             let open = self.next_batch(now);
+            follows_requests |= open.commands.iter().any(|command| !command.follows_requests_to().is_empty());
             self.open.push_back(open);
         }
+        follows_requests
     }
 
     fn next_batch(&mut self, now: Instant) -> Open {
@@ -153,25 +164,25 @@ impl Outbox {
         {
             open.encoded = batch::append(open.encoded, &job.command);
             open.commands.push(job.command);
-            open.callers.push(job.caller);
+            open.callers.push((job.caller, job.since));
         }
         open
     }
 
-    fn header(&self, open: &Open, rank: Rank) -> Header {
+    fn header(&self, open: &Open, fitness: Fitness) -> Header {
         let answered = self.open.front().map_or(0, |first| first.number - 1);
-        Header { id: BatchId { number: open.number, ..self.session.last }, answered, rank }
+        Header { id: BatchId { number: open.number, ..self.session.last }, answered, fitness }
     }
 
     /// The open batches, for this client's own turn.
-    pub(crate) fn batches(&self, rank: Rank) -> impl Iterator<Item = Batch<'_>> {
-        self.open.iter().map(move |open| (self.header(open, rank), Some(&open.commands[..])))
+    pub(crate) fn batches(&self, fitness: Fitness) -> impl Iterator<Item = Batch<'_>> {
+        self.open.iter().map(move |open| (self.header(open, fitness), Some(&open.commands[..])))
     }
 
     /// The bytes of the batches that are to be submitted. They count as submitted from now on.
-    pub(crate) fn submit(&mut self, rank: Rank) -> Vec<Bytes> {
+    pub(crate) fn submit(&mut self, fitness: Fitness) -> Vec<Bytes> {
         let due = self.open.iter().filter(|open| !open.is_submitted);
-        let batches = due.map(|open| batch::encode(&self.header(open, rank), &open.encoded)).collect();
+        let batches = due.map(|open| batch::encode(&self.header(open, fitness), &open.encoded)).collect();
         self.open.iter_mut().for_each(|open| open.is_submitted = true);
         batches
     }
@@ -195,15 +206,31 @@ impl Outbox {
         match outcome {
             Outcome::Unknown | Outcome::Rejected(Rejection::Early) => {}
             Outcome::Rejected(Rejection::Expired) => {
-                self.abandon(&maybe_applied("the server's clock has jumped"))
+                self.abandon(&maybe_applied("the server's clock has jumped"));
             }
             Outcome::Rejected(Rejection::Repeated) => self.lose_answers(at + 1),
             Outcome::Applied(answers) => {
                 self.lose_answers(at);
-                let callers = self.open.pop_front().into_iter().flat_map(|open| open.callers);
-                callers
-                    .zip(answers)
-                    .for_each(|(caller, answer)| drop(caller.send(answer.map_err(Failure::into_error))));
+                if let Some(open) = self.open.pop_front() {
+                    self.answer(open, answers);
+                }
+            }
+        }
+    }
+
+    fn answer(&mut self, open: Open, answers: Vec<Result<Answer, Failure>>) {
+        for ((command, (caller, since)), answer) in open.commands.into_iter().zip(open.callers).zip(answers) {
+            match answer {
+                Ok(answer) => drop(caller.send(Ok(answer))),
+                Err(Failure::Error(kind, message)) => drop(caller.send(Err(Error::new(kind, message)))),
+                Err(Failure::Behind) if time::awake() >= since + self.timeout * 3 / 4 => {
+                    drop(caller.send(Err(behind())));
+                }
+                Err(Failure::Behind) => {
+                    // Jobs wait in the order of their calls.
+                    let at = self.waiting[1].partition_point(|job| job.since <= since);
+                    self.waiting[1].insert(at, Job { command, caller, since });
+                }
             }
         }
     }
@@ -219,7 +246,7 @@ impl Outbox {
 
 impl Open {
     fn fail(self, error: &Error) {
-        for caller in self.callers {
+        for (caller, _) in self.callers {
             drop(caller.send(Err(error.again().with_maybe_applied(self.may_be_stored))));
         }
     }

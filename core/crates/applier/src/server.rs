@@ -123,6 +123,8 @@ pub struct Inbox {
     pub batches: Vec<(u64, Bytes)>,
     /// Those of users' transactions.
     pub requests: Vec<(u64, Request)>,
+    /// The keys of the objects that have more requests than these.
+    pub behind: Vec<Bytes>,
     /// Where the server goes on reading, once all of these are taken. Only it understands this.
     pub cursor: Option<String>,
 }

@@ -3,23 +3,25 @@
 //! A run with a miss is thrown away. It still goes on to its end, so that all misses that do not depend on each other are fetched together.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use bytes::Bytes;
 use ponos_model::error::{Error, Result};
-use ponos_store::machine::requests::{self, Request};
+use ponos_store::machine::requests;
 use ponos_store::machine::{self, Command, catalog, sessions};
 use ponos_store::notice::{Channel, Notice};
+use ponos_store::object::Object;
 use ponos_store::rows::{Buffer, Range, Snapshot, Table, Visitor};
 use ponos_store::transaction::Moment;
 
-use crate::batch::{self, Header, Outcome, Outcomes};
+use crate::batch::{self, Failure, Header, Outcome, Outcomes};
 use crate::cache::{Cache, Miss};
-use crate::server::{Commit, Need};
+use crate::readahead::{self, Misses};
+use crate::server::{Commit, Inbox, Need};
 
-/// The most reads of one fetch.
-const NEEDS: usize = 1_000;
+/// The most misses of one fetch.
+const MISSES: usize = 1_000;
 
 /// As many as one sweep of a pool deletes, so that retention keeps up.
 pub(crate) const TASKS_PER_SYNC: usize = 64;
@@ -43,19 +45,16 @@ pub(crate) struct Turn {
 /// The cache as a snapshot that notes its misses.
 struct Cached<'a> {
     cache: &'a Cache,
-    needs: RefCell<BTreeSet<Need>>,
+    misses: RefCell<Misses>,
     /// The tables from this one on are empty. Without this, each new object of a turn would take a fetch of its own.
     unused: Table,
-    /// The tables and the first bytes of the keys that were missed.
-    sorts: RefCell<BTreeSet<(Table, Option<u8>)>>,
 }
 
 impl Cached<'_> {
     fn note(&self, table: Table, Miss(key): Miss, expected: usize) -> Error {
-        let mut needs = self.needs.borrow_mut();
-        if needs.len() < NEEDS {
-            let is_first = self.sorts.borrow_mut().insert((table, key.first().copied()));
-            needs.extend(self.cache.readahead(table, key, expected, is_first));
+        let mut misses = self.misses.borrow_mut();
+        if misses.len() < MISSES {
+            misses.insert((table, key), expected);
         }
         Error::internal("the row is not cached")
     }
@@ -86,40 +85,50 @@ impl Snapshot for Cached<'_> {
 pub(crate) fn run(
     cache: &Cache,
     moment: Moment,
-    requests: &[(u64, Request)],
+    inbox: &Inbox,
     batches: &[Batch<'_>],
 ) -> Result<Turn, Vec<Need>> {
-    let mut base =
-        Cached { cache, needs: RefCell::default(), unused: Table(u64::MAX), sorts: RefCell::default() };
+    let mut base = Cached { cache, misses: RefCell::default(), unused: Table(u64::MAX) };
     base.unused = catalog::first_unused(&base).unwrap_or(base.unused);
     let mut turn = Turn::default();
-    for (number, request) in requests {
+    for (number, request) in &inbox.requests {
         let applied =
             without_panic(|| requests::apply(Some(&base), &mut turn.writes, moment, *number, request));
         let refusal = applied.map(|notices| turn.notices.extend(notices)).err();
         turn.requests.push((*number, refusal.map(|error| error.message().to_owned())));
     }
     for (header, commands) in batches {
-        let outcome =
-            commands.map_or(Outcome::Unknown, |commands| turn.apply(&base, moment, header, commands));
+        let outcome = commands
+            .map_or(Outcome::Unknown, |commands| turn.apply(&base, moment, header, commands, &inbox.behind));
         turn.outcomes.entry(header.id.client).or_default().push((header.id, outcome));
     }
     // The buffer has the counter only if a table was made.
     turn.new_tables = base.unused.0..catalog::first_unused(&turn.writes).map_or(0, |table| table.0);
-    let needs = base.needs.into_inner();
-    if needs.is_empty() { Ok(turn) } else { Err(needs.into_iter().collect()) }
+    let misses = base.misses.into_inner();
+    if misses.is_empty() { Ok(turn) } else { Err(readahead::needs(cache, &misses)) }
 }
 
 impl Turn {
-    fn apply(&mut self, base: &Cached<'_>, moment: Moment, header: &Header, commands: &[Command]) -> Outcome {
+    fn apply(
+        &mut self,
+        base: &Cached<'_>,
+        moment: Moment,
+        header: &Header,
+        commands: &[Command],
+        behind: &[Bytes],
+    ) -> Outcome {
         // The only error is a miss, and then the turn is thrown away.
         if let Ok(Some(rejection)) =
             sessions::admit(base, &mut self.writes, moment, header.id, header.answered)
-            && base.needs.borrow().is_empty()
+            && base.misses.borrow().is_empty()
         {
             return Outcome::Rejected(rejection);
         }
         let answers = commands.iter().map(|command| {
+            let is_behind = |object: &Object| behind.iter().any(|key| key == object.key());
+            if !behind.is_empty() && command.follows_requests_to().iter().any(is_behind) {
+                return Err(Failure::Behind);
+            }
             let (answer, notices) =
                 without_panic(|| machine::apply(Some(base), &mut self.writes, moment, command))?;
             self.notices.extend(notices);

@@ -33,8 +33,10 @@ pub enum Check {
     Nothing,
     /// That a trusted authority has signed it.
     Authority,
-    /// That, and that it has the server's name.
+    /// That, and that it has the server's name, as libpq finds it.
     AuthorityAndName,
+    /// That it is trusted itself, or has an authority's signature and the server's name.
+    PinOrName,
 }
 
 /// Reads the files.
@@ -65,7 +67,7 @@ impl Tls {
         let server = ServerName::try_from(host.to_owned()).map_err(|error| {
             Error::invalid(format!("the host {host:?} cannot be checked by TLS: {error}")).with_source(error)
         })?;
-        let config = client_config(files, if verifies { Check::AuthorityAndName } else { Check::Nothing })?;
+        let config = client_config(files, if verifies { Check::PinOrName } else { Check::Nothing })?;
         Ok(Self { connector: TlsConnector::from(Arc::new(config)), server })
     }
 
@@ -157,18 +159,21 @@ impl ServerCertVerifier for Verifier {
         ocsp: &[u8],
         now: UnixTime,
     ) -> std::result::Result<ServerCertVerified, rustls::Error> {
-        // Nobody else has its key, so its name and its dates say nothing more.
-        let is_pinned = self.known.iter().any(|known| known == server);
-        let Some(signed) = self.signed.as_ref().filter(|_| !is_pinned) else {
-            return Ok(ServerCertVerified::assertion());
-        };
-        match signed.verify_server_cert(server, others, name, ocsp, now) {
-            // The name is checked last.
-            Err(rustls::Error::InvalidCertificate(
-                CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. },
-            )) if self.check == Check::Authority => Ok(ServerCertVerified::assertion()),
-            verdict => verdict,
+        let Some(signed) = &self.signed else { return Ok(ServerCertVerified::assertion()) };
+        // Nobody else has the key of a pinned one, so its dates say nothing more.
+        if !self.known.iter().any(|known| known == server) {
+            match signed.verify_server_cert(server, others, name, ocsp, now) {
+                // The name is checked last.
+                Err(rustls::Error::InvalidCertificate(
+                    CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. },
+                )) if self.check != Check::PinOrName => {}
+                verdict => return verdict,
+            }
         }
+        if self.check == Check::AuthorityAndName && !has_name(server, name) {
+            return Err(CertificateError::NotValidForName.into());
+        }
+        Ok(ServerCertVerified::assertion())
     }
 
     fn verify_tls12_signature(
@@ -194,6 +199,22 @@ impl ServerCertVerifier for Verifier {
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         self.algorithms.supported_schemes()
     }
+}
+
+/// Whether a certificate has a name among its alternative names, or as its common name if it has none of those.
+fn has_name(certificate: &CertificateDer<'_>, name: &ServerName<'_>) -> bool {
+    const COMMON_NAME: [u8; 5] = [6, 3, 85, 4, 3];
+    let Ok(certificate) = webpki::EndEntityCert::try_from(certificate) else { return false };
+    let subject = certificate.subject();
+    // In DER, the type of the text and its length follow the id of the attribute.
+    let start = subject
+        .windows(COMMON_NAME.len())
+        .position(|id| id == COMMON_NAME)
+        .map(|at| at + COMMON_NAME.len() + 2);
+    let common = start.and_then(|start| subject.get(start..start + usize::from(*subject.get(start - 1)?)));
+    let is_common = common.is_some_and(|common| common.eq_ignore_ascii_case(name.to_str().as_bytes()));
+    certificate.verify_is_valid_for_subject_name(name).is_ok()
+        || (is_common && certificate.valid_dns_names().next().is_none())
 }
 
 /// Read once for the process: they take milliseconds to parse, and a client connects often during an outage.

@@ -217,6 +217,7 @@ fn read_polled(rows: &[Row]) -> Result<Polled> {
             b'r' => inbox
                 .requests
                 .push((id()?, Request { fields: schema::fields_of(column(row, 2)?), data: data()? })),
+            b'o' => inbox.behind.push(data()?),
             b'c' => inbox.cursor = column(row, 2)?,
             _ => {}
         }

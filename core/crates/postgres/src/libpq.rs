@@ -6,7 +6,7 @@ use ponos_base::text;
 use ponos_base::url::Keywords;
 use ponos_model::error::{Error, Result, quoted};
 
-const VARIABLES: [(&str, &str); 18] = [
+const VARIABLES: [(&str, &str); 24] = [
     ("PGHOST", "host"),
     ("PGHOSTADDR", "hostaddr"),
     ("PGPORT", "port"),
@@ -25,6 +25,12 @@ const VARIABLES: [(&str, &str); 18] = [
     ("PGCONNECT_TIMEOUT", "connect_timeout"),
     ("PGTARGETSESSIONATTRS", "target_session_attrs"),
     ("PGLOADBALANCEHOSTS", "load_balance_hosts"),
+    ("PGGSSENCMODE", "gssencmode"),
+    ("PGSSLMINPROTOCOLVERSION", "ssl_min_protocol_version"),
+    ("PGREQUIREPEER", "requirepeer"),
+    ("PGREQUIREAUTH", "require_auth"),
+    ("PGSSLCRL", "sslcrl"),
+    ("PGSSLCRLDIR", "sslcrldir"),
 ];
 
 fn variable(name: &str) -> Option<String> {
@@ -45,6 +51,10 @@ pub(crate) fn complete(mut keywords: Keywords) -> Result<Keywords> {
     for (keyword, value) in of_service.into_iter().chain(of_environment) {
         keywords.entry(keyword).or_insert(value);
     }
+    if variable("PGREQUIRESSL").is_some_and(|value| value.starts_with('1')) {
+        keywords.entry("sslmode".to_owned()).or_insert_with(|| "require".to_owned());
+    }
+    refuse_missing_checks(&keywords)?;
     if !keywords.contains_key("user") {
         let unknown =
             |_| Error::invalid("the url has no user, and this process has no name of one: add it to the url");
@@ -53,6 +63,22 @@ pub(crate) fn complete(mut keywords: Keywords) -> Result<Keywords> {
     let user = keywords["user"].clone();
     keywords.entry("dbname".to_owned()).or_insert(user);
     Ok(keywords)
+}
+
+/// A protection that is asked for must not be left out silently.
+fn refuse_missing_checks(keywords: &Keywords) -> Result<()> {
+    let is_missing = |(keyword, value): &(&String, &String)| match keyword.as_str() {
+        "gssencmode" => *value == "require",
+        "ssl_min_protocol_version" => value.eq_ignore_ascii_case("TLSv1.3"),
+        keyword => ["requirepeer", "require_auth", "sslcrl", "sslcrldir"].contains(&keyword),
+    };
+    match keywords.iter().find(is_missing) {
+        None => Ok(()),
+        Some((keyword, value)) => Err(Error::invalid(format!(
+            "ponos cannot enforce {keyword}={}: take it out of the url, the service or the PG variables",
+            quoted(value)
+        ))),
+    }
 }
 
 fn read_service(name: &str) -> Result<Keywords> {

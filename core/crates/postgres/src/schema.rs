@@ -26,11 +26,11 @@ const PARTS: [&str; 5] = [
 /// was analysed may have a million rows a minute later.
 const CLAUSES: [(&str, &str); 3] = [
     ("AS_OWNER", "SECURITY DEFINER SET search_path = pg_catalog, pg_temp"),
-    ("BY_ONE_KEY", "SET enable_seqscan = off"),
+    ("BY_ONE_KEY", "SET enable_seqscan = off SET plan_cache_mode = force_generic_plan"),
     (
         "BY_KEYS",
         "SET enable_seqscan = off SET enable_bitmapscan = off SET enable_sort = off\n    \
-         SET enable_memoize = off SET jit = off SET plan_cache_mode = force_generic_plan",
+         SET enable_memoize = off SET jit = off SET array_nulls = on SET plan_cache_mode = force_generic_plan",
     ),
 ];
 

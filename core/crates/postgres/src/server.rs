@@ -59,6 +59,8 @@ pub struct Facts {
     pub isolation: String,
     /// How many requests it keeps that were refused.
     pub refused: u64,
+    /// How many wait while no client applies them.
+    pub unapplied: u64,
     /// How many transactions have begun since its oldest snapshot.
     pub snapshot_age: u64,
     /// Whether this client gets notifications.
@@ -232,6 +234,7 @@ impl Postgres {
             vacuums: row.get("vacuums"),
             isolation: row.get("isolation"),
             refused: count("refused"),
+            unapplied: count("unapplied"),
             snapshot_age: count("snapshot_age"),
             has_notifications: link.has_notifications,
         })

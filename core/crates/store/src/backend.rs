@@ -62,7 +62,7 @@ pub trait Backend: Send + Sync {
         false
     }
 
-    /// Has those applied that were committed before, as far as this client may.
+    /// Waits until those are applied that were committed before.
     fn catch_up(&self) -> Reply<'_, ()> {
         Box::pin(async { Ok(()) })
     }

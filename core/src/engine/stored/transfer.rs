@@ -44,6 +44,7 @@ fn sorted(objects: &[Object]) -> Vec<ObjectInfo> {
 }
 
 pub(super) async fn export(store: &Store, scope: &str, file: impl Write) -> Result<Transfer> {
+    store.backend.catch_up().await?;
     let objects = objects_in(store, scope).await?;
     if objects.is_empty() {
         return Err(nothing_to_export());

@@ -26,6 +26,9 @@ const SECOND_IN_LINE: Duration = Duration::from_millis(350);
 /// About the most bytes of the ends in one call.
 const END_BYTES: usize = 1 << 20;
 
+/// Where commits are scarce, how long a worker waits for more ends after it has started several tasks.
+const GATHERING: Duration = Duration::from_millis(2);
+
 /// What the scheduler does next.
 enum Next {
     Sync(Sync),
@@ -162,11 +165,15 @@ impl Runner {
         let (state, now) = (&mut *self.state.lock(), self.pool.shared.engine.now());
         let session = &state.session;
         let must_sync = state.must_sync || !state.ends.is_empty() || session.number != session.confirmed;
+        if let Some(until) =
+            session.gathers_until.filter(|until| must_sync && state.open > 0 && time::now() < *until)
+        {
+            return Next::Wait(Some(until));
+        }
         let has_turn = session.swept_after != session.confirmed || !(must_sync || state.due <= now);
         if session.sweep <= now && has_turn && !state.is_closing {
             state.session.swept_after = session.confirmed;
-            let are_commits_scarce = self.link.tasks_per_sync() > TASKS_PER_SYNC;
-            return if must_sync && are_commits_scarce {
+            return if must_sync && self.are_commits_scarce() {
                 Next::SweepAndSync(self.request(state))
             } else {
                 Next::Sweep
@@ -191,6 +198,10 @@ impl Runner {
         // Timers that keep another worker busy are overdue all the time.
         let due = if session.last.keeps_time { due } else { due.max(now + time::whole_ms(lag) / 2) };
         self.rest(at(due).into_iter().chain(state.standby).min())
+    }
+
+    fn are_commits_scarce(&self) -> bool {
+        self.link.tasks_per_sync() > TASKS_PER_SYNC
     }
 
     /// To be called with the state locked, so that no change comes in between.
@@ -254,6 +265,7 @@ impl Runner {
         }
         let session = &mut state.session;
         (session.confirmed, session.signalled) = (session.number, session.signalled.max(synced.signalled));
+        session.gathers_until = (is_batch && self.are_commits_scarce()).then(|| time::now() + GATHERING);
         let routed = session.last.routed;
         self.do_chores(state, &mut synced, routed);
         let before = std::mem::replace(&mut state.session.last, synced);

@@ -3,6 +3,7 @@
 use crate::model::pool::WorkerId;
 use crate::model::pool::command::Synced;
 use crate::model::pool::records::{self, Header};
+use crate::time::Instant;
 
 /// What a worker knows of its current membership.
 #[derive(Default)]
@@ -31,6 +32,8 @@ pub(super) struct Session {
     pub(super) unswept: usize,
     /// The number of the sync before its last sweep. The two take turns when both have much to do.
     pub(super) swept_after: u64,
+    /// Until when it waits for the handlers that its last sync has started, so that their ends share the next one.
+    pub(super) gathers_until: Option<Instant>,
     /// The pool's stamp when it last looked for lost keys.
     pub(super) checked: u64,
 }

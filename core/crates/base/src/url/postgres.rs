@@ -35,34 +35,49 @@ const LIBPQ: &[&str] = &[
     "tcp_user_timeout",
     "target_session_attrs",
     "load_balance_hosts",
+    "gssencmode",
+    "ssl_min_protocol_version",
 ];
 
 /// The names that Ponos has for some of them on other engines, and that other drivers have.
-const ALIASES: [(&str, &str); 6] = [
+const ALIASES: [(&str, &str); 7] = [
     ("ca", "sslrootcert"),
     ("cert", "sslcert"),
     ("key", "sslkey"),
     ("ssl", "sslmode"),
+    ("sslaccept", "sslmode"),
     ("fallback_application_name", "application_name"),
     ("ApplicationName", "application_name"),
 ];
 
 /// Parameters that change nothing here, so that the URL of an application can be used as it is.
 const IGNORED: &[&str] = &[
+    "assumeMinServerVersion",
     "client_encoding",
     "connection_limit",
+    "connectTimeout",
     "currentSchema",
     "default_query_exec_mode",
-    "gssencmode",
+    "loginTimeout",
     "pgbouncer",
+    "pool_max_conn_idle_time",
+    "pool_max_conn_lifetime",
     "pool_max_conns",
     "pool_min_conns",
     "pool_timeout",
+    "prepared_statement_cache_size",
     "prepareThreshold",
+    "reWriteBatchedInserts",
     "search_path",
+    "socket_timeout",
+    "socketTimeout",
+    "sslcompression",
     "sslsni",
+    "statement_cache_capacity",
     "statement_cache_size",
+    "stringtype",
     "supa",
+    "tcpKeepAlive",
     "uselibpqcompat",
 ];
 
@@ -175,12 +190,19 @@ fn listener(text: &str) -> Result<Keywords> {
 }
 
 fn keywords_of<'a>(place: &str, url: &'a url::Url) -> Result<(Parameters<'a>, Keywords)> {
-    let pairs =
-        url.query_pairs().filter(|(name, _)| !IGNORED.contains(&name.as_ref())).map(|(name, value)| {
+    let mut pairs: Vec<_> = url
+        .query_pairs()
+        .filter(|(name, _)| !IGNORED.contains(&name.as_ref()))
+        .map(|(name, value)| {
             let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
             (alias.map_or(name, |(_, keyword)| (*keyword).into()), value)
-        });
-    let parameters = Parameters { pairs: pairs.collect() };
+        })
+        .collect();
+    // Prisma's URLs have both "sslmode=require" and "sslaccept=strict", and the second says more.
+    if url.query_pairs().any(|(name, _)| name == "sslaccept") {
+        pairs.retain(|(name, value)| name != "sslmode" || !["require", "prefer"].contains(&value.as_ref()));
+    }
+    let parameters = Parameters { pairs };
     parameters.check(url, &[COMMON, OWN, LIBPQ].concat())?;
     let mut keywords = place_keywords(place)?;
     for (name, value) in parameters.pairs.iter().filter(|(name, _)| LIBPQ.contains(&name.as_ref())) {
@@ -194,9 +216,9 @@ fn keywords_of<'a>(place: &str, url: &'a url::Url) -> Result<(Parameters<'a>, Ke
 /// The mode of libpq for a value of another driver.
 fn ssl_mode(value: &str) -> &str {
     match value {
-        "true" | "1" => "verify-full",
+        "true" | "1" | "strict" => "verify-full",
         "false" | "0" => "disable",
-        "no-verify" => "require",
+        "no-verify" | "accept_invalid_certs" => "require",
         mode => mode,
     }
 }
@@ -253,6 +275,7 @@ mod tests {
             ("postgres://a:1,[::1],c:3/d", "dbname=d host=a,::1,c port=1,,3"),
             ("postgres://db?user=ann@corp&password=a+b", "host=db password=a+b user=ann@corp"),
             ("postgresql+psycopg://db/d?options=-c%20x%3D1", "dbname=d host=db options=-c x=1"),
+            ("postgres://db?sslmode=require&sslaccept=strict", "host=db sslmode=verify-full"),
             ("jdbc:postgresql://db/d?ssl=true", "dbname=d host=db sslmode=verify-full"),
             ("'postgres://db/d?schema=public&pgbouncer=true&connection_limit=1'\n", "dbname=d host=db"),
         ] {

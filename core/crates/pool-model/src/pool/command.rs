@@ -90,6 +90,20 @@ ponos_model::serde_as_bytes!(Command, super::wire::Wire::encode, super::wire::Wi
 ponos_model::serde_as_bytes!(Reply, super::wire::Wire::encode, super::wire::Wire::decode);
 
 impl Command {
+    /// Whether it is the pool's own work. The others are calls of users that add or change tasks.
+    #[must_use]
+    pub const fn is_routine(&self) -> bool {
+        !matches!(
+            self,
+            Self::Add(_)
+                | Self::Cancel(_)
+                | Self::Signal(_)
+                | Self::Promote(_)
+                | Self::Delete(_)
+                | Self::Resume(_)
+        )
+    }
+
     /// Whether a server that is full refuses it. All else must go on, because tasks that end make room.
     #[must_use]
     pub const fn needs_room(&self) -> bool {

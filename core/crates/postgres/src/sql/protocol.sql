@@ -9,7 +9,7 @@ RETURN (date_part('epoch', pg_postmaster_start_time()) * 1e6)::bigint # 'ponos.c
 
 -- The cursor of a commit. The ids of transactions in it mean nothing to another server.
 CREATE FUNCTION ponos.cursor_of(run bigint, cursor bigint[]) RETURNS bigint[] LANGUAGE sql STABLE
-RETURN CASE WHEN run = ponos.run() THEN cursor ELSE '{0,NULL,NULL}' END;
+RETURN CASE WHEN run = ponos.run() THEN cursor ELSE ARRAY[0, NULL, NULL]::bigint[] END;
 
 -- The first request that waits. "+ 0" keeps the planner from walking the primary key over dead rows.
 CREATE FUNCTION ponos.first_request(cursor bigint[]) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
@@ -27,7 +27,8 @@ BEGIN
     INSERT INTO ponos.batches (data) VALUES (batch);
 END $$;
 
--- Gives rows of several sorts: "m" a message, "b" a batch, "r" a request, "c" the cursor behind those, and at last "h", the head.
+-- Gives rows of several sorts: "m" a message, "b" a batch, "r" a request, "o" an object with more requests, "c" the cursor behind
+-- those, and at last "h", the head.
 CREATE FUNCTION ponos.poll(known bigint, known_token bigint, client bigint, channels bigint[], patience bigint)
 RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql STABLE AS_OWNER BY_KEYS AS $$
 DECLARE
@@ -123,6 +124,19 @@ BEGIN
             RETURN NEXT;
         END LOOP;
     END IF;
+    IF unread_request IS NOT NULL THEN
+        sort := 'o';
+        data := '';
+        LOOP
+            data := (SELECT r.object FROM ponos.inbox r WHERE r.object > read_inbox.data ORDER BY r.object LIMIT 1);
+            EXIT WHEN data IS NULL;
+            IF (SELECT r.id FROM ponos.inbox r WHERE r.object <= read_inbox.data AND r.object >= read_inbox.data
+                ORDER BY r.object DESC, r.id DESC LIMIT 1) >= unread_request
+            THEN
+                RETURN NEXT;
+            END IF;
+        END LOOP;
+    END IF;
     sort := 'c';
     note := (ARRAY[snapshot[2]::bigint, unread_batch, unread_request] || string_to_array(snapshot[3], ',')::bigint[])::text;
     data := NULL;
@@ -184,7 +198,7 @@ BEGIN
     END IF;
     IF cardinality(taken_requests) > 0 THEN
         INSERT INTO ponos.refusals
-        SELECT r.id, r.created, r.fields, r.data, taken.reason
+        SELECT r.id, r.created, r.object, r.fields, r.data, taken.reason
         FROM unnest(taken_requests, reasons) taken (id, reason), LATERAL (SELECT * FROM ponos.inbox WHERE id = taken.id LIMIT 1) r
         WHERE taken.reason IS NOT NULL;
         DELETE FROM ponos.inbox WHERE id = ANY (taken_requests);
@@ -222,7 +236,6 @@ DECLARE
     head ponos.commits;
     now bigint := ponos.clock();
     first bigint;
-    page refcursor;
     item record;
     count bigint;
     bytes bigint;
@@ -253,18 +266,18 @@ BEGIN
             RETURN QUERY SELECT place, ARRAY[count(*)], NULL::bytea, NULL::bytea, NULL::bytea FROM ponos.rows r
                 WHERE r.tbl = tables[place] AND r.key >= froms[place] AND r.key < ends[place];
             CONTINUE;
-        ELSIF modes[place] = 'f' THEN
-            OPEN page NO SCROLL FOR SELECT r.key, r.rest, r.value FROM ponos.rows r
-                WHERE r.tbl = tables[place] AND r.key >= froms[place] AND r.key < ends[place] ORDER BY r.key;
-        ELSE
-            OPEN page NO SCROLL FOR SELECT r.key, r.rest, r.value FROM ponos.rows r
-                WHERE r.tbl = tables[place] AND r.key >= froms[place] AND r.key < ends[place] ORDER BY r.key DESC;
         END IF;
         count := 0;
         bytes := 0;
+        FOR item IN
+            (SELECT r.key, r.rest, r.value FROM ponos.rows r
+                WHERE modes[place] = 'f' AND r.tbl = tables[place] AND r.key >= froms[place] AND r.key < ends[place]
+                ORDER BY r.key)
+            UNION ALL
+            (SELECT r.key, r.rest, r.value FROM ponos.rows r
+                WHERE modes[place] = 'b' AND r.tbl = tables[place] AND r.key >= froms[place] AND r.key < ends[place]
+                ORDER BY r.key DESC)
         LOOP
-            FETCH page INTO item;
-            EXIT WHEN NOT FOUND;
             value := CASE WHEN (count < row_limits[place] AND bytes < byte_limits[place]) OR item.key = key THEN item.value END;
             key := item.key;
             rest := item.rest;
@@ -273,14 +286,13 @@ BEGIN
             count := count + 1;
             bytes := bytes + length(key) + length(value);
         END LOOP;
-        CLOSE page;
     END LOOP;
 END $$;
 
 -- What the check of a deployment needs to know.
 CREATE FUNCTION ponos.facts(
     OUT version text, OUT flushes boolean, OUT replicas bigint, OUT waits_for_replica boolean, OUT vacuums boolean,
-    OUT isolation text, OUT refused bigint, OUT snapshot_age bigint)
+    OUT isolation text, OUT refused bigint, OUT unapplied bigint, OUT snapshot_age bigint)
 LANGUAGE plpgsql STABLE AS_OWNER AS $$
 BEGIN
     version := current_setting('server_version');
@@ -290,6 +302,8 @@ BEGIN
     vacuums := current_setting('autovacuum')::boolean;
     isolation := current_setting('default_transaction_isolation');
     refused := (SELECT count(*) FROM ponos.refusals);
+    unapplied := (SELECT count(*) FROM ponos.inbox
+        WHERE (SELECT abs(ponos.clock() - stored_time) > 2000 OR applier = 0 FROM ponos.commits ORDER BY number DESC LIMIT 1));
     snapshot_age := (SELECT coalesce(max(greatest(age(backend_xmin), age(backend_xid))), 0) FROM pg_stat_activity
         WHERE datname = current_database());
 END $$;

@@ -10,24 +10,24 @@ CREATE FUNCTION ponos.bytes_of(payload anyelement) RETURNS bytea LANGUAGE sql ST
 $$;
 
 CREATE FUNCTION ponos.milliseconds(span interval) RETURNS bigint LANGUAGE sql IMMUTABLE
-RETURN CASE WHEN span < interval '0' THEN 0 ELSE ceil(date_part('epoch', span) * 1000)::bigint END;
+RETURN ceil(date_part('epoch', span) * 1000)::bigint;
 
 CREATE FUNCTION ponos.refuse(message text) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     RAISE '%', message USING ERRCODE = 'invalid_parameter_value';
 END $$;
 
--- Checks that the object of a request exists, and inserts it.
-CREATE FUNCTION ponos.add_request(fields jsonb, data bytea, headers jsonb) RETURNS void LANGUAGE plpgsql AS $$
+-- Inserts a request if its object exists, and returns the id of its task.
+CREATE FUNCTION ponos.add_request(fields jsonb, data bytea, headers jsonb) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
     is_stream boolean := fields ->> 'operation' = 'publish';
-    object bytea := convert_to(fields ->> 'scope', 'UTF8') || CASE WHEN is_stream THEN '\x0073' ELSE '\x0077' END::bytea
+    object bytea := convert_to(fields ->> 'scope', 'UTF8') || decode(CASE WHEN is_stream THEN '0073' ELSE '0077' END, 'hex')
         || convert_to(fields ->> 'name', 'UTF8');
 BEGIN
-    IF object IS NULL THEN
-        PERFORM ponos.refuse('the name of the pool or stream must not be null');
-    ELSIF data IS NULL OR length(data) > 68157440 THEN
-        PERFORM ponos.refuse('the payload must not be null, and may have up to 64 MiB');
+    IF object IS NULL OR length(object) > 402 THEN
+        PERFORM ponos.refuse('the name of the pool or stream must not be null, and may have up to 200 bytes');
+    ELSIF data IS NULL OR length(data) > (CASE WHEN fields ? 'packed' THEN 68157440 ELSE 8388608 END) THEN
+        PERFORM ponos.refuse('the payload must not be null, and may have up to 8 MiB');
     END IF;
     IF headers IS NOT NULL THEN
         IF jsonb_typeof(headers) <> 'object' OR octet_length(headers::text) > 16384 OR headers ? '' THEN
@@ -35,19 +35,20 @@ BEGIN
         END IF;
         fields := fields || coalesce((SELECT jsonb_object_agg('header:' || key, value) FROM jsonb_each_text(headers)), '{}');
     END IF;
-    -- The applier has to be able to read it: this also fails for a text of SQL_ASCII that is not UTF-8.
-    IF length(convert_to(fields::text, 'UTF8')) > 65536 THEN
-        PERFORM ponos.refuse('the options of a request may have up to 64 KiB');
+    -- The applier reads UTF-8, so a text of SQL_ASCII that is none has to fail here.
+    IF getdatabaseencoding() <> 'UTF8' THEN
+        PERFORM convert_to(fields::text, 'UTF8');
     END IF;
-    IF NOT (is_stream AND fields ? 'codec')
-        AND (SELECT version FROM ponos.rows WHERE tbl = 1 AND key = object ORDER BY version DESC LIMIT 1) IS NULL
-    THEN
+    INSERT INTO ponos.inbox (object, fields, data) SELECT object, fields, data
+    WHERE (is_stream AND fields ? 'codec')
+        OR (SELECT version FROM ponos.rows WHERE tbl = 1 AND key = object ORDER BY version DESC LIMIT 1) IS NOT NULL;
+    IF NOT FOUND THEN
         RAISE 'there is no % "%" in the scope "%"', CASE WHEN is_stream THEN 'stream' ELSE 'pool' END, fields ->> 'name', fields ->> 'scope'
             USING ERRCODE = 'undefined_object', HINT = CASE WHEN is_stream
                 THEN 'Check its name and scope, or create it by the argument codec.'
                 ELSE 'Check its name and scope. A program creates a pool when it opens it.' END;
     END IF;
-    INSERT INTO ponos.inbox (fields, data) VALUES (fields, data);
+    RETURN fields ->> 'id';
 END $$;
 
 -- Adds a task when the transaction commits, and returns its id.
@@ -58,11 +59,8 @@ CREATE FUNCTION ponos.enqueue(
 RETURNS text LANGUAGE plpgsql AS_OWNER BY_ONE_KEY AS $$
 DECLARE
     now bigint := ponos.clock();
-    -- A name as the packages make them: the time and a random number, in digits that sort.
-    name text := coalesce(nullif(task_id, ''), translate(
-        substr(encode(substr(int8send(now), 2) || substr(sha256(uuid_send(gen_random_uuid())), 1, 8), 'base64'), 2),
-        'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/',
-        '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz~'));
+    -- Random names begin with the time, so that the tasks of a queue are neighbours in the table.
+    name text := CASE WHEN task_id <> '' THEN task_id ELSE to_hex(now) || right(gen_random_uuid()::text, 12) END;
     id text := CASE WHEN tenant <> '' THEN 't:' || replace(replace(tenant, '%', '%25'), '.', '%2E') ELSE 't' END || '.' || name;
 BEGIN
     IF coalesce(kind, '') = '' THEN
@@ -71,14 +69,15 @@ BEGIN
         PERFORM ponos.refuse('kind, key, tenant, task_id and unique_name may have up to 200 bytes');
     ELSIF priority NOT BETWEEN 0 AND 255 OR retries < 0 OR version < 0 THEN
         PERFORM ponos.refuse('priority must be from 0 to 255, and retries and version must not be negative');
+    ELSIF least(delay, expires) < interval '0' OR greatest(delay, expires) > interval '1000 years' THEN
+        PERFORM ponos.refuse('delay and expires must be from 0 to 1000 years');
     END IF;
-    PERFORM ponos.add_request(
+    RETURN ponos.add_request(
         jsonb_strip_nulls(jsonb_build_object(
             'operation', 'enqueue', 'scope', coalesce(scope, pool), 'name', pool, 'id', id, 'kind', kind, 'key', key, 'tenant', tenant,
             'own_id', nullif(task_id <> '', false), 'due', now + ponos.milliseconds(delay), 'deadline', now + ponos.milliseconds(expires),
             'priority', priority, 'retries', retries, 'unique', unique_name, 'version', version)),
         ponos.bytes_of(payload), headers);
-    RETURN id;
 END $$;
 
 -- Publishes an event when the transaction commits.
@@ -88,8 +87,14 @@ CREATE FUNCTION ponos.publish(
     scope text DEFAULT NULL)
 RETURNS boolean LANGUAGE plpgsql AS_OWNER BY_ONE_KEY AS $$
 BEGIN
-    IF coalesce(topic, '') = '' OR greatest(octet_length(key), octet_length(dedup_id)) > 1024 THEN
-        PERFORM ponos.refuse('the topic must not be empty, and key and dedup_id may have up to 1024 bytes');
+    IF coalesce(topic !~ '^[^.*>[:space:][:cntrl:]]+([.][^.*>[:space:][:cntrl:]]+)*$', true) OR octet_length(topic) > 255 THEN
+        PERFORM ponos.refuse('the topic must have 1 to 255 bytes in levels with dots between them, and no space, * or >');
+    ELSIF greatest(octet_length(key), octet_length(dedup_id)) > 1024 THEN
+        PERFORM ponos.refuse('key and dedup_id may have up to 1024 bytes');
+    ELSIF delay NOT BETWEEN interval '0' AND interval '365 days' THEN
+        PERFORM ponos.refuse('the delay must be from 0 to 365 days');
+    ELSIF octet_length(codec) NOT BETWEEN 1 AND 64 OR stream || coalesce(scope, '') ~ '[{}[:cntrl:]]' OR '' IN (stream, scope) THEN
+        PERFORM ponos.refuse('a codec must have 1 to 64 bytes, and a name must not be empty or have braces or control characters');
     ELSIF max_len < 1 OR max_bytes < 1 THEN
         PERFORM ponos.refuse('max_len and max_bytes must be at least 1');
     END IF;
@@ -107,6 +112,8 @@ RETURNS boolean LANGUAGE plpgsql AS_OWNER BY_ONE_KEY AS $$
 BEGIN
     IF task_id IS NULL OR name IS NULL OR octet_length(name) > 200 THEN
         PERFORM ponos.refuse('task_id and name must not be null, and the name may have up to 200 bytes');
+    ELSIF task_id !~ '^(t|t:[^.]*|[0-9]+)[.]' THEN
+        PERFORM ponos.refuse('task_id must be the whole id that enqueue has returned, such as t.order-7');
     END IF;
     PERFORM ponos.add_request(
         jsonb_build_object('operation', 'signal', 'scope', coalesce(scope, pool), 'name', pool, 'id', task_id, 'signal', name),
@@ -119,11 +126,12 @@ CREATE FUNCTION ponos.submit(request text) RETURNS text LANGUAGE plpgsql AS_OWNE
 DECLARE
     fields jsonb := request::jsonb;
 BEGIN
-    IF jsonb_typeof(fields) IS DISTINCT FROM 'object' OR NOT fields ?& '{operation,scope,name,data}' THEN
+    IF jsonb_typeof(fields) IS DISTINCT FROM 'object' OR NOT fields ?& '{operation,scope,name,data}'
+        OR pg_column_size(fields - 'data') > 65536
+    THEN
         PERFORM ponos.refuse('the request must be the parameter of a statement that a package of ponos has made');
     END IF;
-    PERFORM ponos.add_request(fields - 'data', decode(fields ->> 'data', 'base64'), NULL);
-    RETURN fields ->> 'id';
+    RETURN ponos.add_request(fields - 'data', decode(fields ->> 'data', 'base64'), NULL);
 END $$;
 
 -- Returns true in only one committed transaction for a task and a name. A second run of the task waits for the first one's end.
@@ -140,7 +148,7 @@ END $$;
 -- Puts a refused request into the inbox again. Returns whether there was one.
 CREATE FUNCTION ponos.retry_refused(id bigint) RETURNS boolean LANGUAGE sql AS_OWNER AS $$
     WITH taken AS (DELETE FROM ponos.refusals r WHERE r.id = retry_refused.id RETURNING *),
-    added AS (INSERT INTO ponos.inbox (created, fields, data) SELECT created, fields, data FROM taken RETURNING 1)
+    added AS (INSERT INTO ponos.inbox (created, object, fields, data) SELECT created, object, fields, data FROM taken RETURNING 1)
     SELECT count(*) > 0 FROM added
 $$;
 

@@ -29,7 +29,7 @@ CREATE TABLE ponos.commits (
     -- What is unread: transactions from this id on, batches and requests from these ids on, and then the transactions that were open.
     cursor bigint[] NOT NULL
 ) WITH (vacuum_truncate = off);
-INSERT INTO ponos.commits VALUES (0, (random() * 1e15)::bigint, 0, 0, 0, 0, 0, '{0,NULL,NULL}');
+INSERT INTO ponos.commits VALUES (0, (random() * 1e15)::bigint, 0, 0, 0, 0, 0, ARRAY[0, NULL, NULL]::bigint[]);
 
 -- The last commit of each run of a server that has ended, by the high half of its token.
 CREATE TABLE ponos.eras (era bigint PRIMARY KEY, last_commit bigint NOT NULL);
@@ -48,20 +48,27 @@ CREATE TABLE ponos.batches (
     data bytea NOT NULL
 ) WITH (vacuum_truncate = off);
 
+-- They live for seconds, so they are not worth compressing.
+ALTER TABLE ponos.messages ALTER data SET STORAGE EXTERNAL;
+ALTER TABLE ponos.batches ALTER data SET STORAGE EXTERNAL;
+
 -- The requests of users' transactions that wait for the applier.
 CREATE TABLE ponos.inbox (
     id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     xid bigint NOT NULL DEFAULT pg_current_xact_id()::text::bigint,
     created timestamptz NOT NULL DEFAULT clock_timestamp(),
+    object bytea NOT NULL,
     fields jsonb NOT NULL,
     data bytea NOT NULL
 ) WITH (vacuum_truncate = off);
 CREATE INDEX ON ponos.inbox (xid);
+CREATE INDEX ON ponos.inbox (object, id);
 
 -- The requests that could not be done. They stay until an operator retries or discards them.
 CREATE TABLE ponos.refusals (
     id bigint PRIMARY KEY,
     created timestamptz NOT NULL,
+    object bytea NOT NULL,
     fields jsonb NOT NULL,
     data bytea NOT NULL,
     reason text NOT NULL

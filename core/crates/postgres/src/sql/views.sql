@@ -7,9 +7,12 @@ RETURN ('x' || lpad(encode(substr(record, at::integer + 1, size), 'hex'), 16, '0
 CREATE FUNCTION ponos.name_end(record bytea, at bigint) RETURNS bigint LANGUAGE sql IMMUTABLE
 RETURN at + 2 + get_byte(record, at::integer) * 256 + get_byte(record, at::integer + 1);
 
--- Text has no zero byte, so it ends at the first one.
+-- Text has no zero byte, so it ends at the first one. Other encodings lack characters, and so get escapes for all but ASCII.
 CREATE FUNCTION ponos.text_of(bytes bytea) RETURNS text LANGUAGE sql STABLE
-RETURN convert_from(substr(bytes, 1, position('\x00'::bytea IN bytes || '\x00'::bytea) - 1), 'UTF8');
+RETURN CASE
+    WHEN getdatabaseencoding() IN ('UTF8', 'SQL_ASCII')
+    THEN convert_from(substr(bytes, 1, position(decode('00', 'hex') IN bytes || decode('00', 'hex')) - 1), 'UTF8')
+    ELSE encode(substr(bytes, 1, position(decode('00', 'hex') IN bytes || decode('00', 'hex')) - 1), 'escape') END;
 
 CREATE FUNCTION ponos.name_at(record bytea, at bigint) RETURNS text LANGUAGE sql STABLE
 RETURN ponos.text_of(substr(record, at::integer + 3, (ponos.name_end(record, at) - at - 2)::integer));
@@ -22,10 +25,10 @@ RETURN substr(body, 1 + CASE
     ELSE 3 + get_byte(body, 0) % 128 + get_byte(body, 1) % 128 * 128 + get_byte(body, 2) * 16384 END);
 
 CREATE VIEW ponos.pool_tables AS
-SELECT ponos.text_of(key) AS scope, ponos.text_of(substr(key, position('\x00'::bytea IN key) + 2)) AS pool,
+SELECT ponos.text_of(key) AS scope, ponos.text_of(substr(key, position(decode('00', 'hex') IN key) + 2)) AS pool,
     ponos.number_at(value, 0, 8) AS records, ponos.number_at(value, 8, 8) AS accounts
 FROM ponos.rows
-WHERE tbl = 1 AND key >= '\x02' AND substr(key, position('\x00'::bytea IN key) + 1, 1) = 'w';
+WHERE tbl = 1 AND key >= decode('02', 'hex') AND substr(key, position(decode('00', 'hex') IN key) + 1, 1) = 'w';
 
 -- The requests of users' transactions that are not done: those that wait, and those that were refused, with the reason.
 CREATE VIEW ponos.requests AS
@@ -45,8 +48,11 @@ SELECT p.scope, p.pool, ponos.text_of(substr(task.key, 2)) AS id, ponos.name_at(
     to_timestamp(ponos.number_at(task.value, 9, 8) / 1000 / 1e3) AS created,
     CASE WHEN letter IN ('d', 'y') THEN to_timestamp(least(ponos.number_at(task.value, 1, 8), 253402300799000) / 1e3) END AS due,
     CASE WHEN letter IN ('o', 'c', 'x', 'p') THEN to_timestamp(ponos.number_at(task.value, 1, 8) / 1000 / 1e3) END AS ended,
-    (SELECT ponos.text_of(value) FROM ponos.rows WHERE tbl = p.records AND key = 'q'::bytea || substr(task.value, 10, 8)
-        || int2send((length(task.key) - 1)::smallint) || substr(task.key, 2) || 'e'::bytea) AS error,
+    coalesce(
+        (SELECT ponos.text_of(value) FROM ponos.rows WHERE tbl = p.records AND key = 'q'::bytea || substr(task.value, 10, 8)
+            || int2send((length(task.key) - 1)::smallint) || substr(task.key, 2) || 'e'::bytea),
+        (ARRAY['workers died under it', 'its time was over', 'a task that it waited for was cancelled or dropped'])
+            [get_byte(task.value, 73)]) AS error,
     (SELECT ponos.payload_of(value) FROM ponos.rows
         WHERE letter <> 'o' AND tbl = p.records AND key = 'b'::bytea || substr(task.key, 2)) AS payload,
     (SELECT value FROM ponos.rows WHERE letter = 'o' AND tbl = p.records AND key = 'b'::bytea || substr(task.key, 2)) AS result

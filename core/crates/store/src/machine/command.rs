@@ -16,7 +16,7 @@ use ponos_model::stream::settings::{Settings, Start};
 use ponos_pool_model::pool::{WorkerId, command as pool};
 
 use crate::calls::{Outcome, Request, Step, Verdict};
-use crate::object::Object;
+use crate::object::{Kind, Object};
 use crate::records::export::Page;
 
 /// The limits of a client for its maps.
@@ -148,6 +148,29 @@ impl Command {
             Self::Step(step, _) => Some(&step.scope),
             Self::Import(scope, ..) => Some(scope),
             Self::Reply(..) | Self::Sweep | Self::Ping => None,
+        }
+    }
+
+    /// The objects whose [requests](super::requests) it must not overtake: a task with the same key, for example, has to follow them.
+    /// The work of workers and consumers needs no such order.
+    #[must_use]
+    pub fn follows_requests_to(&self) -> Vec<Object> {
+        match self {
+            Self::Pool(_, command) if command.is_routine() => Vec::new(),
+            Self::Pool(object, _)
+            | Self::DestroyPool(object)
+            | Self::Stream(
+                object,
+                StreamCommand::Publish(..) | StreamCommand::Purge | StreamCommand::Destroy,
+            ) => {
+                vec![object.clone()]
+            }
+            Self::Step(step, _) => step
+                .publishes
+                .iter()
+                .map(|(id, ..)| Object::new(&step.scope, Kind::Stream, &id.name, ""))
+                .collect(),
+            _ => Vec::new(),
         }
     }
 

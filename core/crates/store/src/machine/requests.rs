@@ -85,6 +85,13 @@ impl Request {
         self.fields.get(field).map_or("", String::as_str)
     }
 
+    /// The [key](Object::key) of its stream or pool.
+    #[must_use]
+    pub fn object_key(&self) -> Bytes {
+        let kind = if self.text("operation") == "publish" { Kind::Stream } else { Kind::Pool };
+        Bytes::copy_from_slice(Object::new(self.text("scope"), kind, self.text("name"), "").key())
+    }
+
     fn has(&self, field: &str) -> bool {
         self.fields.contains_key(field)
     }

@@ -1,0 +1,65 @@
+//! What the applier fetches for its misses. A fetch holds up all clients, so it also brings the rows that are probably read next.
+
+use std::collections::BTreeMap;
+
+use ponos_store::rows::{Key, NO_END, Table, end_of_prefix};
+
+use crate::cache::{Cache, following};
+use crate::server::{Need, Wanted};
+
+/// How many rows a miss fetches at first, and at most once a table is read in order.
+const FEWEST: usize = 8;
+const MOST: usize = 1_024;
+/// How many rows are fetched from the front of a table that is not known at all. Most tables have no more.
+const FRONT: usize = 64;
+/// How many bytes are fetched for each row that is asked for.
+const ROW_BYTES: usize = 1 << 10;
+
+/// The keys that were missed, each with the number of rows that its reader expects from there on: 0 for the key alone.
+pub(crate) type Misses = BTreeMap<(Table, Key), usize>;
+
+fn page(table: Table, from: Key, end: Key, rows: usize) -> Need {
+    Need { table, from, end, wanted: Wanted::Page { is_reversed: false, rows, bytes: rows * ROW_BYTES } }
+}
+
+/// A key without the last digits of its number, if it ends with one.
+fn stem(key: &[u8]) -> Option<&[u8]> {
+    let digits = key.iter().rev().take(3).take_while(|byte| byte.is_ascii_digit()).count();
+    (digits > 0).then(|| &key[..key.len() - digits])
+}
+
+/// The reads for some misses.
+pub(crate) fn needs(cache: &Cache, misses: &Misses) -> Vec<Need> {
+    let mut numbered: BTreeMap<_, usize> = BTreeMap::new();
+    for ((table, key), _) in misses.iter().filter(|(_, expected)| **expected == 0) {
+        stem(key).into_iter().for_each(|stem| *numbered.entry((*table, stem)).or_default() += 1);
+    }
+    numbered.retain(|_, count| *count > 1);
+    let mut needs = Vec::new();
+    for ((table, key), expected) in misses {
+        if *expected == 0 && stem(key).is_some_and(|stem| numbered.contains_key(&(*table, stem))) {
+            needs.push(Need { table: *table, from: key.clone(), end: following(key), wanted: Wanted::Row });
+        } else {
+            needs.extend(in_order(cache, *table, key, *expected));
+        }
+    }
+    // The tasks of a batch start by their numbers, but their ids sort by digits. So all of them are fetched at once.
+    for (table, stem) in numbered.into_keys() {
+        let from = cache.hole(table, stem).map_or_else(|| stem.into(), |hole| hole.from);
+        needs.push(page(table, from, end_of_prefix(stem), MOST));
+    }
+    needs
+}
+
+/// Reads from a key on, and further each time that the last read has ended there: tasks mostly start in the order of their ids.
+fn in_order(cache: &Cache, table: Table, key: &Key, expected: usize) -> Vec<Need> {
+    match cache.hole(table, key) {
+        Some(hole) => {
+            vec![page(table, hole.from, hole.end, expected.max(hole.readahead * 4).clamp(FEWEST, MOST))]
+        }
+        None => vec![
+            page(table, Key::new(), key.clone(), FRONT),
+            page(table, key.clone(), NO_END.into(), expected.clamp(FRONT, MOST)),
+        ],
+    }
+}
