@@ -10,7 +10,7 @@ rustfmt --edition 2024 docs/programs/*/main.rs
 
 if [ -x .venv/bin/ruff ]; then
     sources=(tools)
-    for folder in bindings-python examples/python docs/programs tests/frameworks tests/manual tests/parity tests/drivers tests/formats tests/rings tests/sidecar tests/sqlite tests/release tests/tiers; do
+    for folder in bindings-python examples/python docs/programs tests/frameworks tests/manual tests/parity tests/drivers tests/formats tests/rings tests/postgres tests/services tests/sidecar tests/sqlite tests/release tests/tiers; do
         if [ -d "$folder" ]; then sources+=("$folder"); fi
     done
     .venv/bin/ruff check --no-cache --fix "${sources[@]}"
@@ -22,7 +22,7 @@ fi
 if [ -d bindings-node/node_modules ]; then
     cd bindings-node
     if compgen -G 'biome.json*' >/dev/null; then
-        npx --no-install biome check --write . ../tests/parity ../tests/drivers ../tests/sidecar ../tests/sqlite ../cli/web ../tests/browser ../tests/manual ../docs/programs ../tools/reference
+        npx --no-install biome check --write . ../tests/parity ../tests/drivers ../tests/sidecar ../tests/services ../cli/web ../tests/browser ../tests/manual ../docs/programs ../tools/reference
     elif compgen -G 'eslint.config.*' >/dev/null; then
         npx --no-install eslint --fix .
     fi
@@ -31,7 +31,7 @@ else
     echo "fix: node skipped: there is no bindings-node, or tools/setup.sh did not run since"
 fi
 
-for folder in bindings-go examples/go docs/programs tests/drivers/go tests/sidecar/go tests/sqlite; do
+for folder in bindings-go examples/go docs/programs tests/drivers/go tests/sidecar/go tests/services; do
     if [ -d "$folder" ]; then gofmt -w "$folder"; fi
 done
 

@@ -6,7 +6,7 @@ export RUFF_NO_CACHE=true
 export MYPY_CACHE_DIR=$PWD/target/mypy
 export PYTHONDONTWRITEBYTECODE=1
 
-python_sources=(tools bindings-python examples/python docs/programs tests/frameworks tests/manual tests/parity tests/drivers tests/durable tests/formats tests/handlers tests/monitoring tests/rings tests/sidecar tests/sqlite tests/release tests/tiers)
+python_sources=(tools bindings-python examples/python docs/programs tests/frameworks tests/manual tests/parity tests/drivers tests/durable tests/formats tests/handlers tests/monitoring tests/rings tests/services tests/sidecar tests/sqlite tests/release tests/tiers)
 # These scripts are older than the check of shell scripts.
 unchecked_scripts='^tools/(bench|compare|demo|fix|generate|install|languages|runtimes|setup|sim|sizes)\.sh$'
 
@@ -14,7 +14,7 @@ node_tool() (cd bindings-node && npx --no-install "$@")
 
 go_format() {
     local bad
-    bad=$(gofmt -l bindings-go tests/drivers/go tests/handlers tests/monitoring tests/sidecar/go tests/sqlite tests/postgres examples/go docs/programs benches/queues benches/postgres tools)
+    bad=$(gofmt -l bindings-go tests/drivers/go tests/handlers tests/monitoring tests/sidecar/go tests/services tests/postgres examples/go docs/programs benches/queues benches/postgres tools)
     if [ -n "$bad" ]; then
         printf 'not as gofmt writes it:\n%s\n' "$bad"
         return 1
@@ -64,7 +64,7 @@ python_lint() {
 
 node_lint() {
     node_tool biome check . ../tests/parity ../tests/drivers ../tests/monitoring ../examples/node ../benches/queues ../benches/postgres \
-        ../cli/web ../tests/browser ../tests/handlers ../tests/sidecar ../tests/sqlite ../tests/postgres ../tests/manual ../docs/programs ../tools/reference
+        ../cli/web ../tests/browser ../tests/handlers ../tests/sidecar ../tests/services ../tests/postgres ../tests/manual ../docs/programs ../tools/reference
     # It has its own settings, for decorators.
     env -C examples/nestjs ../../bindings-node/node_modules/.bin/biome check .
 }

@@ -1,19 +1,19 @@
 """A file in a folder of its own, the disk that it is on, and processes that end with their test."""
 
-import itertools
 import shutil
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 
+sys.path.append(str(Path(__file__).parents[1] / "services"))
 pytest.register_assert_rewrite("disk", "ledger", "processes")
 
 from disk import Disk, url_of
-from processes import HERE, Command, Process
+from launch import HERE
+from processes import Process, starter
 
 
 @pytest.fixture
@@ -46,12 +46,5 @@ def disk(file: Path, tmp_path: Path, disk_library: Path) -> Disk:
 
 @pytest.fixture
 def start(file: Path, tmp_path: Path) -> Iterator[Callable[..., Process]]:
-    numbers = itertools.count()
-    with ExitStack() as endings:
-
-        def start(command: Command, on: Disk | None = None) -> Process:
-            process = Process(command, tmp_path / f"output-{next(numbers)}", on.environment if on else {})
-            endings.callback(process.end)
-            return process
-
-        yield start
+    with starter(tmp_path) as start:
+        yield lambda command, on=None: start(command, on and on.environment)

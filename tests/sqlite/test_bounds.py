@@ -7,7 +7,8 @@ import time
 import ponos.sync
 import pytest
 from disk import url_of
-from processes import HUNG, IS_FULL, program
+from launch import program
+from processes import HUNG, IS_FULL
 
 MIB = 1 << 20
 

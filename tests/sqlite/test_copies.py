@@ -5,7 +5,8 @@ import signal
 import ponos.sync
 import pytest
 from disk import assert_sound, url_of
-from processes import ponos_command, program, until
+from launch import program
+from processes import ponos_command, until
 
 
 def counts_in(file):

@@ -7,10 +7,10 @@ import time
 
 import ponos.sync
 from disk import assert_sound
+from languages import LANGUAGES
 from ledger import Ledger
 from processes import IS_FULL
 
-LANGUAGES = ["python", "node", "go"]
 ROUNDS = int(os.environ.get("PONOS_FAULT_ROUNDS", "12" if IS_FULL else "1"))
 SEED = int(os.environ.get("PONOS_SEED", "1"))
 #: Longer than a lease, and than the timeout of a call.

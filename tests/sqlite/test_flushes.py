@@ -6,8 +6,9 @@ from contextlib import closing
 
 import ponos.sync
 from disk import assert_sound, url_of
+from launch import program
 from ledger import Ledger
-from processes import program, until
+from processes import until
 
 
 def keys_after_a_power_cut(start, disk, query):

@@ -6,8 +6,9 @@ import subprocess
 import sys
 
 import pytest
+from launch import HERE
 from mounts import NOT_PERMITTED
-from processes import HERE, HUNG
+from processes import HUNG
 
 UNSHARE = ["unshare", "--user", "--map-root-user", "--mount"]
 

@@ -6,7 +6,8 @@ import time
 import ponos.sync
 import pytest
 from disk import url_of
-from processes import HUNG, IS_FULL, program
+from launch import program
+from processes import HUNG, IS_FULL
 
 pytestmark = pytest.mark.skipif(not IS_FULL, reason="bounds in real time, for PONOS_FULL=1")
 

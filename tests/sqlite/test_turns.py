@@ -8,7 +8,8 @@ import ponos
 import ponos.sync
 import pytest
 from disk import url_of
-from processes import HUNG, program
+from launch import program
+from processes import HUNG
 
 LEASE = 2.0
 

@@ -1,19 +1,16 @@
 """The processes of a test, and what they have printed."""
 
+import itertools
 import os
-import shutil
 import signal
 import subprocess
 import sys
 import time
-from collections.abc import Callable
-from contextlib import suppress
-from functools import cache
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import TypeVar
 
-HERE = Path(__file__).parent
-INSTALLED = Path(os.environ["PONOS_INSTALLED"])
 IS_FULL = os.environ.get("PONOS_FULL") == "1"
 #: After this many seconds without the expected outcome, a test counts as hung.
 HUNG = 300 if IS_FULL else 90
@@ -92,34 +89,20 @@ class Process:
         self.child.stdin.close()
 
 
-def program(name: str, *arguments: object) -> Command:
-    """The command that runs a function of `programs.py`."""
-    return [sys.executable, HERE / "programs.py", name, *map(str, arguments)]
+@contextmanager
+def starter(folder: Path) -> Iterator[Callable[..., Process]]:
+    """A function that starts processes. They are killed at the end."""
+    numbers = itertools.count()
+    with ExitStack() as endings:
+
+        def start(command: Command, environment: dict[str, str] | None = None) -> Process:
+            process = Process(command, folder / f"output-{next(numbers)}", environment or {})
+            endings.callback(process.end)
+            return process
+
+        yield start
 
 
 def ponos_command(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
     command = [Path(sys.executable).with_name("ponos"), *arguments]
     return subprocess.run(command, check=False, capture_output=True, text=True, timeout=HUNG)
-
-
-@cache
-def service(language: str) -> Command:
-    match language:
-        case "node":
-            # An import is looked for upwards from the file that has it.
-            return ["node", shutil.copy(HERE / "service.mjs", INSTALLED / "node/sqlite-service.mjs")]
-        case "go":
-            return [built_in_go()]
-    return [sys.executable, HERE / "service.py"]
-
-
-def built_in_go() -> Path:
-    folder = INSTALLED / "go/sqlite-service"
-    shutil.copytree(HERE / "go", folder, dirs_exist_ok=True)
-    # These would override the file that names the installed module.
-    environment = {
-        name: value for name, value in os.environ.items() if name not in ("GOPROXY", "GOFLAGS", "GONOSUMDB")
-    }
-    environment["GOENV"] = str(INSTALLED / "go/goenv")
-    subprocess.run(["go", "build", "-o", "service"], cwd=folder, env=environment, check=True)
-    return folder / "service"

@@ -1,4 +1,4 @@
-"""Services on one file, and the comparison of what they were told with what the file has.
+"""Services on one engine, and the comparison of what they were told with what the engine has.
 
 A service is started with a URL and a name. In each round it adds a task, publishes an event and counts directly, each with a new
 key. Its handlers count the key of a task or event into the map `counts`, in the atomic step that ends it. So every key is to be
@@ -15,8 +15,8 @@ from collections import Counter
 from collections.abc import Callable
 
 import ponos.sync
-from disk import Disk
-from processes import Process, service, until
+from languages import service
+from processes import Process, until
 
 
 class Ledger:
@@ -24,8 +24,9 @@ class Ledger:
         self.start = start
         self.services: list[Process] = []
 
-    def run(self, language: str, url: str, on: Disk | None = None) -> Process:
-        process = self.start([*service(language), url, f"{language}{len(self.services)}"], on)
+    def run(self, language: str, url: str, *place: object) -> Process:
+        """Starts a service. `place` is for the function that starts processes."""
+        process = self.start([*service(language), url, f"{language}{len(self.services)}"], *place)
         self.services.append(process)
         return process
 
@@ -36,7 +37,7 @@ class Ledger:
         return {key for key, *_ in self.said(word)}
 
     def check(self, url: str, running: list[Process]) -> None:
-        """Lets the services finish the work in the file, kills them, and compares."""
+        """Lets the services finish the stored work, kills them, and compares."""
         for process in running:
             process.child.stdin.close()
         for process in running:
