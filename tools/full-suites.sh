@@ -31,6 +31,15 @@ on_server() {
     test_python tests/formats
 }
 
+# The tests of Postgres, on the newest server that conda-forge has.
+on_newest_postgres() {
+    from_conda "$PONOS_SERVERS/postgres" postgres postgresql
+    export PONOS_POSTGRES_BIN=$PONOS_SERVERS/postgres/bin
+    "$PONOS_POSTGRES_BIN/postgres" --version
+    PONOS_FULL='' test_postgres
+    test_formats
+}
+
 # The rings that need more than etcd: Kubernetes and Consul from conda-forge, ZooKeeper from Maven Central.
 on_registries() {
     if [ ! -x "$PONOS_SERVERS/conda/bin/consul" ]; then

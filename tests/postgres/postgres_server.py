@@ -1,12 +1,15 @@
 """Postgres, its standbys and PgBouncer, each on a free loopback port and ended by its pid."""
 
+import atexit
 import os
+import re
 import shutil
 import signal
 import socket
 import subprocess
 import tempfile
 import time
+from functools import cache
 from pathlib import Path
 
 PATIENCE = 60
@@ -42,6 +45,17 @@ def own_folder() -> Path:
     if NOBODY:
         os.chown(folder, NOBODY, NOBODY)
     return folder
+
+
+@cache
+def empty_data() -> Path:
+    """The folder of a new server. A copy of it takes far less time than `initdb`."""
+    folder = own_folder()
+    atexit.register(shutil.rmtree, folder)
+    options = ["--username=ponos", "--encoding=UTF8", "--locale=C", "--no-sync", "--auth=trust"]
+    run(programs() / "initdb", *options, "--wal-segsize=1", folder / "data")
+    (folder / "data/pg_hba.conf").write_text(ACCESS)
+    return folder / "data"
 
 
 class Service:
@@ -93,14 +107,18 @@ class Postgres(Service):
     def __init__(self, *settings: str, primary: "Postgres | None" = None) -> None:
         super().__init__()
         self.data = self.folder / "data"
-        self.settings = ["shared_buffers=32MB", "max_connections=200", *settings]
+        self.settings = [
+            "shared_buffers=32MB",
+            "max_connections=200",
+            "max_wal_size=1GB",
+            "wal_keep_size=64MB",
+            *settings,
+        ]
         if primary:
             options = ["--write-recovery-conf", "--checkpoint=fast", "--no-sync", "--dbname", primary.url]
             run(programs() / "pg_basebackup", *options, "--pgdata", self.data)
         else:
-            options = ["--username=ponos", "--encoding=UTF8", "--locale=C", "--no-sync", "--auth=trust"]
-            run(programs() / "initdb", *options, self.data)
-            (self.data / "pg_hba.conf").write_text(ACCESS)
+            run("cp", "-Rp", empty_data(), self.data)
         self.start()
 
     def start(self) -> None:
@@ -112,13 +130,24 @@ class Postgres(Service):
         options = ["--no-psqlrc", "--quiet", "--no-align", "--tuples-only", "--command", text]
         return run(programs() / "psql", *options, url or self.url)
 
+    def change(self, setting: str, value: str) -> None:
+        """Changes a setting that is not one of the constructor. Sessions take it before their next statement."""
+        self.sql(f"ALTER SYSTEM SET {setting} = '{value}'")
+        self.sql("SELECT pg_reload_conf()")
+        deadline = time.monotonic() + PATIENCE
+        while self.sql(f"SHOW {setting}") != value:
+            assert time.monotonic() < deadline, self.log()
+
+    def promote(self) -> None:
+        assert self.sql("SELECT pg_promote()") == "t", self.log()
+
 
 class PgBouncer(Service):
     """A pooler in transaction mode in front of a server."""
 
     ready = "process up"
 
-    def __init__(self, server: Postgres, size: int = 4) -> None:
+    def __init__(self, server: Postgres, size: int = 4, *settings: str) -> None:
         super().__init__()
         (self.folder / "users").write_text('"ponos" ""\n')
         (self.folder / "pgbouncer.ini").write_text(
@@ -126,8 +155,15 @@ class PgBouncer(Service):
             f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {self.port}\nunix_socket_dir =\n"
             f"auth_type = trust\nauth_file = {self.folder / 'users'}\n"
             f"pool_mode = transaction\ndefault_pool_size = {size}\nserver_login_retry = 0.1\n"
+            + "".join(f"{setting}\n" for setting in settings)
         )
         self.launch(shutil.which("pgbouncer") or "/usr/sbin/pgbouncer", self.folder / "pgbouncer.ini")
+
+    def move_to(self, server: Postgres) -> None:
+        """Sends all later transactions to another server."""
+        file = self.folder / "pgbouncer.ini"
+        file.write_text(re.sub(r" port=\d+", f" port={server.port}", file.read_text()))
+        self.process.send_signal(signal.SIGHUP)
 
     def kill(self, how: int = signal.SIGKILL) -> None:
         super().kill(how)

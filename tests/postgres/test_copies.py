@@ -1,0 +1,57 @@
+"""Copies of a database and of a process."""
+
+import sys
+from pathlib import Path
+
+import ponos.sync
+from observed import metric
+from postgres_server import programs, run
+from processes import HUNG, until
+
+
+def dump(db):
+    file = db.server.folder / f"{db.schema}.dump"
+    run(programs() / "pg_dump", "--format=custom", "--schema", db.schema, "--file", file, db.server.url)
+    return file
+
+
+def test_a_dump_has_the_waiting_requests_and_they_run_once_on_another_server(db, own_db):
+    # The ids of transactions in the dump are far ahead of those of the new server.
+    db.rows("DO $$ BEGIN FOR n IN 1 .. 2000 LOOP PERFORM pg_current_xact_id(); COMMIT; END LOOP; END $$")
+    with db.transaction() as late, ponos.sync.open(db.url()) as client:
+        pool = client.pool("jobs")
+        ids = [db.value("SELECT ponos.enqueue('jobs', 'echo', 'x')", on=late), pool.enqueue("echo", b"x").id]
+    ids.append(db.value("SELECT ponos.enqueue('jobs', 'echo', 'x')"))
+    assert db.value("SELECT count(*) FROM ponos.requests") == 2
+    restored = own_db()
+    restored.schema = db.schema
+    run(programs() / "pg_restore", "--exit-on-error", "--dbname", restored.server.url, dump(db))
+    ids.append(restored.value("SELECT ponos.enqueue('jobs', 'echo', 'x')"))
+    with ponos.sync.open(restored.url(migrate="false")) as client:
+        pool = client.pool("jobs")
+        with pool.work({"echo": lambda job: job.payload}):
+            ids.append(restored.value("SELECT ponos.enqueue('jobs', 'echo', 'x')"))
+            assert [pool.task(id).result(timeout=HUNG) for id in ids] == [b"x"] * 5
+        assert pool.info().kinds[0].started_total == 5
+
+
+def test_a_restore_under_a_running_client_is_reported_and_its_copies_follow(db, client):
+    notes = client.map("notes")
+    notes.set("kept", b"")
+    file = dump(db)
+    notes.set("lost", b"")
+    run(programs() / "pg_restore", "--clean", "--single-transaction", "--dbname", db.server.url, file)
+    until(lambda: list(notes) == ["kept"], "the restored state")
+    assert metric(client.metrics(), "losses_total") >= 1
+    notes.set("new", b"")
+
+
+def test_a_forked_child_has_its_own_connections_and_leaves_those_of_its_parent_alone(db, start):
+    process = start([sys.executable, Path(__file__).with_name("forking.py"), db.url()])
+    process.wait_for("opened")
+    sessions = db.sessions()
+    process.tell()
+    assert process.wait_for("counted") == ["7"]
+    assert len(process.said("refused")) == 3
+    until(lambda: db.sessions() == sessions, "only the sessions of the parent")
+    process.finish()
