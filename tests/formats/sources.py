@@ -10,6 +10,7 @@ from pathlib import Path
 
 import fixture
 import ponos.sync
+import saved_postgres
 
 Version = int | str
 Source = Callable[[Version, Path], AbstractContextManager[str]]
@@ -125,11 +126,46 @@ def sqlite_to_redis(file: Version, folder: Path) -> Iterator[str]:
         yield server.url
 
 
+@contextmanager
+def redis_to_postgres(version: Version, folder: Path) -> Iterator[str]:
+    url = saved_postgres.empty_schema()
+    import_all(exports_of(migrated_redis, version), url)
+    yield url
+
+
+@contextmanager
+def redis_to_postgres_and_back(version: Version, folder: Path) -> Iterator[str]:
+    with fixture.running() as server:
+        import_all(exports_of(redis_to_postgres, version), server.url)
+        yield server.url
+
+
+@contextmanager
+def postgres(dump: Version, folder: Path) -> Iterator[str]:
+    url = saved_postgres.empty_database()
+    saved_postgres.restore(fixture.HERE / str(dump), url)
+    yield url
+
+
+@contextmanager
+def postgres_to_redis(dump: Version, folder: Path) -> Iterator[str]:
+    with fixture.running() as server:
+        import_all(exports_of(postgres, dump), server.url)
+        yield server.url
+
+
 def of(formats: tuple[int, ...]) -> list[tuple[Version, Source]]:
     """The sources of a story that holds for these formats of Redis, and for all that came later."""
-    moves = [redis_to_sqlite, redis_to_sqlite_and_back, redis_to_memory]
+    moves = [
+        redis_to_sqlite,
+        redis_to_sqlite_and_back,
+        redis_to_postgres,
+        redis_to_postgres_and_back,
+        redis_to_memory,
+    ]
     return [
         *itertools.product(formats, [redis, redis_to_sqlite]),
         *itertools.product(fixture.releases(), [redis, export_on_redis, export_on_sqlite, *moves]),
         *itertools.product(fixture.sqlite_files(), [sqlite, sqlite_to_redis]),
+        *itertools.product(saved_postgres.dumps(), [postgres, postgres_to_redis]),
     ]

@@ -1,4 +1,4 @@
-"""Work that `write.py` lacks moves between engines, and an export that SQLite cannot take leaves nothing."""
+"""Work that `write.py` lacks moves between engines, and an export that SQLite or Postgres cannot take leaves nothing."""
 
 import asyncio
 
@@ -6,12 +6,19 @@ import fixture
 import ponos
 import ponos.sync
 import pytest
+import saved_postgres
 import sources
 
 
+@pytest.fixture(params=["sqlite", "postgres"])
+def empty(request, tmp_path):
+    """The URL of an engine that has no data."""
+    return sources.sqlite_in(tmp_path) if request.param == "sqlite" else saved_postgres.empty_schema()
+
+
 @pytest.fixture
-def moved(tmp_path):
-    """Runs the first part of a story on Redis, the second on SQLite, and the third on another Redis."""
+def moved(empty):
+    """Runs the first part of a story on Redis, the second on another engine, and the third on another Redis."""
 
     def run(url, part):
         async def main():
@@ -21,13 +28,12 @@ def moved(tmp_path):
         asyncio.run(main())
 
     def moved(first, second, third):
-        file = sources.sqlite_in(tmp_path)
         with fixture.running() as server:
             run(server.url, first)
-            sources.import_all(sources.export_all(server.url), file)
-        run(file, second)
+            sources.import_all(sources.export_all(server.url), empty)
+        run(empty, second)
         with fixture.running() as server:
-            sources.import_all(sources.export_all(file), server.url)
+            sources.import_all(sources.export_all(empty), server.url)
             run(server.url, third)
 
     return moved
@@ -66,7 +72,7 @@ def test_a_durable_function_goes_on_in_each_engine(moved):
         await task.signal("address", "Köln")
         assert ("approval", "pending") in await run_until_it_waits_for(pool, "approval")
 
-    async def on_sqlite(shop):
+    async def on_the_other(shop):
         pool = await shop.pool("orders", codec=ponos.json)
         await pool.task("t.order").signal("approval", "ann")
         assert ("pack", "done") in await run_until_it_waits_for(pool, "pickup")
@@ -77,7 +83,7 @@ def test_a_durable_function_goes_on_in_each_engine(moved):
         async with pool.work({"order": order, "invoice": lambda job: 42}):
             assert await pool.task("t.order").result() == ["charged", "ann", "packed", "bob", "Köln", 42]
 
-    moved(on_redis, on_sqlite, on_redis_again)
+    moved(on_redis, on_the_other, on_redis_again)
     assert effects == ["charged", "packed"]
 
 
@@ -120,11 +126,11 @@ def assert_empty_and_usable(client):
 
 
 @pytest.mark.parametrize(("version", "names"), [(1, "orders|dead"), (2, "jobs")])
-def test_sqlite_refuses_an_export_that_only_redis_can_migrate(tmp_path, version, names):
+def test_an_export_that_only_redis_can_migrate_is_refused(tmp_path, empty, version, names):
     export = tmp_path / "old.ponos"
     with sources.redis(version, tmp_path) as url, ponos.sync.open(url) as client:
         client.export_scope("shop", export)
-    with ponos.sync.open(sources.sqlite_in(tmp_path)) as client:
+    with ponos.sync.open(empty) as client:
         with pytest.raises(ponos.InvalidError, match=f"({names}).* only Redis can migrate") as raised:
             client.import_scope("shop", export)
         assert not raised.value.maybe_applied
@@ -132,11 +138,11 @@ def test_sqlite_refuses_an_export_that_only_redis_can_migrate(tmp_path, version,
 
 
 @pytest.mark.parametrize("share", [0.3, 0.7, 0.9999])
-def test_a_truncated_export_leaves_nothing_in_a_file(tmp_path, share):
+def test_a_truncated_export_leaves_nothing(tmp_path, empty, share):
     whole = (fixture.RELEASES / "0.2.0.ponos").read_bytes()
     export = tmp_path / "cut.ponos"
     export.write_bytes(whole[: int(len(whole) * share)])
-    with ponos.sync.open(sources.sqlite_in(tmp_path)) as client:
+    with ponos.sync.open(empty) as client:
         with pytest.raises(ponos.InvalidError) as raised:
             client.import_scope("shop", export)
         assert not raised.value.maybe_applied
