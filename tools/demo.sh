@@ -2,7 +2,7 @@
 # Runs the departures demo: tools/demo.sh [--lang rust|python|node|go|all] [--url URL] [arguments of the program…]
 #
 # Every language has the same program with the same arguments:
-#   --url URL                    the engine; a SQLite file is used only if it is new, and is kept
+#   --url URL                    the engine; a SQLite file is used only if it is new, and is kept; on Postgres each run makes a schema
 #   --role feed|count|board|all  feed: publish departures; count: add them up, as one of several consumers;
 #                                board: show the totals and compare them with the file; all: all in one process
 #   --data DIR                   where the flights are
@@ -143,12 +143,23 @@ own_file() {
     url=sqlite://$file$parameters
 }
 
+# Postgres has no prefix either. Each run gets a schema, unless the URL names one.
+own_schema() {
+    local schema separator='?'
+    if [[ $url == *[?\&]schema=* ]]; then return; fi
+    if [[ $url == *\?* ]]; then separator='&'; fi
+    schema=departures_$(date +%s%N)
+    echo "demo: this run uses the schema $schema; DROP SCHEMA $schema CASCADE removes it"
+    url=$url${separator}schema=$schema
+}
+
 # Names of its own for each run: what one left that was interrupted is not counted by the next.
 own_names() {
     local prefix
     prefix=prefix=departures-$(date +%s%N):
     case $url in
     sqlite:* | sqlite3:*) own_file ;;
+    postgres*) own_schema ;;
     memory:* | *prefix=*) ;;
     *\?*) url=$url\&$prefix ;;
     *) url=$url?$prefix ;;
@@ -201,7 +212,7 @@ all_languages() {
     case $url in
     "") own_server ;;
     memory:*)
-        echo "demo: memory:// is inside one process; give a sqlite:// or redis:// URL, or none" >&2
+        echo "demo: memory:// is inside one process; give a sqlite://, postgres:// or redis:// URL, or none" >&2
         exit 2
         ;;
     esac

@@ -58,6 +58,7 @@ test_python_binding() {
 }
 
 test_formats() { test_python tests/formats; }
+test_postgres() { test_python tests/postgres/test_*.py "$@"; }
 test_rings() { test_python tests/rings; }
 test_sidecar() { test_python tests/sidecar; }
 test_monitoring() { test_python tests/monitoring; }
@@ -135,6 +136,8 @@ test_demos() {
         tools/demo.sh --lang all
         rm -f target/demo/flights.db*
         tools/demo.sh --lang all --url sqlite://target/demo/flights.db
+        python3 tests/postgres/with_server.py tools/demo.sh --lang all --url
+        python3 tests/postgres/with_server.py tools/demo.sh --pool --lang all --url
         tools/demo.sh --ring
     else
         echo "skipped the demos that kill processes: bounds in real time, for PONOS_FULL=1"
