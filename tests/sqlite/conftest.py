@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-sys.path.append(str(Path(__file__).parents[1] / "services"))
+SERVICES = str(Path(__file__).parents[1] / "services")
+sys.path.append(SERVICES)
 pytest.register_assert_rewrite("disk", "ledger", "processes")
 
 from disk import Disk, url_of
@@ -46,5 +47,7 @@ def disk(file: Path, tmp_path: Path, disk_library: Path) -> Disk:
 
 @pytest.fixture
 def start(file: Path, tmp_path: Path) -> Iterator[Callable[..., Process]]:
+    # The programs of this folder import from there too.
+    imports = {"PYTHONPATH": SERVICES}
     with starter(tmp_path) as start:
-        yield lambda command, on=None: start(command, on and on.environment)
+        yield lambda command, on=None: start(command, imports | (on.environment if on else {}))

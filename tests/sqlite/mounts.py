@@ -14,9 +14,6 @@ from pathlib import Path
 
 import ponos.sync
 from disk import url_of
-
-sys.path.append(str(Path(__file__).parents[1] / "services"))
-
 from processes import until
 
 NOT_PERMITTED = 77
