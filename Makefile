@@ -27,10 +27,10 @@ help: ## list the targets
 setup: ## install what building and testing need beyond the toolchains
 	@tools/setup.sh
 
-demo: ## run the departures demo, consumers killed on the way: [LANG=rust|python|node|go|all] [URL=sqlite://flights.db|redis://…] [ARGS=--dashboard|…]
+demo: ## run the departures demo, consumers killed on the way: [LANG=rust|python|node|go|all] [URL=sqlite://flights.db|postgres://…|redis://…] [ARGS=--dashboard|…]
 	@tools/demo.sh $(DEMO) $(ARGS)
 
-demo-pool: ## count the same flights with a worker pool, in memory and on Redis: [LANG=rust|python|node|go|all] [URL=sqlite://flights.db|redis://…]
+demo-pool: ## count the same flights with a worker pool, in memory and on Redis: [LANG=rust|python|node|go|all] [URL=sqlite://flights.db|postgres://…|redis://…]
 	@tools/demo.sh --pool $(DEMO)
 
 demo-ring: ## count the same flights on a ring of peers, without a server; peers are killed on the way: [LANG=all]
