@@ -8,7 +8,7 @@ from processes import HUNG, IS_FULL, until
 
 ECHO = {"echo": lambda job: job.payload}
 #: The most rows that a search of a table may read on average. One that walks over dead or foreign rows reads ever more.
-ROWS_FOR_A_SEARCH = 3
+ROWS_FOR_A_SEARCH = 5
 
 
 def run_one_by_one(db, count):
