@@ -50,8 +50,7 @@ def test_tasks_with_one_key_run_in_the_order_of_their_requests_also_beside_those
 def test_delay_and_expiry_count_from_the_call(db, pool):
     delayed = pool.task(enqueue(db, "delay => '1 hour'")).info()
     assert (delayed.state, delayed.due) == ("delayed", pytest.approx(time.time() + 3600, abs=HUNG))
-    assert pool.task(enqueue(db, "delay => '-1 hour'")).info().state == "queued"
-    assert pool.task(enqueue(db, "delay => '100000 years'")).info().state == "delayed"
+    assert pool.task(enqueue(db, "delay => '999 years'")).info().state == "delayed"
     expired = pool.task(enqueue(db, "expires => '0'"))
     twin = pool.enqueue("echo", b"x", expires=0.001)
     in_time = pool.task(enqueue(db, "expires => '1 hour'"))
@@ -210,6 +209,8 @@ WRONG_CALLS = {
         for name in ("key", "tenant", "task_id", "unique_name")
     },
     **{f"enqueue('jobs', 'k', 'x', {name} => -1)": name for name in ("priority", "retries", "version")},
+    "enqueue('jobs', 'k', 'x', delay => '-1 hour')": "delay",
+    "enqueue('jobs', 'k', 'x', expires => '100000 years')": "expires",
     "enqueue('jobs', 'k', 'x', priority => 256)": "priority",
     "enqueue('jobs', 'k', 'x', headers => '[]')": "headers",
     """enqueue('jobs', 'k', 'x', headers => '{"": "x"}')""": "headers",
@@ -218,6 +219,7 @@ WRONG_CALLS = {
     "publish('jobs', 't', 'x')": "no stream",
     "publish(NULL, 't', 'x', codec => 'json')": "stream",
     "publish('events', '', 'x')": "topic",
+    "publish('events', 'a..*', 'x')": "topic",
     "publish('events', 't', NULL)": "payload",
     **{
         f"publish('events', 't', 'x', {name} => repeat('x', 1025))": "1024 bytes"
@@ -254,7 +256,6 @@ def test_requests_that_cannot_be_done_are_kept_with_the_reason_and_hold_up_no_ot
     calls = {
         "signal('jobs', 't.missing', 'go', 'x')": "no such task",
         "enqueue('jobs', 'echo', 'x', task_id => 'own')": "another kind",
-        "publish('events', 'a..*', 'x')": "topic",
         "publish('events', 't', 'x', codec => 'json')": "codec",
         """submit('{"operation": "enqueue", "scope": "jobs", "name": "jobs", "packed": 1, "data": "/w=="}')""": "damaged",
         """submit('{"operation": "destroy", "scope": "jobs", "name": "jobs", "data": ""}')""": "later release",
