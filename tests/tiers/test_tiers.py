@@ -13,7 +13,6 @@ import table
 
 HEAD = """
 limit = 100
-reserved = { later = 50 }
 tiers = { test = { environment = { COLOUR = "green" } }, full = { environment = {}, serial = true } }
 lanes = { tests = { width = 2 }, serial = { width = 1 } }
 [stages]
@@ -97,7 +96,7 @@ def test_only_selects_stages_with_what_they_need(monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("row", "error"), [({"budget": 51}, "limit is 100"), ({"needs": ["absent"]}, "absent")]
+    ("row", "error"), [({"budget": 101}, "limit is 100"), ({"needs": ["absent"]}, "absent")]
 )
 def test_a_wrong_table_is_refused(row, error):
     with pytest.raises(table.TableError, match=error):

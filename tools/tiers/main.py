@@ -80,9 +80,6 @@ def run(stages: table.Table, tier: str) -> bool:
                 flush=True,
             )
     print_report([outcomes[stage.name] for stage in selected], time.monotonic() - began)
-    if tier == "test":
-        for purpose, budget in stages.reserved.items():
-            print(f"{budget:23.0f}  reserved for {purpose}")
     print_failed_tests(list(outcomes.values()))
     passed = sum(outcome.failure is None for outcome in outcomes.values())
     skipped = sum(outcome.log is None for outcome in outcomes.values())

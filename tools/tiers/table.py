@@ -52,7 +52,6 @@ class Table:
     stages: list[Stage]
     lanes: dict[str, Lane]
     tiers: dict[str, Tier]
-    reserved: dict[str, float]
     limit: float
 
     def budget(self, tier: str) -> float:
@@ -83,7 +82,6 @@ def read(path: Path) -> Table:
         stages=[Stage(name, **row) for name, row in data["stages"].items()],
         lanes={name: Lane(**row) for name, row in data["lanes"].items()},
         tiers={name: Tier(**row) for name, row in data["tiers"].items()},
-        reserved=data["reserved"],
         limit=data["limit"],
     )
     earlier: set[str] = set()
@@ -96,7 +94,7 @@ def read(path: Path) -> Table:
                 f"the stage {stage.name!r} names {sorted(unknown)}, which no line above it defines"
             )
         earlier.add(stage.name)
-    planned = table.budget("test") + sum(table.reserved.values())
+    planned = table.budget("test")
     if planned > table.limit:
         raise TableError(
             f"the budgets of `make test` are {planned:.0f} s, and the limit is {table.limit:.0f} s"

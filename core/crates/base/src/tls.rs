@@ -171,7 +171,10 @@ impl ServerCertVerifier for Verifier {
             }
         }
         if self.check == Check::AuthorityAndName && !has_name(server, name) {
-            return Err(CertificateError::NotValidForName.into());
+            let presented = names(server);
+            return Err(
+                CertificateError::NotValidForNameContext { expected: name.to_owned(), presented }.into()
+            );
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -203,18 +206,29 @@ impl ServerCertVerifier for Verifier {
 
 /// Whether a certificate has a name among its alternative names, or as its common name if it has none of those.
 fn has_name(certificate: &CertificateDer<'_>, name: &ServerName<'_>) -> bool {
-    const COMMON_NAME: [u8; 5] = [6, 3, 85, 4, 3];
-    let Ok(certificate) = webpki::EndEntityCert::try_from(certificate) else { return false };
-    let subject = certificate.subject();
+    let parsed = webpki::EndEntityCert::try_from(certificate);
+    parsed.is_ok_and(|parsed| parsed.verify_is_valid_for_subject_name(name).is_ok())
+        || names(certificate).iter().any(|named| named.eq_ignore_ascii_case(&name.to_str()))
+}
+
+/// The host names among the alternative names of a certificate, or else its common name.
+fn names(certificate: &CertificateDer<'_>) -> Vec<String> {
+    let Ok(certificate) = webpki::EndEntityCert::try_from(certificate) else { return Vec::new() };
+    let alternative: Vec<_> = certificate.valid_dns_names().map(str::to_owned).collect();
+    if alternative.is_empty() {
+        common_name(certificate.subject()).into_iter().collect()
+    } else {
+        alternative
+    }
+}
+
+fn common_name(subject: &[u8]) -> Option<String> {
+    const ATTRIBUTE: [u8; 5] = [6, 3, 85, 4, 3];
+    let start = subject.windows(ATTRIBUTE.len()).position(|id| id == ATTRIBUTE)? + ATTRIBUTE.len();
     // In DER, the type of the text and its length follow the id of the attribute.
-    let start = subject
-        .windows(COMMON_NAME.len())
-        .position(|id| id == COMMON_NAME)
-        .map(|at| at + COMMON_NAME.len() + 2);
-    let common = start.and_then(|start| subject.get(start..start + usize::from(*subject.get(start - 1)?)));
-    let is_common = common.is_some_and(|common| common.eq_ignore_ascii_case(name.to_str().as_bytes()));
-    certificate.verify_is_valid_for_subject_name(name).is_ok()
-        || (is_common && certificate.valid_dns_names().next().is_none())
+    let [_, length, rest @ ..] = &subject[start..] else { return None };
+    let name = std::str::from_utf8(rest.get(..usize::from(*length))?).ok()?;
+    Some(name.escape_debug().to_string())
 }
 
 /// Read once for the process: they take milliseconds to parse, and a client connects often during an outage.

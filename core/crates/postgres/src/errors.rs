@@ -30,6 +30,11 @@ pub(crate) fn of_driver(error: tokio_postgres::Error) -> Error {
     }
     let of_socket = error.source().and_then(|source| source.downcast_ref::<std::io::Error>());
     let is_broken = of_socket.is_some_and(|error| error.kind() != std::io::ErrorKind::InvalidData);
+    if cause.contains("UnknownIssuer") {
+        return Error::invalid(
+            "TLS has failed: no known authority has signed the server's certificate; name that authority's file in sslrootcert",
+        );
+    }
     // With TLS 1.3, a server refuses the client's certificate only after the handshake.
     if (what.contains("TLS") || cause.contains("fatal alert")) && !is_broken {
         return Error::invalid(format!("TLS has failed: {cause}; check sslmode, sslrootcert and sslcert"));

@@ -12,6 +12,13 @@ $$;
 CREATE FUNCTION ponos.milliseconds(span interval) RETURNS bigint LANGUAGE sql IMMUTABLE
 RETURN ceil(date_part('epoch', span) * 1000)::bigint;
 
+-- A name such as the packages give to a task: the time and 8 random bytes, in 19 digits that sort as the numbers do.
+CREATE FUNCTION ponos.new_name(now bigint) RETURNS text LANGUAGE sql
+RETURN translate(
+    right(encode(substr(int8send(now), 2) || substr(uuid_send(gen_random_uuid()), 9), 'base64'), 19),
+    'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/',
+    '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz~');
+
 CREATE FUNCTION ponos.refuse(message text) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     RAISE '%', message USING ERRCODE = 'invalid_parameter_value';
@@ -59,8 +66,7 @@ CREATE FUNCTION ponos.enqueue(
 RETURNS text LANGUAGE plpgsql AS_OWNER BY_ONE_KEY AS $$
 DECLARE
     now bigint := ponos.clock();
-    -- Random names begin with the time, so that the tasks of a queue are neighbours in the table.
-    name text := CASE WHEN task_id <> '' THEN task_id ELSE to_hex(now) || right(gen_random_uuid()::text, 12) END;
+    name text := CASE WHEN task_id <> '' THEN task_id ELSE ponos.new_name(now) END;
     id text := CASE WHEN tenant <> '' THEN 't:' || replace(replace(tenant, '%', '%25'), '.', '%2E') ELSE 't' END || '.' || name;
 BEGIN
     IF coalesce(kind, '') = '' THEN
