@@ -82,7 +82,7 @@ async fn strike_at_random(database: Arc<Database>, mut chance: Chance) {
             0..10 => database.pause(client, ms(*chance.pick(&[10, 300, 300, 700, 3_000]))),
             10..22 => database.strike(client, |line| line.mishap = Some(Mishap::AnswerLost)),
             22..34 => database.strike(client, |line| {
-                line.mishap = Some(Mishap::Late(ms(*chance.pick(&[5, 50, 900, 20_000]))))
+                line.mishap = Some(Mishap::Late(ms(*chance.pick(&[5, 50, 900, 20_000]))));
             }),
             34..37 => database.model.lock().restart(),
             37 if chance.percent(30) => database.pause(client, ms(18_000)),
@@ -220,9 +220,9 @@ fn an_applier_that_is_killed_or_stopped_holds_nobody_up_for_a_second() {
             maps[0].incr("n", 1).await.unwrap();
             assert_eq!(database.applier(), Some(0));
             if is_killed {
-                database.kill(0)
+                database.kill(0);
             } else {
-                database.pause(0, ms(3_000))
+                database.pause(0, ms(3_000));
             }
             let began = Instant::now();
             let (one, other) = tokio::join!(maps[1].incr("n", 1), maps[2].incr("n", 1));

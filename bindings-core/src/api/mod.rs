@@ -150,6 +150,7 @@ mod event;
 mod map;
 mod multistore;
 mod pool;
+mod pool_handle;
 mod pool_info;
 mod pool_operator;
 mod ring;
@@ -177,9 +178,9 @@ pub use map::{
 pub use multistore::{EditOptions, Multistore, ReplaceOptions, ValueOptions};
 pub use pool::{
     Batch, DispatchOptions, KindOptions, LimitOptions, Pool, PoolOptions, QueueOptions, Reconciled,
-    ResultOptions, ScheduleOptions, Task, TaskCount, TaskOptions, TenantOptions, ThenOptions, WorkOptions,
-    WorkerInfo,
+    ScheduleOptions, TaskCount, TaskOptions, TenantOptions, ThenOptions, WorkOptions, WorkerInfo,
 };
+pub use pool_handle::{ResultOptions, Task};
 pub use pool_info::{ScheduleInfo, TaskInfo};
 pub use pool_operator::{
     BulkOptions, ErrorGroupOptions, FeedOptions, FilterOptions, FindOptions, LimitInfo, PauseOptions,

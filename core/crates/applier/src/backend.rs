@@ -19,24 +19,13 @@ use crate::driver::Driver;
 use crate::outbox::{Job, behind};
 use crate::reader::{Hints, Rows};
 use crate::server::{Fetched, Need, Purpose, Server};
+use crate::shared::Shared;
 use crate::turn::TASKS_PER_SYNC;
 
 /// How often a query may find that it lacks rows. A binary search takes the most.
 const ROUNDS: usize = 100;
 /// The pause before a fetch is tried again.
 const PAUSE: Duration = Duration::from_millis(50);
-
-/// What a client shares with its driver.
-pub(crate) struct Shared {
-    pub(crate) server: Arc<dyn Server>,
-    pub(crate) bell: Arc<Bell>,
-    pub(crate) subscriber: Arc<dyn Subscriber>,
-    pub(crate) timeout: Duration,
-    pub(crate) clock: Clock,
-    pub(crate) jobs: Mutex<Vec<Job>>,
-    pub(crate) has_new_listener: AtomicBool,
-    pub(crate) is_closed: AtomicBool,
-}
 
 /// The backend of a store on a server.
 pub struct Remote {

@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use ponos_model::error::Result;
 use ponos_pool_model::pool::traffic::Traffic;
 use ponos_store::machine::sessions::BatchId;
 use ponos_store::machine::{self, Command};
 use ponos_store::object::{Kind, Object};
-use ponos_store::rows::{Buffer, Key, NO_END, Range, Table};
+use ponos_store::rows::{Buffer, Key, NO_END, Range, Snapshot, Table, Visitor};
 use ponos_store::transaction::Moment;
 use proptest::collection::{btree_set, vec};
 use proptest::prelude::*;
@@ -17,6 +18,23 @@ use crate::cache::Cache;
 use crate::model::Model;
 use crate::server::{Commit, Inbox, Need, Purpose, Wanted};
 use crate::turn;
+
+/// A store without rows, whose syncs claim as many tasks as the applier's do.
+struct Empty;
+
+impl Snapshot for Empty {
+    fn get(&self, _: Table, _: &[u8]) -> Result<Option<Bytes>> {
+        Ok(None)
+    }
+
+    fn scan(&self, _: Table, _: Range<'_>, _: Visitor<'_>) -> Result<()> {
+        Ok(())
+    }
+
+    fn tasks_per_sync(&self) -> usize {
+        turn::TASKS_PER_SYNC
+    }
+}
 
 fn fill(cache: &mut Cache, model: &Model, needs: &[Need]) {
     needs
@@ -41,7 +59,7 @@ fn fetches_of_a_pool(seed: u64, cache_bytes: usize) -> usize {
         for command in commands {
             ponos_pool_model::pool::machine::apply(&mut traffic.store, traffic.now, &[&command]);
             let command = Command::Pool(pool.clone(), Arc::new(command));
-            wanted.push(Ok(machine::apply(None, &mut whole, moment, &command).unwrap().0));
+            wanted.push(Ok(machine::apply(Some(&Empty), &mut whole, moment, &command).unwrap().0));
             encoded = batch::append(encoded, &command);
         }
         let header = Header {

@@ -10,12 +10,12 @@ use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_store::notice::{self, Channel};
 use ponos_store::transaction::Moment;
 
-use crate::backend::Shared;
 use crate::batch::{self, Fitness, Outcome, Outcomes, Rank};
 use crate::cache::Cache;
 use crate::outbox::Outbox;
 use crate::pace::{Backlog, Pace, Step};
 use crate::server::{Commit, Continuity, Head, Inbox, KEPT, Mark, NOBODY, Poll, Polled, Purpose, VACANT};
+use crate::shared::Shared;
 use crate::turn::{self, Batch, Turn};
 
 /// The most bytes of the applier's cache.

@@ -20,6 +20,7 @@ mod pace;
 mod readahead;
 mod reader;
 pub mod server;
+mod shared;
 mod turn;
 
 pub use backend::Remote;
