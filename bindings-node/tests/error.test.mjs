@@ -22,7 +22,7 @@ test("a URL that is wrong says what is right", async () => {
   const wrong = [
     [
       "memry://",
-      /unknown scheme "memry"; known are memory:\/\/, sqlite:\/\/, redis:\/\/, rediss:\/\/, .* and unix:\/\//,
+      /unknown scheme "memry"; known are memory:\/\/, sqlite:\/\/, postgres:\/\/, redis:\/\/, rediss:\/\/, .* and unix:\/\//,
     ],
     ["memory", /the url cannot be read/],
     ["", /the url cannot be read/],

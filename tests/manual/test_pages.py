@@ -10,6 +10,7 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 SOURCES = ["core/src", "core/crates", "bindings-core/src", "bindings-node/ts", "tools/packaging"]
+SUFFIXES = {".rs", ".lua", ".sql", ".ts", ".py"}
 # The text of the operating system.
 FOREIGN = {"Connection refused"}
 
@@ -23,7 +24,7 @@ def first_column(page, head):
 
 def test_troubleshooting_quotes_messages_that_the_product_has():
     files = [file for folder in SOURCES for file in (ROOT / folder).rglob("*.*") if "test" not in file.name]
-    source = "".join(file.read_text() for file in files if file.suffix in {".rs", ".lua", ".ts", ".py"})
+    source = "".join(file.read_text() for file in files if file.suffix in SUFFIXES)
     quoted = first_column("troubleshooting.md", "The text has")
     assert len(quoted) > 30
     assert [text for text in quoted - FOREIGN if text not in source] == []

@@ -1,7 +1,9 @@
 """The views `tasks` and `counts` say what the library says."""
 
+import re
 import threading
 from collections import Counter
+from pathlib import Path
 
 import ponos.sync
 import pytest
@@ -155,3 +157,15 @@ def test_counting_reads_no_task(db, client):
     with db.transaction() as connection:
         assert db.value("SELECT sum(tasks) FROM ponos.counts", on=connection) == 1000
         assert db.value(rows_read, on=connection) < 50
+
+
+def test_the_statements_of_the_guide_run(db, client):
+    guide = (Path(__file__).parents[2] / "docs/postgres.md").read_text()
+    grant, counts, dead = "".join(re.findall(r"(?s)```sql\n(.*?)```", guide)).splitlines()
+    role, login = db.add_role("web")
+    client.pool("mails").enqueue("send", b"ann")
+    db.rows(grant.replace("shop_web", role))
+    assert db.rows(counts) == [("send", "queued", 1)]
+    assert db.rows(dead) == []
+    with db.connect(login) as connection:
+        assert db.value("SELECT ponos.enqueue('mails', 'send', 'bob')", on=connection).startswith("t.")

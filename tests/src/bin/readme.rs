@@ -11,12 +11,13 @@ use std::process::{Command, ExitCode, Stdio};
 use ponos_tests::driver::compile_kotlin;
 use ponos_tests::report::Report;
 
-/// Their blocks are files of larger projects, which tests of their own run.
-const PROJECTS: [&str; 6] = [
+/// Their blocks are files of larger projects or need a database, so tests of their own run them.
+const PROJECTS: [&str; 7] = [
     "docs/django.md",
     "docs/frameworks.md",
     "docs/kubernetes-workers.md",
     "docs/limiter-recipes.md",
+    "docs/postgres.md",
     "docs/transactions.md",
     "docs/tutorial.md",
 ];
