@@ -240,32 +240,23 @@ fn copy(from: &Path, to: &Path) {
 
 /// The arguments of `set.lua` for one set, after the number of its keys.
 fn one_set() -> impl Iterator<Item = String> {
-    let head = [
-        "2",
-        "ponos:{raw}:h",
-        "ponos:{raw}:log",
-        "ponos:{raw}:c",
-        "bytes",
-        "10000",
-        "67108864",
-        "1048576",
-        "0",
-        "0",
-        "1",
-    ];
+    let head = ["2", "ponos:{raw}:h", "ponos:{raw}:log", "ponos:{raw}:c", "bytes", &"n".repeat(48)]
+        .map(str::to_owned);
     // The key, its change up to the value, and the rest: as long as the engine's own, whatever their bytes. Then the server's run.
     let (front, rest) = ("f".repeat(48), "v".repeat(109));
-    head.into_iter().map(str::to_owned).chain(["key-__rand_int__".to_owned(), front, rest, "0".to_owned()])
+    head.into_iter().chain(["key-__rand_int__".to_owned(), front, rest, "0".to_owned()])
 }
 
-/// The script for sets, as the engine sends it.
+/// The script for sets, as the engine sends it. A command line has no zero bytes, so its packed numbers are put into its text.
 fn write_script(root: &Path) -> PathBuf {
     let scripts = ponos::engine::redis::scripts();
     let script =
         scripts.into_iter().find(|(name, _)| *name == "SET").map_or_else(String::new, |(_, text)| text);
+    let numbers = [10_000_u64, 64 << 20, 1 << 20, 0, 0, 1].map(u64::to_be_bytes);
+    let escaped = numbers.as_flattened().iter().map(|byte| format!("\\{byte}")).collect::<Vec<_>>().concat();
     let path = root.join("target/bench-set.lua");
     // A script that is missing shows when the peer is run.
-    drop(std::fs::write(&path, script));
+    drop(std::fs::write(&path, script.replace("ARGV[3]", &format!("'{escaped}'"))));
     path
 }
 

@@ -60,7 +60,7 @@ async fn a_right_that_is_taken_away_is_reported_as_not_applied() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let map = client.map("m").await?;
-    server.run("ACL SETUSER default -hget");
+    server.run("ACL SETUSER default -hmget");
     let error = map.set("k", "v").await.unwrap_err();
     assert!(!error.maybe_applied() && error.message().contains("refuses this user"), "{error}");
     Ok(())

@@ -8,6 +8,14 @@ pub(super) struct Args {
 }
 
 impl Args {
+    /// The first arguments of a write to a map or stream, with capacity for a small write.
+    pub(super) fn of_object(channel: &[u8], codec: &str) -> Self {
+        let mut args = Self { packed: Vec::with_capacity(512), count: 0 };
+        args.push(channel);
+        args.push(codec);
+        args
+    }
+
     pub(super) fn push(&mut self, argument: impl AsRef<[u8]>) {
         self.push_parts(&[argument.as_ref()]);
     }
@@ -21,16 +29,19 @@ impl Args {
     }
 
     /// Adds one argument that holds these words, each behind its length in four bytes.
-    pub(super) fn push_list<'a>(&mut self, words: impl Iterator<Item = &'a [u8]>) {
-        let mut list = Vec::new();
+    pub(super) fn push_list<'a>(&mut self, words: impl Iterator<Item = &'a [u8]> + Clone) {
+        let length = words.clone().map(|word| 4 + word.len()).sum();
+        self.head(b'$', length);
+        self.packed.reserve(length + 2);
         for word in words {
-            list.extend_from_slice(&(word.len() as u32).to_be_bytes());
-            list.extend_from_slice(word);
+            self.packed.extend_from_slice(&(word.len() as u32).to_be_bytes());
+            self.packed.extend_from_slice(word);
         }
-        self.push(list);
+        self.packed.extend_from_slice(b"\r\n");
+        self.count += 1;
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = &[u8]> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = &[u8]> + Clone {
         let mut rest = &self.packed[..];
         std::iter::from_fn(move || {
             let (head, body) = rest.split_at(rest.iter().position(|byte| *byte == b'\n')? + 1);
@@ -44,6 +55,11 @@ impl Args {
     /// Adds a number as decimal text.
     pub(super) fn push_number(&mut self, number: impl itoa::Integer) {
         self.push(itoa::Buffer::new().format(number));
+    }
+
+    /// Adds one argument with these numbers in eight bytes each. Each argument costs the server half a microsecond.
+    pub(super) fn push_numbers<const N: usize>(&mut self, numbers: [u64; N]) {
+        self.push(numbers.map(u64::to_be_bytes).as_flattened());
     }
 
     /// How many there are.

@@ -183,6 +183,7 @@ const PARTS: &[(&str, &str)] = &[
     ("--DECIDE\n", include_str!("lua/map/decide.lua")),
     ("--APPLY\n", include_str!("lua/map/apply.lua")),
     ("--BEGIN\n", include_str!("lua/map/begin.lua")),
+    ("--SEGMENTS\n", include_str!("lua/map/segments.lua")),
     ("--LOG\n", include_str!("lua/map/log.lua")),
     ("--BRIDGE\n", include_str!("lua/map/bridge.lua")),
     ("--APPEND\n", include_str!("lua/map/append.lua")),

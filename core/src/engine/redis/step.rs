@@ -87,8 +87,7 @@ impl Redis {
     fn add_objects(&self, step: &Step, parts: &mut Parts) {
         for (id, request, keep) in &step.publishes {
             let keys = self.place.stream(id);
-            let names = publishes::names(&keys);
-            let mut args = publishes::head(names, keep, self.servers().clock.now(), EventId::default());
+            let mut args = publishes::head(&keys, keep, self.servers().clock.now(), EventId::default());
             args.push_number(1);
             publishes::pack_request(request, &mut args);
             parts.add("stream", &keys.all(), &args);

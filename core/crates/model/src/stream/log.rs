@@ -23,6 +23,16 @@ pub enum WhenBehind {
 }
 
 impl WhenBehind {
+    /// How many times as large as its limits a stream may grow for a group that is behind. `None` if groups do not count.
+    #[must_use]
+    pub const fn slack(self) -> Option<u64> {
+        match self {
+            Self::Keep => Some(SLACK),
+            Self::Reject => Some(1),
+            Self::Skip => None,
+        }
+    }
+
     /// Its name.
     #[must_use]
     pub const fn as_str(self) -> &'static str {

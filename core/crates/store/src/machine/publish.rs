@@ -9,7 +9,7 @@ use bytes::{BufMut, Bytes};
 use ponos_model::error::Result;
 use ponos_model::op_id::OpId;
 use ponos_model::stream::log::{
-    DEDUP_IDS, DEDUP_WINDOW, Fate, Item, Publish, Refusal, Retention, SLACK, Verdict, WhenBehind,
+    DEDUP_IDS, DEDUP_WINDOW, Fate, Item, Publish, Refusal, Retention, Verdict, WhenBehind,
 };
 use ponos_model::stream::record::{EventId, Record};
 
@@ -176,11 +176,7 @@ impl Writer<'_, '_> {
 
     /// Whether only events that groups have not settled could make room for a request.
     fn is_full(&mut self, request: &Publish, keep: &Retention) -> Result<bool> {
-        let slack = match keep.when_behind {
-            WhenBehind::Skip => return Ok(false),
-            WhenBehind::Keep => SLACK,
-            WhenBehind::Reject => 1,
-        };
+        let Some(slack) = keep.when_behind.slack() else { return Ok(false) };
         let head = self.stream.head;
         let last = head.last + request.items.len() as u64;
         let total = head.total_bytes

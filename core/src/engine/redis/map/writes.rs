@@ -24,7 +24,7 @@ use crate::model::map::value::{Position, Shape};
 use ponos_store::records::map::Keep;
 
 /// The most bytes that the log of one map may take, going by its mean entry.
-const LOG_BYTES: usize = 64 << 20;
+const LOG_BYTES: u64 = 64 << 20;
 
 /// Which script does a batch of writes.
 #[derive(Clone, Copy)]
@@ -53,8 +53,9 @@ pub(in crate::engine::redis) struct Writes {
     sink: Weak<dyn Sink>,
     pub(in crate::engine::redis) keys: MapKeys,
     pub(super) receipt: Arc<Receipt>,
-    /// The arguments that all calls begin with.
-    head: Args,
+    codec: String,
+    log_len: u64,
+    max_value: usize,
 }
 
 impl Writes {
@@ -67,8 +68,7 @@ impl Writes {
         log_len: u64,
         max_value: usize,
     ) -> Self {
-        let head = head(&keys, codec, log_len, max_value);
-        Self { link, sink, keys, receipt, head }
+        Self { link, sink, keys, receipt, codec: codec.to_owned(), log_len, max_value }
     }
 
     /// The last change that the local copy has.
@@ -78,26 +78,14 @@ impl Writes {
 
     /// The arguments that all calls begin with, and the last change that this client knows.
     pub(in crate::engine::redis) fn arguments(&self) -> Args {
-        let mut args = self.head.clone();
-        push_place(self.heard(), self.link.now(), &mut args);
-        args
+        head(&self.keys, &self.codec, self.log_len, self.max_value, self.heard(), self.link.now())
     }
 }
 
-fn head(keys: &MapKeys, codec: &str, log_len: u64, max_value: usize) -> Args {
-    let mut head = Args::default();
-    head.push(&keys.channel);
-    head.push(codec);
-    head.push_number(log_len);
-    head.push_number(LOG_BYTES);
-    head.push_number(max_value);
-    head
-}
-
-fn push_place(position: Position, now: u64, args: &mut Args) {
-    args.push_number(position.generation);
-    args.push_number(position.revision);
-    args.push_number(now);
+fn head(keys: &MapKeys, codec: &str, log_len: u64, max_value: usize, heard: Position, now: u64) -> Args {
+    let mut args = Args::of_object(&keys.channel, codec);
+    args.push_numbers([log_len, LOG_BYTES, max_value as u64, heard.generation, heard.revision, now]);
+    args
 }
 
 /// The arguments of a call for one write.
@@ -109,8 +97,8 @@ pub(in crate::engine::redis) fn one(
     request: &Request,
     now: u64,
 ) -> Args {
-    let mut args = head(keys, codec_name, log_len, max_value);
-    push_place(Position::default(), now, &mut args); // other writes find out what was lost
+    // Other writes find out what was lost.
+    let mut args = head(keys, codec_name, log_len, max_value, Position::default(), now);
     args.push_number(1);
     codec::map::encode_request(request, &mut args);
     args
@@ -195,12 +183,9 @@ impl BatchKind for Writes {
 
 /// Every set has its revision, and their changes are known here.
 fn sets_done(answer: &Value, requests: &[&Request]) -> Option<Result<Done<Writes>>> {
-    let Value::Array(answer) = answer else { return None };
-    let number = |at: usize| match answer.get(at)? {
-        Value::Int(number) => u64::try_from(*number).ok(),
-        _ => None,
-    };
-    let (generation, first, at) = (number(0)?, number(1)?, number(2)?);
+    let Value::Text(head) = answer else { return None };
+    let number = |place: usize| records::u64_at(head, 8 * place);
+    let (generation, at, first) = (number(0)?, number(1)?, number(2)?);
     let change = |(revision, request): (u64, &&Request)| {
         let (key, value) = codec::map::plain_set(request)?;
         let put = Effect::Put { key: key.clone(), value: value.clone(), shape: Shape::Plain, deadline: None };

@@ -2,6 +2,8 @@
 
 use std::sync::{Arc, Weak};
 
+use ponos_store::records::u64_at;
+
 use crate::engine::redis::args::Args;
 use crate::engine::redis::batcher::{BatchKind, Done};
 use crate::engine::redis::connection::link::Link;
@@ -22,8 +24,7 @@ pub(in crate::engine::redis) struct Publishes {
     sink: Weak<dyn StreamSink>,
     keys: Vec<Vec<u8>>,
     receipt: Arc<Receipt>,
-    /// The channel and the codec.
-    head: Args,
+    names: StreamKeys,
 }
 
 /// Which script does a batch.
@@ -42,32 +43,22 @@ impl Publishes {
         keys: &StreamKeys,
         receipt: Arc<Receipt>,
     ) -> Self {
-        Self { link, sink, keys: keys.all(), receipt, head: names(keys) }
+        Self { link, sink, keys: keys.all(), receipt, names: keys.clone() }
     }
 
     /// The arguments that all calls begin with.
     pub(super) fn head(&self, keep: &Retention) -> Args {
         let heard = self.sink.upgrade().map_or_else(EventId::default, |sink| sink.last());
-        head(self.head.clone(), keep, self.link.now(), heard)
+        head(&self.names, keep, self.link.now(), heard)
     }
 }
 
-/// The first arguments of all calls: the channel and the codec.
-pub(in crate::engine::redis) fn names(keys: &StreamKeys) -> Args {
-    let mut args = Args::default();
-    args.push(&keys.channel);
-    args.push(&keys.codec);
+/// The first arguments of all calls: the channel, the codec, what is kept, the last event that is known here, the time.
+pub(in crate::engine::redis) fn head(keys: &StreamKeys, keep: &Retention, now: u64, heard: EventId) -> Args {
+    let mut args = Args::of_object(&keys.channel, &keys.codec);
+    let slack = keep.when_behind.slack().unwrap_or(0);
+    args.push_numbers([keep.max_len, keep.max_bytes, keep.max_age, slack, heard.generation, heard.seq, now]);
     args
-}
-
-/// These, and the others that all calls have: what is kept, the last event that is known here, the time.
-pub(in crate::engine::redis) fn head(mut names: Args, keep: &Retention, now: u64, heard: EventId) -> Args {
-    for number in [keep.max_len, keep.max_bytes, keep.max_age] {
-        names.push_number(number);
-    }
-    names.push(keep.when_behind.as_str());
-    [heard.generation, heard.seq, now].into_iter().for_each(|number| names.push_number(number));
-    names
 }
 
 impl BatchKind for Publishes {
@@ -110,15 +101,9 @@ impl BatchKind for Publishes {
         answer: Value,
         requests: &[&Self::Request],
     ) -> Option<Result<Done<Self>>> {
-        let Value::Array(answer) = answer else { return None };
-        let [Value::Int(generation), rest @ ..] = &answer[..] else { return None };
-        let generation = u64::try_from(*generation).ok()?;
         let verdicts = match form {
-            ScriptKind::Plain => plain_verdicts(generation, rest, requests)?,
-            ScriptKind::Any => {
-                let verdicts = rest.iter().map(|status| verdict(generation, status));
-                verdicts.collect::<Option<Vec<_>>>().filter(|verdicts| verdicts.len() == requests.len())?
-            }
+            ScriptKind::Plain => plain_verdicts(&answer, requests)?,
+            ScriptKind::Any => verdicts(&answer).filter(|verdicts| verdicts.len() == requests.len())?,
         };
         Some(Ok(Done { news: None, verdicts: verdicts.into_iter().map(Ok).collect() }))
     }
@@ -137,12 +122,8 @@ fn is_plain(request: &Publish) -> bool {
 
 fn pack_plain(requests: &[&(Publish, Retention)], args: &mut Args) {
     let items = || requests.iter().flat_map(|(request, _)| &*request.items);
-    let length = |item: &Item| u32::try_from(item.record.packed().len()).unwrap_or(u32::MAX).to_be_bytes();
     args.push_number(items().count());
-    args.push_number(items().map(|item| item.record.packed().len()).sum::<usize>());
-    let lengths: Vec<[u8; 4]> = items().map(length).collect();
-    let parts = items().zip(&lengths).flat_map(|(item, length)| [&length[..], item.record.packed()]);
-    args.push_parts(&parts.collect::<Vec<_>>());
+    args.push_list(items().map(|item| &item.record.packed()[..]));
 }
 
 /// Adds a request to the arguments of `publish.lua`.
@@ -169,23 +150,28 @@ pub(in crate::engine::redis) fn pack_request(request: &Publish, args: &mut Args)
 }
 
 /// The answer has the first number, or the refusal that meets all.
-fn plain_verdicts(
-    generation: u64,
-    rest: &[Value],
-    requests: &[&(Publish, Retention)],
-) -> Option<Vec<Verdict>> {
-    let [Value::Int(number)] = rest else { return None };
+fn plain_verdicts(answer: &Value, requests: &[&(Publish, Retention)]) -> Option<Vec<Verdict>> {
+    let Value::Text(answer) = answer else { return None };
+    let generation = u64_at(answer, 0)?;
+    let mut next = u64_at(answer, 8)?;
     if generation == 0 {
-        let refusal = Refusal::from_u8(u8::try_from(*number).ok()?)?;
+        let refusal = Refusal::from_u8(u8::try_from(next).ok()?)?;
         return Some(vec![Verdict::Refused(refusal); requests.len()]);
     }
-    let mut next = u64::try_from(*number).ok()?;
     let verdict = |(request, _): &&(Publish, Retention)| {
         let first = next;
         next += request.items.len() as u64;
         Verdict::Done { generation, fates: (first..next).map(Fate::Appended).collect() }
     };
     Some(requests.iter().map(verdict).collect())
+}
+
+/// The answer has the generation, and a status for each request.
+fn verdicts(answer: &Value) -> Option<Vec<Verdict>> {
+    let Value::Array(answer) = answer else { return None };
+    let [Value::Int(generation), statuses @ ..] = &answer[..] else { return None };
+    let generation = u64::try_from(*generation).ok()?;
+    statuses.iter().map(|status| verdict(generation, status)).collect()
 }
 
 /// The verdict on one request.

@@ -1,22 +1,20 @@
 -- The first part of every write: what the map is now.
 --
--- KEYS: the hash of entries, the log. ARGV: channel, codec, log length, log bytes, largest value, the
--- generation and revision of the last change that the caller knows, the engine's time (model/clock.rs).
+-- KEYS: the hash of entries, the log. ARGV: channel, codec, and these numbers in one string: log length, log bytes, largest value,
+-- the generation and revision of the last change that the caller knows, the engine's time (model/clock.rs).
 -- The hash has a field with an empty name for the map itself: generation, revision, id of the last change,
 -- mean size of a log entry, number of segments, codec. An entry is revision, deadline, shape, value.
 -- A long list has 128 added to its shape, and behind it the number of its segments and of their bytes; each segment is
 -- a field of its own, named with a byte that no key begins with, its number and the key.
 
 local hash, log = KEYS[1], KEYS[2]
-local now = tonumber(ARGV[8])
-
-local known, heard = tonumber(ARGV[6]), tonumber(ARGV[7])
+local log_length, log_bytes, max_value, known, heard, now = struct.unpack('>I8I8I8I8I8I8', ARGV[3])
 -- The field with the server's run at the last write.
 local RUN = '\255\0\0\0\0run'
-local meta = redis.pcall('HGET', hash, '')
-if type(meta) == 'table' then return meta end -- something else has this name; nothing was done
-local run = redis.call('HGET', hash, RUN)
-local generation, revision, last, mean, segments = 0, 0, string.rep('\0', 16), 0, 0
+local own_fields = redis.pcall('HMGET', hash, '', RUN)
+if own_fields.err then return own_fields end -- something else has this name; nothing was done
+local meta, run = own_fields[1], own_fields[2]
+local generation, revision, last, mean, segments = 0, 0, '\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0', 0, 0
 -- The end of the head is written back as it is: it may have another name of the codec, or extension fields.
 local head_end = meta and string.sub(meta, 41) or ARGV[2]
 if head_end ~= ARGV[2] then
@@ -37,14 +35,3 @@ if may_be_lost then
 --BRIDGE
 end
 local first = revision + 1
-
--- How a list looks that has segments.
---LONG
-
-local function segment(key, number) return '\255' .. struct.pack('>I4', number) .. key end
-
--- How many segments the entry has that is stored so.
-local function segments_of(stored)
-  if not stored or #stored < 21 or string.byte(stored, 17) < LONG then return 0 end
-  return math.min(segments, (struct.unpack('>I4', stored, 18))) -- a damaged count must not keep the server busy
-end

@@ -6,7 +6,6 @@ if not meta then generation, revision = known, heard end
 local next = math.max(now, known + 1, generation + 1 + math.ceil(math.max(0, heard - revision) / SKIPPED))
 generation, revision = next, revision + (next - generation) * SKIPPED
 local message = struct.pack('>I8I8I8I4I4c16BI2', generation, follows, revision, 1, 19, last, 1, 0)
-local length = ARGV[3]
 --APPEND
 meta, run = struct.pack('>I8I8c16I4I4', generation, revision, last, mean, segments) .. head_end, server_run == '0' and run or server_run
 redis.call('HSET', hash, '', meta, RUN, run)

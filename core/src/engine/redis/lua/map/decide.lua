@@ -1,6 +1,7 @@
 -- Decides a batch of writes to one map, each on the state that those before it leave.
 
 --BEGIN
+--SEGMENTS
 --STATE
 --OPS
 -- The rest is made only when it is needed: making a dozen functions takes the server as long as a set.
@@ -31,8 +32,8 @@ end
 
 --UNKNOWN
 local find
-local statuses, at = {}, 10
-for index = 1, tonumber(ARGV[9]) do
+local statuses, at = {}, 5
+for index = 1, tonumber(ARGV[4]) do
   local head = ARGV[at]
   local code, id = string.sub(head, 1, 1), string.sub(head, 2)
   local done, matched = nil, true

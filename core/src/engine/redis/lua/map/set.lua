@@ -3,11 +3,14 @@
 --
 -- ARGV, after those of every write: for each set its key, its change up to the value's length, and the rest of it:
 -- deadline, shape and value, which with the revision in front is also the entry.
--- Returns the generation, the first revision and the time: the caller knows the rest of the message.
+-- Returns the head of the message: the caller knows the rest. A string takes the server much less time than a table.
 
 --BEGIN
-local records, fields = { '' }, { '', '' }
-for at = 9, #ARGV, 3 do
+-- The tables are made with the first set in them, because they take time to grow.
+revision = first
+local records = { '', ARGV[5], ARGV[6] }
+local fields = { '', '', ARGV[4], struct.pack('>I8', revision) .. ARGV[6] }
+for at = 7, #ARGV, 3 do
   revision = revision + 1
   local place = #fields
   fields[place + 1] = ARGV[at]
@@ -18,14 +21,15 @@ end
 last = string.sub(ARGV[#ARGV - 1], 5, 20)
 --LOG
 if segments > 0 then
+--SEGMENTS
   for place = 3, #fields, 2 do
     for number = 1, segments_of(redis.call('HGET', hash, fields[place])) do
       segments = segments - redis.call('HDEL', hash, segment(fields[place], number))
     end
   end
 end
-fields[2] = struct.pack('>I8I8c16I4I4', generation, revision, last, mean, segments) .. head_end
+fields[2] = struct.pack('>I8I8c16I4I4c0', generation, revision, last, mean, segments, head_end)
 if not (meta and run) then fields[#fields + 1], fields[#fields + 2] = RUN, server_run end
 redis.call('HSET', hash, unpack(fields))
-redis.pcall('PUBLISH', ARGV[1], #message > LARGE and string.sub(message, 1, 28) or message)
-return { generation, first, now }
+redis.pcall('PUBLISH', ARGV[1], #message > LARGE and records[1] or message)
+return records[1]

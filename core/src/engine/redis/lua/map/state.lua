@@ -1,7 +1,6 @@
 -- The state of a batch, as far as it is decided: what it will leave of each entry, and the effects for replicas.
 
 --SHAPES
-local max_value = tonumber(ARGV[5])
 local before_segments = segments
 
 -- Fields by name (false: gone), whether all older ones are gone, the records of changes, and the effects of the

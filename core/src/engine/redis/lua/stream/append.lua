@@ -1,15 +1,16 @@
 -- Appends events without conditions, ids or delays, which come ready made: most publishes are such.
 --
--- ARGV, after those of every publish: how many events, how many bytes they have, and the events with their lengths.
--- Returns the generation and the first number, or 0 and the refusal.
+-- ARGV, after those of every publish: how many events, and the events with their lengths.
+-- Returns one string with the generation and the first number, or with 0 and the refusal.
 
 --BEGIN
-local count, bytes = tonumber(ARGV[10]), tonumber(ARGV[11])
+local count, events = tonumber(ARGV[4]), ARGV[5]
+local bytes = #events - 4 * count
 -- Most create nothing, let nothing go and begin no part of the log: they do without the functions of the others, whose
 -- making would take a third of their time. What they do is what `append` does, without its ifs.
 local roomy = last + count - cut < max_len and total + bytes - base <= max_bytes and max_age == 0
 if roomy and last > 0 and not renewed and total - mark_bytes < max_bytes / 256 then
-  local events, head = ARGV[12], struct.pack('>c1I8I8I8I8I4', 'e', generation, last + 1, now, total, count)
+  local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, last + 1, now, total, count)
   local id = string.format('%d-%d', life, last + count)
   -- It fails if the log is ahead of its info, which is for the others to mend.
   if type(redis.pcall('XADD', log, id, head, events)) == 'string' then
@@ -19,13 +20,13 @@ if roomy and last > 0 and not renewed and total - mark_bytes < max_bytes / 256 t
       struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)
     redis.call('HSET', info, '', packed .. head_end)
 --TELL
-    return { generation, first }
+    return struct.pack('>I8I8', generation, first)
   end
 end
 --STORE
 catch_up()
 --STREAM_REFUSALS
-if is_full(count, bytes) then return { 0, FULL } end
-local failed = append(count, bytes, ARGV[12])
+if is_full(count, bytes) then return struct.pack('>I8I8', 0, FULL) end
+local failed = append(count, bytes, events)
 if failed then return failed end
-return { generation, last - count + 1 }
+return struct.pack('>I8I8', generation, last - count + 1)

@@ -1,7 +1,7 @@
 -- The first part of every publish: what the stream is now.
 --
 -- KEYS: info, log, delayed events, ids seen in this window, ids seen in the one before, marks, removed numbers.
--- ARGV: channel, codec, most events, most bytes, oldest age (0: any), what about groups that are behind,
+-- ARGV: channel, codec, and these numbers in one string: most events, most bytes, oldest age (0: any), the slack,
 -- the generation and number of the last event that the caller knows, the engine's time (model/clock.rs). The field
 -- of info with an empty name is for the stream itself: generation, last number, bytes ever appended, the number below which
 -- all is trimmed, bytes before it (or fewer), when this window of ids began, bytes before the last mark, its time, the
@@ -13,10 +13,9 @@
 -- bytes before it, its time: there is one for each part of the log.
 
 local info, log, marks = KEYS[1], KEYS[2], KEYS[6]
-local max_len, max_bytes, max_age = tonumber(ARGV[3]), tonumber(ARGV[4]), tonumber(ARGV[5])
--- How many times as long as wanted the log may grow for a group that is behind; 0: groups do not count.
-local slack = ({ keep = 4, reject = 1, skip = 0 })[ARGV[6]]
-local here, known, heard, now = tonumber(server_run), tonumber(ARGV[7]), tonumber(ARGV[8]), tonumber(ARGV[9])
+-- The slack is how many times as long as wanted the log may grow for a group that is behind; 0: groups do not count.
+local max_len, max_bytes, max_age, slack, known, heard, now = struct.unpack('>I8I8I8I8I8I8I8', ARGV[3])
+local here = tonumber(server_run)
 
 --LARGE
 local META = '>I8I8I8I8I8I8I8I8I8I8I8'

@@ -10,25 +10,25 @@
 
 --BEGIN
 --STORE
-local group, leases, name, settings, consumer = KEYS[8], KEYS[9], ARGV[10], ARGV[11], ARGV[12]
+local group, leases, name, settings, consumer = KEYS[8], KEYS[9], ARGV[4], ARGV[5], ARGV[6]
 catch_up()
 if not meta then
   create()
   write_meta()
 end
-local version, life_of_group, settled = ARGV[16], redis.call('HGET', group, 'g'), nil
+local version, life_of_group, settled = ARGV[10], redis.call('HGET', group, 'g'), nil
 if life_of_group ~= string.format('%d', life) then
   redis.call('UNLINK', group, leases)
   local first = redis.call('XLEN', log) > 0 and cut or last + 1
-  local number, after = tonumber(ARGV[14]), last
-  if ARGV[13] == 'first' then after = first - 1 end
-  if ARGV[13] == 'last' then after = math.max(first - 1, last - number) end
-  if ARGV[13] == 'behind' then after = math.min(math.max(number, first - 1), last) end
+  local number, after = tonumber(ARGV[8]), last
+  if ARGV[7] == 'first' then after = first - 1 end
+  if ARGV[7] == 'last' then after = math.max(first - 1, last - number) end
+  if ARGV[7] == 'behind' then after = math.min(math.max(number, first - 1), last) end
   -- If only the group's key was lost, the stream still knows up to where it had settled everything.
   settled = not life_of_group and tonumber(redis.call('HGET', info, name) or '')
   if settled then after = math.min(settled, last) end
   local lane = version .. struct.pack('>I8I8I4', after, 0, 0)
-  for index = 0, tonumber(ARGV[15]) - 1 do redis.call('HSET', group, 'l' .. index, lane) end
+  for index = 0, tonumber(ARGV[9]) - 1 do redis.call('HSET', group, 'l' .. index, lane) end
   redis.call('HSET', group, 'o', settings, 'g', string.format('%d', life))
   redis.call('HSET', info, name, string.format('%d', after))
 end

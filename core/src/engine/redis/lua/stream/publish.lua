@@ -132,8 +132,8 @@ local function turn_window()
   window = now
 end
 
-local statuses, at = {}, 11
-for index = 1, tonumber(ARGV[10]) do statuses[index], at = decide(at) end
+local statuses, at = {}, 5
+for index = 1, tonumber(ARGV[4]) do statuses[index], at = decide(at) end
 
 local function commit()
   if created and not meta then create() end
