@@ -6,12 +6,14 @@
     reason = "tests have a clock of their own and may panic"
 )]
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use futures_util::FutureExt as _;
+use futures_util::future::maybe_done;
 use ponos::{Blocking, Callers, Error, ErrorKind, Event, Map, OpenOptions, Ponos, Result};
 use ponos_test_support::{Proxy, RedisServer, real_time_bound, soon, until};
 use tokio::runtime::Handle;
@@ -69,6 +71,31 @@ async fn each_caller_gets_its_own_answer() -> Result<()> {
     assert_eq!(all.len(), 6_000, "each write has a revision of its own");
     assert_eq!(map.revision(), 6_001);
     Ok(())
+}
+
+/// A batch leaves on the thread that reads an answer, and the next one on the caller's.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn writes_that_one_thread_begins_without_waiting_keep_their_order() -> Result<()> {
+    let server = RedisServer::start();
+    let (_client, map) = map(&server.url(), |wait| wait()).await?;
+    map.set("k", "v").await?; // the server knows the script now
+    joined(caller(async move {
+        let mut writes = VecDeque::new();
+        let mut revision = map.revision();
+        for number in 0..10_000 {
+            let mut write = Box::pin(maybe_done(map.set("k", "v")));
+            write.as_mut().now_or_never();
+            writes.push_back(write);
+            while writes.len() > number % 7 {
+                let mut oldest = writes.pop_front().unwrap();
+                oldest.as_mut().await;
+                revision += 1;
+                assert_eq!(oldest.as_mut().take_output().unwrap()?.revision, revision);
+            }
+        }
+        Ok(())
+    }))
+    .await
 }
 
 /// What another node writes is heard as soon, though a caller of this one reads.

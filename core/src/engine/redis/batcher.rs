@@ -16,8 +16,8 @@ use tokio::sync::oneshot;
 use super::args::Args;
 use super::caller_count::CallerCount;
 use super::connection::link::{Link, ScriptCall, closed_meanwhile};
+use super::connection::lone_calls::KEPT;
 use super::connection::node::Role;
-use super::connection::spin::SpinWait;
 use super::resp::Value;
 use super::room::{self, Place};
 use super::script::{self, Script};
@@ -119,6 +119,8 @@ struct Queue<F: BatchKind> {
     refusals: u32,
     /// and whether the next one waits for the end of a pause.
     is_paused: bool,
+    /// Whether a thread has taken a batch and not written it yet. The next one waits for that, or it could overtake.
+    is_departing: bool,
 }
 
 /// A caller that may give up: what it wanted is let go soon after.
@@ -160,6 +162,7 @@ impl<F: BatchKind> Batcher<F> {
             arrived: 0,
             refusals: 0,
             is_paused: false,
+            is_departing: false,
             count: CallerCount::default(),
             far: matches!(link.servers.callers, Callers::Far(_)),
         };
@@ -181,30 +184,29 @@ impl<F: BatchKind> Batcher<F> {
             let next = queue.next_batch();
             (next, queue.count.is_alone())
         };
-        let close = alone && self.link.servers.spin.is_close();
+        let close = alone && self.link.servers.lone_calls.is_close();
         let reading = self.link.reading(alone, close);
         // After a pause a caller is in no hurry: subscribers get the change first.
         self.call(next, alone && !close);
-        match reading {
-            Some(reading) => {
-                self.link.servers.spin.kept(reading.until(SpinWait::KEPT, || !verdict.is_empty()));
-            }
-            None if close => self.link.servers.spin.until(|| !verdict.is_empty()).await,
-            None => {}
+        if let Some(reading) = reading {
+            self.link.servers.lone_calls.kept(reading.until(KEPT, || !verdict.is_empty()));
         }
         let verdict = verdict.await.unwrap_or_else(|_| Err(closed_meanwhile()));
         std::mem::forget(leaving);
         if alone {
-            self.link.servers.spin.answered();
+            self.link.servers.lone_calls.answered();
         }
         verdict
     }
 
     /// Makes the next call, on the thread of whoever found that there is one to make: the first of its callers, or
     /// the task that reads the answer to the call before.
-    fn call(self: &Arc<Self>, batch: Vec<Waiting<F>>, news_first: bool) {
-        if !batch.is_empty() {
-            self.transmit(batch, true, news_first);
+    fn call(self: &Arc<Self>, mut batch: Vec<Waiting<F>>, mut news_first: bool) {
+        while !batch.is_empty() {
+            self.transmit(batch, true, std::mem::take(&mut news_first));
+            let mut queue = self.queue.lock();
+            queue.is_departing = false;
+            batch = queue.next_batch();
         }
     }
 
@@ -302,7 +304,7 @@ impl<F: BatchKind> Queue<F> {
         } else {
             FLYING
         };
-        if self.is_paused || self.flying >= most || !worthwhile {
+        if self.is_paused || self.is_departing || self.flying >= most || !worthwhile {
             return Vec::new();
         }
         let waited = self.waiting.len();
@@ -311,6 +313,7 @@ impl<F: BatchKind> Queue<F> {
         self.count.settle(waited - self.waiting.len() - batch.len());
         if !batch.is_empty() {
             self.flying += 1;
+            self.is_departing = true;
             self.count.depart();
         }
         batch

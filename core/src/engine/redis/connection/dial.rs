@@ -43,29 +43,34 @@ impl Dial for Tcp {
                 #[cfg(unix)]
                 if let Some(path) = &url.socket {
                     let stream = tokio::net::UnixStream::connect(path).await?;
-                    let direct = Direct::of(&stream);
-                    let (reading, writing) = stream.into_split();
-                    return Ok((Box::new(reading) as _, Box::new(writing) as _, direct));
+                    return lendable(stream.into_std()?.into());
                 }
                 let stream = TcpStream::connect((&*url.host, url.port)).await?;
                 stream.set_nodelay(true)?;
                 // A connection that is given up takes along what it has not sent: a write that came late, after it was
                 // sent again on another, would be done twice.
                 stream.set_zero_linger()?;
-                let socket: Socket = match tls {
-                    None => {
-                        let direct = Direct::of(&stream);
-                        let (reading, writing) = stream.into_split();
-                        (Box::new(reading), Box::new(writing), direct)
-                    }
-                    Some(tls) => {
-                        let (reading, writing) = tokio::io::split(tls.connect(stream).await?);
-                        (Box::new(reading), Box::new(writing), None)
-                    }
-                };
-                Ok(socket)
+                match tls {
+                    #[cfg(unix)]
+                    None => lendable(stream.into_std()?.into()),
+                    #[cfg(not(unix))]
+                    None => Ok(halves(stream)),
+                    Some(tls) => Ok(halves(tls.connect(stream).await?)),
+                }
             };
             connect.await.map_err(|error: std::io::Error| answers::unconnected(error, url))
         })
     }
+}
+
+/// A socket that only the runtime reads.
+fn halves(stream: impl AsyncRead + AsyncWrite + Send + 'static) -> Socket {
+    let (reading, writing) = tokio::io::split(stream);
+    (Box::new(reading), Box::new(writing), None)
+}
+
+#[cfg(unix)]
+fn lendable(socket: std::os::fd::OwnedFd) -> std::io::Result<Socket> {
+    let (direct, writer) = Direct::split(socket)?;
+    Ok((Box::new(direct.clone()), Box::new(writer), Some(direct)))
 }

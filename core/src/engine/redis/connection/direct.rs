@@ -1,50 +1,178 @@
-//! The socket of a connection for a thread that waits for an answer itself: what comes wakes that thread, and no other has to.
+//! A socket without TLS that the runtime can lend to a thread which waits for an answer itself.
+//!
+//! While it is lent, the runtime does not watch it. So what arrives wakes that thread, and no other.
 
-use std::io::Result;
+use std::io::{Error, ErrorKind, Result};
+use std::os::fd::OwnedFd;
+use std::pin::Pin;
 use std::sync::Arc;
+use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
-/// A second handle to a socket; the first is the runtime's. Nothing can be read so through TLS.
+use parking_lot::Mutex;
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::net::{RecvFlags, SendFlags};
+use tokio::io::unix::AsyncFd;
+use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf};
+use tokio::runtime::Handle;
+
+/// A write to a lost connection must not raise a signal. Apple's systems have an option of the socket for that, which tokio sets.
+#[cfg(not(target_vendor = "apple"))]
+const NO_SIGNAL: SendFlags = SendFlags::NOSIGNAL;
+#[cfg(target_vendor = "apple")]
+const NO_SIGNAL: SendFlags = SendFlags::empty();
+
+const SMALL_READ: usize = 4 << 10;
+const LARGE_READ: usize = 256 << 10;
+
+/// The reading half of a socket.
 #[derive(Clone, Debug)]
-pub struct Direct {
-    #[cfg(unix)]
-    socket: Arc<std::os::fd::OwnedFd>,
-    #[cfg(not(unix))]
-    never: std::convert::Infallible,
+pub struct Direct(Arc<Shared>);
+
+#[derive(Debug)]
+struct Shared {
+    socket: Arc<OwnedFd>,
+    runtime: Handle,
+    watch: Mutex<Watch>,
 }
 
-#[cfg(unix)]
+#[derive(Debug)]
+struct Watch {
+    state: State,
+    /// Wakes the task that reads.
+    task: Waker,
+    /// The most bytes of its next read. They have to be zeroed first, which for a small answer must take no time.
+    next_read: usize,
+}
+
+#[derive(Debug)]
+enum State {
+    Watched(AsyncFd<Arc<OwnedFd>>),
+    Lent,
+    /// The runtime could not take it back.
+    Failed(ErrorKind),
+}
+
+/// The right of one thread to read. Dropped, it goes back to the runtime.
+#[derive(Debug)]
+pub(super) struct Loan(Direct);
+
+/// The writing half. It has a descriptor of its own, because a runtime takes each only once.
+pub(super) struct Writer(AsyncFd<Arc<OwnedFd>>);
+
 impl Direct {
-    /// A handle to an open socket, or nothing if the process may have no more of them.
-    pub(in crate::engine::redis) fn of(socket: &impl std::os::fd::AsFd) -> Option<Self> {
-        socket.as_fd().try_clone_to_owned().ok().map(|socket| Self { socket: Arc::new(socket) })
+    /// The halves of a connected socket that does not block.
+    pub(super) fn split(socket: OwnedFd) -> Result<(Self, Writer)> {
+        let writer = Writer(register(Arc::new(socket.try_clone()?), Interest::WRITABLE)?);
+        let socket = Arc::new(socket);
+        let state = State::Watched(register(socket.clone(), Interest::READABLE)?);
+        let watch = Mutex::new(Watch { state, task: Waker::noop().clone(), next_read: SMALL_READ });
+        Ok((Self(Arc::new(Shared { socket, runtime: Handle::current(), watch })), writer))
     }
 
+    /// Takes it from the runtime, unless another thread has it.
+    pub(super) fn borrow(&self) -> Option<Loan> {
+        let mut watch = self.0.watch.lock();
+        let State::Watched(_) = watch.state else { return None };
+        watch.state = State::Lent;
+        Some(Loan(self.clone()))
+    }
+}
+
+impl Loan {
     /// Reads what is there, without waiting.
-    pub(in crate::engine::redis) fn read(&self, into: &mut [u8]) -> Result<usize> {
-        let (read, _) = rustix::net::recv(&self.socket, into, rustix::net::RecvFlags::DONTWAIT)?;
-        Ok(read)
+    pub(super) fn read(&self, into: &mut [u8]) -> Result<usize> {
+        receive(&self.0.0.socket, into)
     }
 
     /// Waits until there is something to read; `false` if nothing comes in time.
-    pub(in crate::engine::redis) fn wait(&self, time: Duration) -> bool {
-        use rustix::event::{PollFd, PollFlags, Timespec, poll};
+    pub(super) fn wait(&self, time: Duration) -> bool {
         let Ok(time) = Timespec::try_from(time) else { return false };
-        poll(&mut [PollFd::new(&self.socket, PollFlags::IN)], Some(&time)).is_ok_and(|ready| ready > 0)
+        poll(&mut [PollFd::new(&self.0.0.socket, PollFlags::IN)], Some(&time)).is_ok_and(|ready| ready > 0)
     }
 }
 
-#[cfg(not(unix))]
-impl Direct {
-    pub(in crate::engine::redis) fn of<T>(_socket: &T) -> Option<Self> {
-        None
+impl Drop for Loan {
+    fn drop(&mut self) {
+        let Shared { socket, runtime, watch } = &*self.0.0;
+        let _entered = runtime.enter();
+        let mut watch = watch.lock();
+        // The task is woken only if there is something for it to do.
+        let is_waiting = match register(socket.clone(), Interest::READABLE) {
+            Ok(watched) => {
+                let is_waiting = watched.poll_read_ready(&mut Context::from_waker(&watch.task)).is_pending();
+                watch.state = State::Watched(watched);
+                is_waiting
+            }
+            Err(error) => {
+                watch.state = State::Failed(error.kind());
+                false
+            }
+        };
+        if !is_waiting {
+            watch.task.wake_by_ref();
+        }
+    }
+}
+
+impl AsyncRead for Direct {
+    fn poll_read(
+        self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        into: &mut ReadBuf<'_>,
+    ) -> Poll<Result<()>> {
+        let mut watch = self.0.watch.lock();
+        watch.task.clone_from(context.waker());
+        let Watch { state, next_read, .. } = &mut *watch;
+        let watched = match state {
+            State::Watched(watched) => watched,
+            State::Lent => return Poll::Pending,
+            State::Failed(kind) => return Poll::Ready(Err(Error::from(*kind))),
+        };
+        loop {
+            let mut readiness = ready!(watched.poll_read_ready(context))?;
+            let most = into.remaining().min(*next_read);
+            let Ok(read) =
+                readiness.try_io(|socket| receive(socket.get_ref(), into.initialize_unfilled_to(most)))
+            else {
+                continue;
+            };
+            let read = read?;
+            // A short read has emptied the socket, so the next one need not find that out.
+            if (1..most).contains(&read) {
+                readiness.clear_ready();
+            }
+            *next_read = if read == most { LARGE_READ } else { SMALL_READ.max(2 * read) };
+            into.advance(read);
+            return Poll::Ready(Ok(()));
+        }
+    }
+}
+
+#[allow(deprecated, reason = "it is sound for a descriptor that is owned, and tokio 1.54 has no other way")]
+fn register(socket: Arc<OwnedFd>, interest: Interest) -> Result<AsyncFd<Arc<OwnedFd>>> {
+    AsyncFd::with_interest(socket, interest)
+}
+
+fn receive(socket: &OwnedFd, into: &mut [u8]) -> Result<usize> {
+    Ok(rustix::net::recv(socket, into, RecvFlags::empty())?.0)
+}
+
+impl AsyncWrite for Writer {
+    fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<Result<usize>> {
+        loop {
+            let mut readiness = ready!(self.0.poll_write_ready(context))?;
+            if let Ok(sent) = readiness.try_io(|socket| Ok(rustix::net::send(socket, bytes, NO_SIGNAL)?)) {
+                return Poll::Ready(sent);
+            }
+        }
     }
 
-    pub(in crate::engine::redis) fn read(&self, _into: &mut [u8]) -> Result<usize> {
-        match self.never {}
+    fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<Result<()>> {
+        Poll::Ready(Ok(()))
     }
 
-    pub(in crate::engine::redis) fn wait(&self, _time: Duration) -> bool {
-        match self.never {}
+    fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<Result<()>> {
+        Poll::Ready(Ok(()))
     }
 }

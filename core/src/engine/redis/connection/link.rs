@@ -305,7 +305,7 @@ impl Link {
     /// mostly comes sooner than another thread is woken. Only callers outside the runtime have a thread to wait with.
     pub(in crate::engine::redis) fn reading(&self, alone: bool, close: bool) -> Option<Reading> {
         let Callers::Far(blocking) = self.servers.callers else { return None };
-        if !self.servers.spin.keeps_thread(alone, close) {
+        if !self.servers.lone_calls.keeps_thread(alone, close) {
             return None;
         }
         let (_, session) =

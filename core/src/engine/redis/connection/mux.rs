@@ -4,15 +4,14 @@
 //! by the task that reads. So a round trip costs one wake-up, not three. What the socket does not take at once, a
 //! second task writes. What the server pushes goes to the [`Router`] by who reads it.
 //!
-//! A caller that is alone may read as well, see [`Reading`]: then no other thread has to wake for its answer, and the task that
-//! reads rests. Bytes are read and dealt with under one lock, so it does not matter who does it.
+//! A caller that is alone may read as well, see [`Reading`]: then no other thread has to wake for its answer.
+//! Bytes are read and dealt with under one lock, so it does not matter who does it.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::io::{ErrorKind, Result};
 use std::pin::{Pin, pin};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
@@ -21,7 +20,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::{Notify, watch};
 
 use super::dial::Socket;
-use super::direct::Direct;
+use super::direct::{Direct, Loan};
 use super::pubsub::{Inbox, Received, Router};
 use crate::engine::redis::answers::{self, Failure, Refusal};
 use crate::engine::redis::resp::{Malformed, Reader, Value};
@@ -34,9 +33,6 @@ pub(in crate::engine::redis) type Answered = Box<dyn FnOnce(std::result::Result<
 
 /// How much a caller reads at once that waits for one answer.
 const AT_ONCE: usize = 4 << 10;
-
-/// How long the task that reads rests at most when nobody reads for it any more.
-const REST: Duration = Duration::from_millis(10);
 
 /// How many bytes may wait for the socket before calls are refused: the server has stopped reading.
 const UNSENT: usize = 64 << 20;
@@ -52,12 +48,6 @@ pub(in crate::engine::redis) struct Mux {
     incoming: Mutex<Incoming>,
     /// For callers that read by themselves; `None` when the connection is over, or cannot be read so.
     direct: Mutex<Option<Direct>>,
-    /// Whether a caller reads.
-    is_read: AtomicBool,
-    /// Whether the task rests because of that,
-    rests: AtomicBool,
-    /// and what wakes it.
-    resting: Mutex<Option<Waker>>,
 }
 
 /// What comes from the server.
@@ -66,25 +56,13 @@ struct Incoming {
     reader: Reader,
     /// Why there is no more to come, as a caller has found that cannot end the connection.
     over: Option<Failure>,
-    /// When the task looks again if nobody wakes it.
-    rest: Option<Pin<Box<dyn Future<Output = ()> + Send>>>,
 }
 
 /// The right of one caller to read, for as long as it waits.
 pub(in crate::engine::redis) struct Reading {
     mux: Arc<Mux>,
-    direct: Direct,
+    socket: Loan,
     blocking: Blocking,
-}
-
-impl Drop for Reading {
-    fn drop(&mut self) {
-        self.mux.is_read.store(false, Ordering::SeqCst);
-        // Others may have made calls meanwhile.
-        if self.mux.outbox.lock().waiting.as_ref().is_ok_and(|waiting| !waiting.is_empty()) {
-            self.mux.wake_task();
-        }
-    }
 }
 
 impl Reading {
@@ -96,17 +74,16 @@ impl Reading {
 
     fn read(&self, patience: Duration, done: &impl Fn() -> bool) {
         let until = time::now() + patience;
-        while !done() {
+        while !done() && self.socket.wait(until.saturating_duration_since(time::now())) {
+            // The task may have an answer in hand.
             let left = until.saturating_duration_since(time::now());
-            // The task may have the answer in hand.
             let Some(mut incoming) = self.mux.incoming.try_lock_for(left) else { break };
-            if let Err(why) = incoming.read_now(&self.mux, &self.direct) {
+            if let Err(why) = incoming.read_now(&self.mux, &self.socket) {
                 incoming.over = Some(why);
                 self.mux.kill();
                 break;
             }
-            drop(incoming);
-            if !done() && !self.direct.wait(until.saturating_duration_since(time::now())) {
+            if left.is_zero() {
                 break;
             }
         }
@@ -154,7 +131,7 @@ impl Mux {
     ) -> (Arc<Self>, impl Future<Output = ()> + Send + 'static) {
         let outbox = Mutex::new(Outbox { socket, unsent: Vec::new(), waiting: Ok(VecDeque::new()) });
         let (writable, dead) = (Notify::new(), watch::Sender::new(false));
-        let incoming = Incoming { socket: reading, reader: Reader::default(), over: None, rest: None };
+        let incoming = Incoming { socket: reading, reader: Reader::default(), over: None };
         let mux = Arc::new(Self {
             outbox,
             writable,
@@ -163,9 +140,6 @@ impl Mux {
             last_arrival: Mutex::new(time::now()),
             incoming: Mutex::new(incoming),
             direct: Mutex::new(direct),
-            is_read: AtomicBool::new(false),
-            rests: AtomicBool::new(false),
-            resting: Mutex::default(),
         });
         let ending = Ending(mux.clone());
         (mux, async move {
@@ -222,24 +196,12 @@ impl Mux {
         if !outbox.send(commands) {
             self.writable.notify_one();
         }
-        drop(outbox);
-        if self.rests.load(Ordering::SeqCst) && !self.is_read.load(Ordering::SeqCst) {
-            self.wake_task();
-        }
-    }
-
-    /// Has the task read again.
-    fn wake_task(&self) {
-        if self.rests.swap(false, Ordering::SeqCst) {
-            self.resting.lock().take().into_iter().for_each(Waker::wake);
-        }
     }
 
     /// Lets a caller read the answer to the call that it is about to make. `None` if another caller reads, or nobody can.
     pub(in crate::engine::redis) fn reading(self: &Arc<Self>, blocking: Blocking) -> Option<Reading> {
-        let direct = self.direct.lock().clone()?;
-        let free = !self.is_read.swap(true, Ordering::SeqCst);
-        free.then(|| Reading { mux: self.clone(), direct, blocking })
+        let socket = self.direct.lock().as_ref()?.borrow()?;
+        Some(Reading { mux: self.clone(), socket, blocking })
     }
 
     pub(super) fn last_arrival(&self) -> Instant {
@@ -354,9 +316,6 @@ impl Incoming {
             if let Some(why) = self.over.take() {
                 return Poll::Ready(why);
             }
-            if self.rests(mux, context) {
-                return Poll::Pending;
-            }
             if let Err(why) = self.deal(mux) {
                 return Poll::Ready(why);
             }
@@ -370,25 +329,10 @@ impl Incoming {
         }
     }
 
-    /// Whether a caller reads, so that the task has nothing to do until it is woken, or for a while.
-    fn rests(&mut self, mux: &Mux, context: &mut Context<'_>) -> bool {
-        while mux.is_read.load(Ordering::SeqCst) {
-            let rest = self.rest.get_or_insert_with(|| Box::pin(time::sleep(REST)));
-            if rest.as_mut().poll(context).is_pending() {
-                *mux.resting.lock() = Some(context.waker().clone());
-                mux.rests.store(true, Ordering::SeqCst);
-                // It may have ended before it could see that.
-                return mux.is_read.load(Ordering::SeqCst);
-            }
-            self.rest = None;
-        }
-        false
-    }
-
     /// Deals with what is there. The end of the connection is for the task to find.
-    fn read_now(&mut self, mux: &Mux, direct: &Direct) -> std::result::Result<(), Failure> {
+    fn read_now(&mut self, mux: &Mux, socket: &Loan) -> std::result::Result<(), Failure> {
         let mut bytes = [0; AT_ONCE];
-        while let Ok(read @ 1..) = direct.read(&mut bytes) {
+        while let Ok(read @ 1..) = socket.read(&mut bytes) {
             *mux.last_arrival.lock() = time::now();
             self.reader.push(&bytes[..read]);
             self.deal(mux)?;

@@ -12,9 +12,9 @@ use tokio::sync::{Notify, watch};
 use super::clock::EngineClock;
 use super::connector::Connector;
 use super::login::Login;
+use super::lone_calls::LoneCalls;
 use super::node::{Node, Role, State};
 use super::session::Session;
-use super::spin::SpinWait;
 use crate::engine::ClientStatus;
 use crate::engine::redis::answers;
 use crate::engine::redis::room::Room;
@@ -54,8 +54,7 @@ pub(in crate::engine::redis) struct Servers {
     pub(in crate::engine::redis) clock: EngineClock,
     /// What waits for the servers.
     pub(in crate::engine::redis) room: Arc<Room>,
-    /// How lone calls wait.
-    pub(in crate::engine::redis) spin: SpinWait,
+    pub(in crate::engine::redis) lone_calls: LoneCalls,
     /// On which threads the callers are.
     pub(in crate::engine::redis) callers: Callers,
 }
@@ -63,7 +62,7 @@ pub(in crate::engine::redis) struct Servers {
 impl Servers {
     pub(super) fn new(connector: Connector, topology: Topology, callers: Callers) -> Self {
         let (slots, nodes, changes, refresh, sentinel_failure, is_closed, room) = Default::default();
-        let (clock, spin) = (EngineClock::new(&connector.url.prefix), SpinWait::new(callers));
+        let (clock, lone_calls) = (EngineClock::new(&connector.url.prefix), LoneCalls::new(callers));
         let is_sharded = AtomicBool::new(topology == Topology::Cluster);
         Self {
             connector,
@@ -78,7 +77,7 @@ impl Servers {
             is_closed,
             clock,
             room,
-            spin,
+            lone_calls,
             callers,
         }
     }
