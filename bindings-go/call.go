@@ -26,7 +26,7 @@ import (
 
 // start has the core deliver to this package; everything that makes a first object calls it.
 var start = sync.OnceFunc(func() {
-	C.ponos_start(C.PonosDeliver(C.ponosDeliver))
+	watchBell(int(C.ponos_start(C.PonosDeliver(C.ponosDeliver))))
 	if library := local(&nothing, "schema", (*answer).text); library != schema {
 		panic("ponos: the library is another than the package's: " + library + ", not " + schema + "; build it again")
 	}
@@ -138,13 +138,7 @@ func (c *call) run(ctx context.Context, on *handle, op string) {
 	case bool(reply.waits) && bubbled():
 		c.poll(ctx, reply.held)
 	case bool(reply.waits):
-		select {
-		case <-c.done:
-		case <-ctx.Done():
-			canceled = true
-			cancelCall(reply.held)
-			<-c.done
-		}
+		canceled = c.wait(ctx, func() { cancelCall(reply.held) })
 	}
 }
 
@@ -153,7 +147,7 @@ func (c *call) submit(on *handle, op string, cancelable bool) C.PonosReply {
 	on.calling.Lock()
 	reply := C.ponos_submit(on.id, (*C.uint8_t)(unsafe.StringData(op)), C.size_t(len(op)),
 		(*C.uint8_t)(unsafe.SliceData(*c.args)), C.size_t(len(*c.args)), C.uint64_t(c.number), C.bool(cancelable),
-		(*C.uint8_t)(&c.room[0]), C.size_t(len(c.room)))
+		C.bool(c.then != nil), (*C.uint8_t)(&c.room[0]), C.size_t(len(c.room)))
 	on.calling.Unlock()
 	runtime.KeepAlive(on)
 	switch {
@@ -219,6 +213,7 @@ func (c *call) poll(ctx context.Context, cancel C.size_t) {
 			cancelCall(cancel)
 			canceled = true
 		}
+		takeIfFree()
 		C.usleep(C.useconds_t(moment / time.Microsecond))
 		time.Sleep(moment)
 	}
@@ -231,16 +226,5 @@ func (c *call) poll(ctx context.Context, cancel C.size_t) {
 //
 //export ponosDeliver
 func ponosDeliver(batch *C.uint8_t, length C.size_t) {
-	for a := (answer{unsafe.Slice((*byte)(batch), int(length))}); len(a.rest) > 0; {
-		c := cgo.Handle(a.rawU64()).Value().(*call)
-		c.answer = answer{append(c.room[:0], a.take(int(a.rawU64()))...)}
-		// One signal, and nothing after it: from then on the call may be another's.
-		if c.then != nil {
-			go c.then()
-		} else if c.done != nil {
-			c.done <- struct{}{}
-		} else {
-			c.come.Store(true)
-		}
-	}
+	dispatch(unsafe.Slice((*byte)(batch), int(length)))
 }

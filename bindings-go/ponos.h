@@ -27,9 +27,11 @@ typedef struct {
 
 // Begins to deliver; to be called before anything else, and once: later calls change nothing.
 //
+// Returns the file descriptor that is readable when `ponos_take` has answers, or -1. It does not block, and must not be closed.
+//
 // # Safety
 // `deliver` may be called from any thread until the process ends.
-void ponos_start(PonosDeliver deliver);
+int32_t ponos_start(PonosDeliver deliver);
 
 // Frees a handle; 0 is ignored. Dropping a client that was not closed ends its connections.
 //
@@ -64,8 +66,8 @@ const uint64_t *ponos_stamp(size_t on, const uint8_t *key, size_t key_len);
 // Does the operation of this name on an object, or on none, polling it once on this thread.
 //
 // If it need not wait, the answer is in `out`, or where the reply says, and nothing
-// more is heard of it. If it has to, the answer is delivered exactly once, under the number `call`, from another thread
-// and perhaps before this returns. An answer is 0 and a packed value, or 1 and a packed error.
+// more is heard of it. If it has to, the answer comes exactly once, under the number `call`, and perhaps before this returns:
+// from another thread if it `calls_back`, and else from [`ponos_take`]. An answer is 0 and a packed value, or 1 and a packed error.
 //
 // # Safety
 // `on` and the objects among the arguments are 0 or live handles. `op` and `args` have as many readable bytes as said,
@@ -77,8 +79,16 @@ PonosReply ponos_submit(size_t on,
                         size_t args_len,
                         uint64_t call,
                         bool cancellable,
+                        bool calls_back,
                         uint8_t *out,
                         size_t room);
+
+// Takes the batch of answers that callers wait for. It may be empty, and it is in `out` or where the reply says.
+//
+// # Safety
+// `out` has `room` writable bytes; it is not kept.
+PonosReply ponos_take(uint8_t *out,
+                      size_t room);
 
 // Ends a call that waits: it is still delivered, as `Closed` if this came in time. A write that was sent may
 // still be applied.

@@ -28,6 +28,7 @@
 
 pub mod api;
 pub mod args;
+mod bell;
 pub mod blocking;
 pub mod c;
 pub mod calls;

@@ -1,12 +1,11 @@
 //! The calls of an event loop that watches file descriptors.
 
-use std::io::{self, Read as _, Write as _};
-use std::net::Shutdown;
-use std::os::fd::{AsRawFd, RawFd};
-use std::os::unix::net::UnixStream;
+use std::io;
+use std::os::fd::RawFd;
 
 use ponos::Result;
 
+use crate::bell::Bell;
 use crate::calls::Calls;
 use crate::plain::Plain;
 
@@ -15,7 +14,7 @@ use crate::plain::Plain;
 pub struct Watched<W> {
     /// The calls.
     pub calls: Calls<W>,
-    bell: UnixStream,
+    bell: Bell,
 }
 
 impl<W> Watched<W> {
@@ -24,34 +23,32 @@ impl<W> Watched<W> {
     /// # Errors
     /// Those of the system, if it has no file descriptor left.
     pub fn new() -> io::Result<Self> {
-        let (bell, rope) = UnixStream::pair()?;
-        bell.set_nonblocking(true)?;
-        rope.set_nonblocking(true)?;
-        // That it is full means that it was rung already.
-        Ok(Self { calls: Calls::new(move || drop((&rope).write_all(&[1]))), bell })
+        let (bell, ring) = Bell::new()?;
+        Ok(Self { calls: Calls::new(ring), bell })
     }
 
     /// What the loop has to watch.
     pub fn fd(&self) -> RawFd {
-        self.bell.as_raw_fd()
+        self.bell.fd()
     }
 
     /// As [`Calls::drain`]; to be called when the file descriptor is readable.
     pub fn drain(&self) -> impl Iterator<Item = (u64, Option<W>, Result<Plain>)> {
-        // First the bell, then the answers: one that comes in between rings again.
-        drop((&self.bell).read(&mut [0; 64]));
+        self.bell.clear();
         self.calls.drain()
     }
 
     /// As [`Calls::close`]; from now on nothing rings.
     pub fn close(&self) {
-        drop(self.bell.shutdown(Shutdown::Both));
+        self.bell.close();
         self.calls.close();
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::io::Read as _;
+
     use super::*;
     use crate::submit::Submitted;
     use crate::submit::tests::{ask, map};
@@ -59,7 +56,7 @@ mod tests {
     #[test]
     fn an_answer_makes_it_readable_until_it_is_taken() {
         let (watched, map) = (Watched::new().expect("file descriptors"), map("watched"));
-        watched.bell.set_nonblocking(false).expect("a flag");
+        watched.bell.0.set_nonblocking(false).expect("a flag");
         let (call, Submitted::Pending(cancel)) =
             watched.calls.begin(&map, "map.wait_for", vec![Plain::Int(1)])
         else {
@@ -71,8 +68,8 @@ mod tests {
         let answers: Vec<_> =
             watched.drain().map(|(call, who, result)| (call, who, result.is_ok())).collect();
         assert_eq!(answers, [(call, Some("who"), true)]);
-        watched.bell.set_nonblocking(true).expect("a flag");
-        let silent = (&watched.bell).read(&mut [0]).expect_err("nothing rings");
+        watched.bell.0.set_nonblocking(true).expect("a flag");
+        let silent = (&watched.bell.0).read(&mut [0]).expect_err("nothing rings");
         assert_eq!(silent.kind(), io::ErrorKind::WouldBlock);
     }
 }

@@ -3,7 +3,7 @@
 
 use std::ptr;
 
-use crate::deliver::{begin, pack};
+use crate::deliver::{begin, pack, take};
 use crate::handle::{Handle, bytes, copy};
 use crate::panics::caught;
 
@@ -24,8 +24,8 @@ pub struct PonosReply {
 /// Does the operation of this name on an object, or on none, polling it once on this thread.
 ///
 /// If it need not wait, the answer is in `out`, or where the reply says, and nothing
-/// more is heard of it. If it has to, the answer is delivered exactly once, under the number `call`, from another thread
-/// and perhaps before this returns. An answer is 0 and a packed value, or 1 and a packed error.
+/// more is heard of it. If it has to, the answer comes exactly once, under the number `call`, and perhaps before this returns:
+/// from another thread if it `calls_back`, and else from [`ponos_take`]. An answer is 0 and a packed value, or 1 and a packed error.
 ///
 /// # Safety
 /// `on` and the objects among the arguments are 0 or live handles. `op` and `args` have as many readable bytes as said,
@@ -43,6 +43,7 @@ pub unsafe extern "C" fn ponos_submit(
     args_len: usize,
     call: u64,
     cancellable: bool,
+    calls_back: bool,
     out: *mut u8,
     room: usize,
 ) -> PonosReply {
@@ -51,20 +52,36 @@ pub unsafe extern "C" fn ponos_submit(
     // SAFETY: the caller packs the numbers of live handles.
     let object = |number| unsafe { Handle::object(number as usize) }.clone();
     let op = std::str::from_utf8(op).unwrap_or_default();
-    let begun = caught(|| begin(on, op, args, object, call)).unwrap_or_else(|error| Ok(Err(error)));
-    let waits = begun.is_err();
-    let (mut data, mut len) = (ptr::null(), 0);
-    let held = match begun {
-        Err(cancel) => cancellable.then_some(Handle::Cancel(cancel)),
-        Ok(result) => {
-            let answer = pack(result);
-            (data, len) = (answer.as_ptr(), answer.len());
-            // SAFETY: the caller lends `room` bytes, and memory that the caller lends does not overlap with ours.
-            let fits = unsafe { copy(&answer, out, room) };
-            (!fits).then_some(Handle::Answer(answer))
+    let begun = caught(|| begin(on, op, args, object, call, calls_back));
+    match begun.unwrap_or_else(|error| Ok(Err(error))) {
+        // SAFETY: the caller lends `room` bytes.
+        Ok(result) => unsafe { reply(pack(result), out, room) },
+        Err(cancel) => {
+            let held = if cancellable { Handle::Cancel(cancel).into_raw() } else { 0 };
+            PonosReply { waits: true, held, data: ptr::null(), len: 0 }
         }
-    };
-    PonosReply { waits, held: held.map_or(0, Handle::into_raw), data, len }
+    }
+}
+
+/// Takes the batch of answers that callers wait for. It may be empty, and it is in `out` or where the reply says.
+///
+/// # Safety
+/// `out` has `room` writable bytes; it is not kept.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn ponos_take(out: *mut u8, room: usize) -> PonosReply {
+    // SAFETY: as the caller promises.
+    unsafe { reply(caught(take).unwrap_or_default(), out, room) }
+}
+
+/// # Safety
+/// `out` has `room` writable bytes.
+unsafe fn reply(answer: Vec<u8>, out: *mut u8, room: usize) -> PonosReply {
+    let data = answer.as_ptr();
+    let len = answer.len();
+    // SAFETY: memory that the caller lends does not overlap with ours.
+    let fits = unsafe { copy(&answer, out, room) };
+    let held = if fits { 0 } else { Handle::Answer(answer).into_raw() };
+    PonosReply { waits: false, held, data, len }
 }
 
 /// Ends a call that waits: it is still delivered, as `Closed` if this came in time. A write that was sent may

@@ -12,14 +12,16 @@ pub type PonosDeliver = unsafe extern "C" fn(batch: *const u8, len: usize);
 
 /// Begins to deliver; to be called before anything else, and once: later calls change nothing.
 ///
+/// Returns the file descriptor that is readable when `ponos_take` has answers, or -1. It does not block, and must not be closed.
+///
 /// # Safety
 /// `deliver` may be called from any thread until the process ends.
 #[unsafe(no_mangle)]
-pub unsafe extern "C" fn ponos_start(deliver: PonosDeliver) {
+pub unsafe extern "C" fn ponos_start(deliver: PonosDeliver) -> i32 {
     // SAFETY: the caller gives a function that may be called here; the batch outlives the call.
     let give = move |batch: &[u8]| unsafe { deliver(batch.as_ptr(), batch.len()) };
     speak(Language::Go);
-    drop(caught(|| deliver::start("ponos-go", give)));
+    caught(|| deliver::start("ponos-go", give)).ok().flatten().unwrap_or(-1)
 }
 
 #[cfg(test)]

@@ -42,7 +42,7 @@ fn submit(op: &str, on: usize, args: &[u8], room: &mut [u8]) -> (bool, PonosRepl
     let reply = unsafe {
         ponos_start(deliver);
         let (out, len, args, args_len) = (room.as_mut_ptr(), room.len(), args.as_ptr(), args.len());
-        ponos_submit(on, op.as_ptr(), op.len(), args, args_len, 7, true, out, len)
+        ponos_submit(on, op.as_ptr(), op.len(), args, args_len, 7, true, true, out, len)
     };
     (reply.waits, reply)
 }
