@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures Ponos beside its peers: tools/bench.sh [maps|streams|pools|queues|durable|sqlite|postgres|rings|apps|calls|jvm|servers|operator] [ROUNDS|tables]. Before calls are measured it installs
+# Measures Ponos beside its peers: tools/bench.sh [maps|streams|pools|queues|durable|sqlite|postgres|rings|apps|calls|jvm|servers|operator|costs] [ROUNDS|tables]. Before calls are measured it installs
 # the languages' own Redis clients, beside the installed packages of Ponos; before streams or apps are measured it fetches
 # nats-server, unless there is one: Debian's package is unpacked under target/nats and nothing is installed, because
 # an installed one is started as a service. Without it the rows beside NATS are left out, and it says why.
@@ -90,13 +90,17 @@ huey() {
 }
 
 # Without a word for a part all are measured.
-parts=$(printf '%s\n' "$@" | grep -x 'maps\|streams\|pools\|queues\|durable\|sqlite\|postgres\|rings\|apps\|limiter\|pubsub\|sidecar\|calls\|jvm\|servers\|operator' || echo "maps streams pools queues durable sqlite postgres rings apps calls jvm servers operator")
+parts=$(printf '%s\n' "$@" | grep -x 'maps\|streams\|pools\|queues\|durable\|sqlite\|postgres\|rings\|apps\|limiter\|pubsub\|sidecar\|calls\|jvm\|servers\|operator\|costs' || echo "maps streams pools queues durable sqlite postgres rings apps calls jvm servers operator costs")
 case " $* " in *" tables "*) parts= ;; esac
 if [[ $parts =~ streams|apps|pubsub ]]; then nats; fi
 if [[ $parts == *pools* ]]; then bullmq && python_queues; fi
 if [[ $parts == *durable* ]]; then durable_peers; fi
 if [[ $parts == *sqlite* ]]; then huey; fi
 if [[ $parts == *calls* ]]; then clients; fi
-if [[ $parts == *jvm* && -d target/installed/kotlin ]]; then tools/kotlin.sh compile bench benches/bindings/kotlin; fi
-cargo run --profile "${PONOS_PROFILE:-dist}" -p ponos-benches -- "$@"
+if [[ $parts =~ jvm|costs && -d target/installed/kotlin ]]; then tools/kotlin.sh compile bench benches/bindings/kotlin; fi
+if [[ $parts == *costs* ]]; then python3 -B benches/costs/measure.py; fi
+if [[ $parts != costs ]]; then
+    mapfile -t others < <(printf '%s\n' "$@" | grep -vx 'costs\|')
+    cargo run --profile "${PONOS_PROFILE:-dist}" -p ponos-benches -- "${others[@]}"
+fi
 python3 -B tools/manual/generate.py

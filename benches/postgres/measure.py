@@ -14,11 +14,11 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from systems import ROOT, SYSTEMS, proxy
-
-sys.path.append(str(ROOT / "tests/postgres"))
+sys.path += [str(Path(__file__).parents[2] / folder) for folder in ("benches", "tests/postgres")]
 
 from postgres_server import Postgres, programs
+from programs import first_line, running, tell
+from systems import SYSTEMS, proxy
 
 WORKERS = 4
 CONCURRENCY = 64
@@ -29,24 +29,6 @@ ENQUEUE = f"SELECT ponos.enqueue('bench', 'work', '{PAYLOAD}')"
 
 Sample = dict[str, object]
 Reports = queue.Queue[tuple[float, str, int]]
-
-
-@contextmanager
-def running(*command: str | Path) -> Iterator[subprocess.Popen[str]]:
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
-        try:
-            yield process
-        finally:
-            process.kill()
-
-
-def first_line(process: subprocess.Popen[str]) -> str:
-    assert process.stdout
-    return process.stdout.readline().strip()
-
-
-def tell(process: subprocess.Popen[str], line: str) -> None:
-    print(line, file=process.stdin, flush=True)
 
 
 def collect(worker: subprocess.Popen[str], reports: Reports) -> None:

@@ -8,9 +8,9 @@ import (
 	"ponos-bench/measure"
 )
 
-// benchCopies measures one caller's sets, how soon many copies show a set, and large events of 32 callers.
+// benchCopies measures the sets of 1 and 32 callers, how soon many copies show a set, and large events of 32 callers.
 func benchCopies(s *session) error {
-	err := errors.Join(setPoint(s, 1, 0), copiesPoint(s, 8), copiesPoint(s, 32))
+	err := errors.Join(setPoint(s, 1, 0), setPoint(s, 32, 0), copiesPoint(s, 8), copiesPoint(s, 32))
 	defer func(bytes int) { measure.PayloadBytes = bytes }(measure.PayloadBytes)
 	measure.PayloadBytes = 10_000
 	return errors.Join(err, publishPoint(s, 32, 0))

@@ -14,6 +14,10 @@ const fn faster(what: &'static str, label: &'static str) -> Bar {
     beside_olric(what, label)
 }
 
+const fn in_go(what: &'static str, label: &'static str) -> Bar {
+    bar(what, ("ponos go", label, RATE), (OLRIC, label, RATE), 1.5, true)
+}
+
 const fn beside_olric(what: &'static str, label: &'static str) -> Bar {
     bar(what, (RUST, label, RATE), (OLRIC, label, RATE), 1.0, true)
 }
@@ -88,6 +92,8 @@ pub(crate) const BARS: &[Bar] = &[
     beside_olric("ring: get, 256 callers, 1 copy", "get callers=256 copies=1 processes=1"),
     beside_olric("ring: set, 1 caller, 2 of 3 copies", "set callers=1 copies=3 processes=1"),
     beside_olric("ring: get, 1 caller, 2 of 3 copies", "get callers=1 copies=3 processes=1"),
+    in_go("Go: ring: set, 1 caller, 2 of 3 copies", "set callers=1 copies=3 processes=1"),
+    in_go("Go: ring: get, 1 caller, 2 of 3 copies", "get callers=1 copies=3 processes=1"),
     beside_olric("ring: set, 16 callers, 2 of 3 copies", "set callers=16 copies=3 processes=1"),
     beside_olric("ring: get, 16 callers, 2 of 3 copies", "get callers=16 copies=3 processes=1"),
     beside_olric("ring: set, 256 callers, 2 of 3 copies", "set callers=256 copies=3 processes=1"),

@@ -8,12 +8,12 @@ const fn beside_rate(what: &'static str, ours: &'static str, theirs: &'static st
     bar(what, (RUST, ours, RATE), (RUST, theirs, RATE), wanted, true)
 }
 
-const fn rate_in_go(what: &'static str, ours: &'static str, pulse: &'static str) -> Bar {
-    bar(what, ("ponos go", ours, RATE), ("pulse", pulse, RATE), 1.0, true)
+const fn rate_in_go(what: &'static str, ours: &'static str, pulse: &'static str, wanted: f64) -> Bar {
+    bar(what, ("ponos go", ours, RATE), ("pulse", pulse, RATE), wanted, true)
 }
 
 const fn copies(what: &'static str, label: &'static str) -> Bar {
-    bar(what, ("ponos go", label, P50), ("pulse", label, P50), 1.0, false)
+    bar(what, ("ponos go", label, P50), ("pulse", label, P50), 0.9, false)
 }
 
 /// The rows of the table.
@@ -34,8 +34,9 @@ pub(crate) const BARS: &[Bar] = &[
     .called("without"),
     at_most("first write after a switch of Sentinel", (RUST, "sentinel_switch", "ms"), 500.0),
     at_most("first write after a promotion in a Cluster", (RUST, "cluster_switch", "ms"), 500.0),
-    rate_in_go("Go: set, 1 caller", "set callers=1", "set callers=1 keys=1000 pool=20"),
+    rate_in_go("Go: set, 1 caller", "set callers=1", "set callers=1 keys=1000 pool=20", 1.0),
+    rate_in_go("Go: set, 32 callers", "set callers=32", "set callers=32 keys=1000 pool=20", 3.0),
     copies("Go: set until 8 copies show it, p50", "copies copies=8"),
     copies("Go: set until 32 copies show it, p50", "copies copies=32"),
-    rate_in_go("Go: publish of 10 KB, 32 callers", "publish callers=32", "publish callers=32 pool=20"),
+    rate_in_go("Go: publish of 10 KB, 32 callers", "publish callers=32", "publish callers=32 pool=20", 2.0),
 ];

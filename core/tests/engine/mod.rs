@@ -1,5 +1,6 @@
 //! What engines promise whatever is done with them, and what they cost their server.
 
+mod call_counts;
 mod conformance;
 mod costs;
 mod deprecated;

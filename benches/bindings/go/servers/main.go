@@ -1,4 +1,4 @@
-// One caller's sets, how soon many copies show a set, and large events of 32 callers: see peers/pulse/copies.go.
+// The sets of 1 and 32 callers, how soon many copies show a set, and large events of 32 callers: see peers/pulse/copies.go.
 package main
 
 import (
@@ -46,9 +46,9 @@ func repeat(bench, params string, callers int, call func(number int)) {
 
 func value(number int) []byte { return fmt.Appendf(nil, "%0100d", number) }
 
-func alone(client *ponos.Client) {
-	board := must(client.Map(ctx, "alone"))
-	repeat("set", `"callers": 1`, 1, func(number int) {
+func sets(client *ponos.Client, callers int) {
+	board := must(client.Map(ctx, fmt.Sprintf("sets%d", callers)))
+	repeat("set", fmt.Sprintf(`"callers": %d`, callers), callers, func(number int) {
 		must(board.Set(ctx, fmt.Sprintf("key-%d", number*31%1000), value(number)))
 	})
 }
@@ -88,7 +88,8 @@ func main() {
 	url := os.Args[1]
 	client := must(ponos.Open(ctx, url))
 	defer client.Close()
-	alone(client)
+	sets(client, 1)
+	sets(client, 32)
 	copies(client, url, 8)
 	copies(client, url, 32)
 	large(client)

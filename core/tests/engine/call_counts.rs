@@ -1,0 +1,102 @@
+//! The commands and the allocations of one call. If a change lowers a count, lower it here too.
+#![allow(
+    clippy::disallowed_methods,
+    clippy::unwrap_used,
+    reason = "tests have a clock of their own and may panic"
+)]
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use ponos::ring::Ring;
+use ponos::{Ponos, Result};
+use ponos_test_support::{RedisServer, until};
+use tokio::runtime::{Builder, Runtime};
+
+const VALUE: &[u8] = &[b'v'; 100];
+
+/// A heartbeat or a buffer that grows may add to some calls, so the lowest count of these many is that of a call.
+const CALLS: usize = 40;
+
+/// All tasks run on the thread of the test, whose allocations are counted.
+fn runtime() -> Runtime {
+    Builder::new_current_thread().enable_all().build().unwrap()
+}
+
+/// Calls in a quick loop share some work. Each call here follows a pause, so that the count does not depend on the machine.
+fn allocations<T>(runtime: &Runtime, call: &impl AsyncFn() -> Result<T>) -> u64 {
+    let count = |_| {
+        std::thread::sleep(Duration::from_millis(4));
+        allocation_counter::measure(|| drop(runtime.block_on(call()).unwrap())).count_total
+    };
+    (0..CALLS).map(count).min().unwrap()
+}
+
+/// Each command that the server runs for a call, with those of its script.
+fn commands<T>(runtime: &Runtime, server: &RedisServer, call: &impl AsyncFn() -> Result<T>) -> String {
+    let of_one_call = |_| {
+        assert!(server.command(&["CONFIG", "RESETSTAT"]).contains("OK"));
+        runtime.block_on(call()).unwrap();
+        let mut calls = server.calls();
+        // Whether a ping goes with the call depends on the time since the last one.
+        calls.retain(|name, _| !["config|resetstat", "ping", "quit"].contains(&name.as_str()));
+        calls
+    };
+    let total = |calls: &BTreeMap<String, u64>| calls.values().sum::<u64>();
+    let fewest = (0..CALLS).map(of_one_call).min_by_key(total).unwrap();
+    let names = fewest.iter().flat_map(|(name, count)| std::iter::repeat_n(name.as_str(), *count as usize));
+    names.collect::<Vec<_>>().join(" ")
+}
+
+fn assert_at_most(allocations: u64, most: u64) {
+    assert!(allocations <= most, "a call makes {allocations} allocations, and has made {most}");
+}
+
+#[test]
+fn a_set_is_one_script_of_four_commands() -> Result<()> {
+    let (runtime, server) = (runtime(), RedisServer::start());
+    let client = runtime.block_on(Ponos::open(&server.url()))?;
+    let map = runtime.block_on(client.map("m"))?;
+    let set = async || map.set("key", VALUE).await;
+    assert_eq!(commands(&runtime, &server, &set), "evalsha hmget hset publish xadd");
+    assert_at_most(allocations(&runtime, &set), 19);
+    Ok(())
+}
+
+#[test]
+fn a_publish_is_one_script_of_four_commands() -> Result<()> {
+    let (runtime, server) = (runtime(), RedisServer::start());
+    let client = runtime.block_on(Ponos::open(&server.url()))?;
+    let stream = runtime.block_on(client.stream("s"))?;
+    let publish = async || stream.publish("topic", VALUE).await;
+    assert_eq!(commands(&runtime, &server, &publish), "evalsha hget hset publish xadd");
+    assert_at_most(allocations(&runtime, &publish), 14);
+    Ok(())
+}
+
+#[test]
+fn an_enqueue_is_one_script_on_its_fast_path() -> Result<()> {
+    let (runtime, server) = (runtime(), RedisServer::start());
+    let client = runtime.block_on(Ponos::open(&server.url()))?;
+    let pool = runtime.block_on(client.pool("p"))?;
+    let enqueue = async || pool.enqueue("kind", VALUE).await;
+    let wanted = "evalsha exists hget hget hmget hmget hmget hset hset zadd zrangebylex";
+    assert_eq!(commands(&runtime, &server, &enqueue), wanted);
+    assert_at_most(allocations(&runtime, &enqueue), 32);
+    Ok(())
+}
+
+#[test]
+fn a_set_in_a_ring_allocates_little_on_its_three_peers() -> Result<()> {
+    let runtime = runtime();
+    let first = runtime.block_on(Ring::join("ring://127.0.0.1:0/counts"))?;
+    let url = format!("ring://127.0.0.1:0/counts?peers={}", first.address());
+    let others = [runtime.block_on(Ring::join(&url))?, runtime.block_on(Ring::join(&url))?];
+    for peer in others.iter().chain([&first]) {
+        let is_ready = async || peer.status().await.map(|status| status.ready && status.members.len() == 3);
+        runtime.block_on(until("a ready peer", is_ready))?;
+    }
+    let store = first.store("s")?;
+    assert_at_most(allocations(&runtime, &async || store.set("key", VALUE).await), 36);
+    Ok(())
+}
