@@ -1,4 +1,4 @@
-"""What the programs share: options, payloads, files, and how a figure is printed. See README.md."""
+"""Shared by the programs: options, payloads, files, and the printing of figures. See README.md."""
 
 import argparse
 import json

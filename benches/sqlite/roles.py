@@ -69,7 +69,7 @@ def _peak_megabytes() -> float:
 
 
 async def backlog_worker(client: ponos.Client, tasks: int) -> tuple[float, float]:
-    """Runs so many tasks. Returns their rate, and the peak of its memory."""
+    """Runs this number of tasks. Returns their rate, and the peak of its memory."""
     pool = await client.pool(POOL, codec=ponos.json)
     runs = itertools.count(1)
     enough = asyncio.Event()

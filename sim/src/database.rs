@@ -22,7 +22,7 @@ use crate::fault::Fault;
 
 const ROUND_TRIP: Duration = Duration::from_millis(1);
 
-/// What the server was asked to do.
+/// Counts of the server's work.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Costs {
     /// Round trips.
@@ -40,15 +40,15 @@ pub struct Costs {
 pub struct Database {
     /// Its tables.
     pub model: Mutex<Model>,
-    /// What it has done so far.
+    /// Its work so far.
     pub costs: Mutex<Costs>,
-    /// How far its clock is ahead, in milliseconds.
+    /// The offset of its clock, in milliseconds.
     pub clock_ahead: Mutex<i64>,
     began: Instant,
     lines: Mutex<BTreeMap<usize, Arc<Line>>>,
 }
 
-/// What goes wrong with the next call that writes.
+/// The fault of the next call that writes.
 #[derive(Clone, Copy, Debug)]
 pub enum Mishap {
     /// It is done, and its caller gets an error.
@@ -62,7 +62,7 @@ pub enum Mishap {
 pub struct Condition {
     /// Until when its process stands still.
     pub paused_until: Option<Instant>,
-    /// How much longer than usual its round trips take.
+    /// The extra delay of its round trips.
     pub distance: Duration,
     /// Whether its process has ended.
     pub is_killed: bool,

@@ -18,7 +18,7 @@ NUMBERS = itertools.count()
 
 
 def verifier(password: str) -> str:
-    """What the server stores of a password, by RFC 5803. It has one round: thousands are slow in a build without optimisation."""
+    """The stored form of a password, by RFC 5803. It has one round: thousands are slow in a build without optimisation."""
     salt = b"salt"
     salted = hashlib.pbkdf2_hmac("sha256", password.encode(), salt, 1)
     stored_key = hashlib.sha256(hmac.digest(salted, b"Client Key", "sha256")).digest()

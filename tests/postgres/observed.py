@@ -1,4 +1,4 @@
-"""What a client says about itself and its server."""
+"""Reads a client's reports about itself and its server."""
 
 import ponos.sync
 

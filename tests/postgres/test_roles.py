@@ -1,4 +1,4 @@
-"""What producers, readers and workers can do, and what nobody else can."""
+"""The rights of producers, readers and workers, and of all other roles."""
 
 import json
 import urllib.request

@@ -1,4 +1,4 @@
-"""How the schema is created, and which schemas are refused."""
+"""The creation of the schema, and the schemas that are refused."""
 
 import threading
 from concurrent.futures import ThreadPoolExecutor

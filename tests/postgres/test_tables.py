@@ -1,4 +1,4 @@
-"""What a statement reads depends neither on dead rows nor on statistics, and the tables stay small."""
+"""The rows that a statement reads depend neither on dead rows nor on statistics, and the tables stay small."""
 
 import time
 

@@ -58,7 +58,7 @@ def secure(files):
 
 
 def outcome(db, user="ponos", host="db.test", **parameters):
-    """How Ponos connects: "encrypted", "plain" or "refused". libpq has to do the same."""
+    """The connection of Ponos: "encrypted", "plain" or "refused". libpq has to make the same."""
     # With the address, no name is looked up.
     parameters |= {"hostaddr": "127.0.0.1", "application_name": db.schema}
     url = f"postgres://{user}@{host}:{db.server.port}/postgres?{urlencode(parameters)}"

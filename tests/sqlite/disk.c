@@ -31,7 +31,7 @@ static int exists(const char *name, const char *rest) {
     return access(place(path, name, rest), F_OK) == 0;
 }
 
-// What follows $DISK/data in the path of an open file: "/app.db", or "" for the folder. NULL if it is elsewhere.
+// The path of an open file after $DISK/data: "/app.db", or "" for the folder. NULL if it is elsewhere.
 static const char *covered(int file, char *path) {
     char link[64], data[PATH_MAX];
     snprintf(link, sizeof link, "/proc/self/fd/%d", file);

@@ -1,4 +1,4 @@
-"""What a power cut leaves, what that costs in flushes, and a disk without room."""
+"""Power cuts, the flushes that survive them, and a full disk."""
 
 import shutil
 import sqlite3

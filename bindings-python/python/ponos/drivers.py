@@ -13,7 +13,7 @@ from .records import Statement
 
 @dataclass(frozen=True)
 class Runner:
-    """How statements run on one connection."""
+    """Runs statements on one connection."""
 
     run: Callable[[Statement], Any]
     is_async: bool

@@ -64,7 +64,7 @@ pub trait PoolEngine: Send + Sync {
     /// Applies a command.
     fn apply(&self, command: Arc<Command>) -> Reply<'_, command::Reply>;
 
-    /// How many tasks a worker ends in one sync.
+    /// The most tasks that a worker ends in one sync.
     fn tasks_per_sync(&self) -> usize {
         TASKS_PER_SYNC
     }

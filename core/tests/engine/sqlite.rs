@@ -1,4 +1,4 @@
-//! What only a SQLite file has: notices between its clients, large rows, copies, and dropped tables.
+//! The features of a SQLite file alone: notices between its clients, large rows, copies, and dropped tables.
 
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;

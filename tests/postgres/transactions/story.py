@@ -1,4 +1,4 @@
-"""What the producer of each driver does, and what has to come of it.
+"""The steps of each driver's producer, and their expected results.
 
 To place an order, a producer inserts its row, enqueues an `invoice` by a typed task and a `receipt` by plain SQL, publishes an event and
 signals the task `t.cart`. It does that in the trace of TRACEPARENT, in these transactions:

@@ -1,4 +1,4 @@
-"""What Python takes as a connection, and what runs around a statement."""
+"""The connections that Python accepts, and the code that runs around a statement."""
 
 import asyncio
 import sqlite3

@@ -39,7 +39,7 @@ class Invoice:
 
 @dataclass
 class Driver:
-    """What Ponos gets, and the driver's own ways to run SQL and to begin a transaction and a savepoint."""
+    """The connection for Ponos, and the driver's own ways to run SQL and to begin a transaction and a savepoint."""
 
     connection: Any
     execute: Callable[[str], Any]

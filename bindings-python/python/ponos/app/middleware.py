@@ -141,7 +141,7 @@ class _Wrapped:
         payloads = list(given["payloads"]) if "payloads" in given else [given["payload"]]
         result_type = options.pop("type", None) if method == "call" else None
         is_statement = method == "enqueue_statement"
-        # What middleware does for an enqueue has to hold in a transaction too.
+        # Middleware for an enqueue has to run in a transaction too.
         shown: Any = "enqueue" if is_statement else method
         call = Enqueue(shown, given["kind"], payloads, cast(TaskOptions, options))
 

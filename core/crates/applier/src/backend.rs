@@ -22,7 +22,7 @@ use crate::server::{Fetched, Need, Purpose, Server};
 use crate::shared::Shared;
 use crate::turn::TASKS_PER_SYNC;
 
-/// How often a query may find that it lacks rows. A binary search takes the most.
+/// The most fetches of one query. A binary search takes the most.
 const ROUNDS: usize = 100;
 /// The pause before a fetch is tried again.
 const PAUSE: Duration = Duration::from_millis(50);

@@ -9,7 +9,7 @@ use ponos_store::machine::sessions::{BatchId, Rejection};
 use ponos_store::machine::{Answer, Command};
 use serde::{Deserialize, Serialize};
 
-/// How well a client is suited to be the applier. An applier hands its turn to a better one.
+/// The fitness of a client to be the applier. An applier hands its turn to a fitter one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Fitness {
     pub(crate) rank: Rank,
@@ -25,7 +25,7 @@ impl Fitness {
     }
 }
 
-/// How steadily a client is there.
+/// The role of a client. A higher one is more steadily present.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Rank {
     /// It may be idle or frozen between its calls.
@@ -59,7 +59,7 @@ pub(crate) enum Failure {
     Behind,
 }
 
-/// What became of a batch.
+/// The outcome of a batch.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Outcome {
     /// One answer for each command.

@@ -18,7 +18,7 @@ struct State {
     rings: Rings,
 }
 
-/// What has rung since the last poll.
+/// The notifications since the last poll.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Rings {
     /// The highest commit with a message for this client.

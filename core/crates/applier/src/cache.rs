@@ -35,7 +35,7 @@ struct Row {
 #[derive(Clone, Debug)]
 struct Span {
     end: Key,
-    /// How many rows the fetch has asked for that has reached its end.
+    /// The row limit of the fetch that has reached its end.
     readahead: usize,
 }
 

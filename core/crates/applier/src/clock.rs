@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicI64, Ordering};
 
 use ponos_base::time;
 
-/// How far the server's clock is ahead of this process's steady one, in milliseconds.
+/// The offset of the server's clock from this process's steady one, in milliseconds.
 #[derive(Debug, Default)]
 pub(crate) struct Clock(AtomicI64);
 

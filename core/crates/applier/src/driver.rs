@@ -56,7 +56,7 @@ pub(crate) struct Driver {
     last_refusal: Option<Instant>,
     /// The wall clock at its last poll. The other one stands still while the machine sleeps.
     polled_at: u64,
-    /// How many steps in a row have failed.
+    /// The number of steps in a row that have failed.
     failures: u32,
 }
 

@@ -13,7 +13,7 @@ use crate::server::{
     Commit, Continuity, Fetched, Head, Inbox, KEPT, NOBODY, Need, Part, Poll, Polled, Purpose, VACANT, Wanted,
 };
 
-/// How many batches and requests a poll reads. They are few, so that tests fill a page.
+/// The most batches and requests of one poll. They are few, so that tests fill a page.
 const PAGE: usize = 16;
 
 #[derive(Clone, Debug, Default)]

@@ -19,7 +19,7 @@ use crate::turn::Batch;
 /// A batch ends with the command that reaches one of these.
 const BATCH_COMMANDS: usize = 256;
 const BATCH_BYTES: usize = 1 << 20;
-/// How many batches may be open.
+/// The most open batches.
 const OPEN: usize = 4;
 /// For how long a session takes new batches.
 const SESSION: Duration = Duration::from_secs(10);

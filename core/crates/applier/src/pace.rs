@@ -12,15 +12,15 @@ const fn ms(count: u64) -> Duration {
     Duration::from_millis(count)
 }
 
-/// How long a worker waits for an applier that commits nothing. Other clients wait half as long again.
+/// The time that a worker waits for an applier that commits nothing. Other clients wait half as long again.
 const PATIENCE: Duration = ms(250);
-/// How often a listener polls that gets notifications, in case one is lost.
+/// The poll interval of a listener that gets notifications, in case one is lost.
 const CHECK: Duration = ms(1_000);
-/// How often a client does so while it waits for an answer.
+/// That of a client that waits for an answer.
 const CHECK_WAITING: Duration = ms(100);
 /// After this long without an answer, batches are submitted again: a server that crashes loses them.
 const RESUBMIT: Duration = ms(1_000);
-/// What a client has read this long ago says nothing about the server's clock and turn.
+/// A poll of this age says nothing about the server's clock and turn.
 const STALE: Duration = ms(10_000);
 
 /// The next step of a client.
@@ -51,7 +51,7 @@ pub(crate) struct Pace {
     pub(crate) must_poll: bool,
     /// Whether the applier cannot read its batches.
     pub(crate) must_apply: bool,
-    /// How often in a row another client has committed first.
+    /// The number of times in a row that another client has committed first.
     pub(crate) races_lost: u32,
     /// When it last polled, submitted, committed, and saw a message or a batch.
     pub(crate) polled: Instant,

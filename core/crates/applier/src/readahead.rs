@@ -1,4 +1,4 @@
-//! What the applier fetches for its misses. A fetch holds up all clients, so it also brings the rows that are probably read next.
+//! Read-ahead of the applier. A fetch holds up all clients, so it also brings the rows that are probably read next.
 
 use std::collections::BTreeMap;
 
@@ -7,12 +7,12 @@ use ponos_store::rows::{Key, NO_END, Table, end_of_prefix};
 use crate::cache::{Cache, following};
 use crate::server::{Need, Wanted};
 
-/// How many rows a miss fetches at first, and at most once a table is read in order.
+/// The rows that a miss fetches at first, and at most once a table is read in order.
 const FEWEST: usize = 8;
 const MOST: usize = 1_024;
-/// How many rows are fetched from the front of a table that is not known at all. Most tables have no more.
+/// The rows that are fetched from the front of a table that is not known at all. Most tables have no more.
 const FRONT: usize = 64;
-/// How many bytes are fetched for each row that is asked for.
+/// The bytes that are fetched for each row that is asked for.
 const ROW_BYTES: usize = 1 << 10;
 
 /// The keys that were missed, each with the number of rows that its reader expects from there on: 0 for the key alone.

@@ -16,11 +16,11 @@ use ponos_store::transaction::Moment;
 use crate::cache::{Cache, following};
 use crate::server::{Need, Part, Wanted};
 
-/// How many rows a scan fetches at first that does not say how many it wants.
+/// The rows that a scan fetches at first if it names no number.
 const PAGE_ROWS: usize = 64;
-/// How many bytes it fetches at first: a little more than a page of the machine has.
+/// The bytes that it fetches at first: a little more than a page of the machine has.
 const PAGE_BYTES: usize = 5 << 20;
-/// How many rows of the catalog are remembered.
+/// The most rows of the catalog that are remembered.
 const HINTS: usize = 4_096;
 
 /// The rows of one fetch.
@@ -48,7 +48,7 @@ impl Rows {
 pub(crate) struct Hints(Mutex<BTreeMap<Key, Bytes>>);
 
 impl Hints {
-    /// What a query probably reads.
+    /// The rows that a query probably reads.
     pub(crate) fn guess(&self, query: &Query, moment: Moment) -> Vec<Need> {
         let recorder = Recorder::new(None, self);
         drop(query(&recorder, moment));

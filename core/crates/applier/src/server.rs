@@ -1,4 +1,4 @@
-//! What the protocol asks of a server. Each call is one round trip and one transaction, and leaves nothing on its connection.
+//! The contract of a server. Each call is one round trip and one transaction, and leaves nothing on its connection.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use ponos_store::rows::{Key, Table};
 /// After this long without a commit, the turn is vacant: a client with work takes it at once.
 pub const VACANT: Duration = Duration::from_secs(2);
 
-/// How long a server keeps the messages of a commit, at least.
+/// The least time for which a server keeps the messages of a commit.
 pub const KEPT: Duration = Duration::from_secs(10);
 
 /// The applier of a commit after which the turn is vacant.
@@ -71,7 +71,7 @@ pub struct Poll {
     pub patience: Option<Duration>,
 }
 
-/// How the commits that were read follow those that the client had.
+/// The relation of the commits that were read to those that the client had.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Continuity {
     /// Without a gap.
@@ -112,7 +112,7 @@ pub struct Head {
     pub applier: u64,
     /// The machine's time in it.
     pub at: u64,
-    /// How long ago it was stored.
+    /// The time since it was stored.
     pub age: Duration,
 }
 
@@ -177,11 +177,11 @@ pub struct Need {
     pub from: Key,
     /// The first key that is too high.
     pub end: Key,
-    /// What is wanted of these keys.
+    /// The data that is wanted of these keys.
     pub wanted: Wanted,
 }
 
-/// What a [`Need`] asks for.
+/// The data that a [`Need`] asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Wanted {
     /// The row of the only key.
@@ -225,7 +225,7 @@ pub struct Fetched {
     pub parts: Vec<Part>,
 }
 
-/// What was read for a [`Need`].
+/// The data that was read for a [`Need`].
 #[derive(Clone, Debug, Default)]
 pub struct Part {
     /// Rows, in any order.

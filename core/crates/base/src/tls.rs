@@ -27,7 +27,7 @@ pub struct Tls {
     server: ServerName<'static>,
 }
 
-/// What is checked of a server's certificate.
+/// The checks of a server's certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Check {
     Nothing,

@@ -5,7 +5,7 @@ use ponos_store::rows::Key;
 
 /// The most bytes of a key in the index.
 const INDEXED: usize = 2_400;
-/// How many bits of a version tell the long keys of one commit apart.
+/// The bits of a version that tell the long keys of one commit apart.
 const LONG_KEY_BITS: u32 = 20;
 
 /// The front of a key, and its rest if it is long.

@@ -1,4 +1,4 @@
-//! What libpq reads beside a URL: a service file, variables of the environment, and the password file.
+//! The settings that libpq reads beside a URL: a service file, variables of the environment, and the password file.
 
 use std::path::{Path, PathBuf};
 

@@ -16,7 +16,7 @@ use crate::calls::read_announcement;
 use crate::errors::of_driver;
 use crate::target::{Host, Target};
 
-/// How long a notification may take that tests whether they arrive.
+/// The time limit of the notification that tests whether they arrive.
 const PROBE: Duration = Duration::from_secs(1);
 
 pub(crate) struct Link {

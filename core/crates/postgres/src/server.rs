@@ -40,7 +40,7 @@ pub enum Reach {
     Refused,
 }
 
-/// What a database says of itself.
+/// The settings and the state of a database.
 #[derive(Clone, Debug)]
 pub struct Facts {
     /// Its host and port.
@@ -49,7 +49,7 @@ pub struct Facts {
     pub version: String,
     /// Whether `fsync` is on.
     pub flushes: bool,
-    /// How many replicas follow it.
+    /// The number of its replicas.
     pub replicas: usize,
     /// Whether a commit waits for one.
     pub waits_for_replica: bool,
@@ -57,11 +57,11 @@ pub struct Facts {
     pub vacuums: bool,
     /// The default isolation of transactions.
     pub isolation: String,
-    /// How many requests it keeps that were refused.
+    /// The number of refused requests that it keeps.
     pub refused: u64,
-    /// How many wait while no client applies them.
+    /// The number of requests that wait while no client applies them.
     pub unapplied: u64,
-    /// How many transactions have begun since its oldest snapshot.
+    /// The number of transactions that have begun since its oldest snapshot.
     pub snapshot_age: u64,
     /// Whether this client gets notifications.
     pub has_notifications: bool,

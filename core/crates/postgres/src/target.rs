@@ -19,11 +19,11 @@ use crate::libpq;
 /// The folders in which builds of Postgres have their socket.
 const SOCKET_FOLDERS: [&str; 2] = ["/var/run/postgresql", "/tmp"];
 
-/// How long sent bytes may stay unacknowledged. A primary whose machine is gone ends no connection.
+/// The time for which sent bytes may stay unacknowledged. A primary whose machine is gone ends no connection.
 const UNACKNOWLEDGED: Duration = Duration::from_secs(2);
 const KEEPALIVE: Duration = Duration::from_secs(60);
 
-/// What a connection gets from its server. It makes progress only while this is read.
+/// The messages of a connection's server. It makes progress only while they are read.
 pub(crate) type Messages = BoxStream<'static, Result<AsyncMessage, tokio_postgres::Error>>;
 
 /// One server.
@@ -45,7 +45,7 @@ impl std::fmt::Display for Host {
 pub(crate) struct Target {
     keywords: Keywords,
     pub(crate) hosts: Vec<Host>,
-    /// How long a connection to one host may take.
+    /// The time limit for connecting to one host.
     pub(crate) connect_timeout: Duration,
     /// All but the host, the login and the mode of TLS.
     config: Config,

@@ -31,7 +31,7 @@ const OLDEST_SQLITE: i32 = 3_051_003;
 const CHECKED_BYTES: u64 = 64 << 20;
 /// The room that new work may not take, unless the disk is small.
 const RESERVE: u64 = 64 << 20;
-/// How long SQLite waits for the lock of another program, before the caller decides again.
+/// The time that SQLite waits for the lock of another program, before the caller decides again.
 const BUSY_WAIT: Duration = Duration::from_millis(100);
 
 /// The settings of a writer. The log is moved into the file at 2,000 pages, and cut back to 16 MiB.

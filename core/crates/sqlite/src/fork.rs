@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, AtomicUsize};
 use std::sync::{Mutex, Once, PoisonError};
 use std::time::Duration;
 
-/// How many threads have a [`Pass`], and how many are forking.
+/// The numbers of threads that have a [`Pass`], and that are forking.
 static INSIDE: AtomicUsize = AtomicUsize::new(0);
 static FORKING: AtomicUsize = AtomicUsize::new(0);
 static GENERATION: AtomicU64 = AtomicU64::new(0);

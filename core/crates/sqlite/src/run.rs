@@ -1,4 +1,4 @@
-//! The run of a file: a number that rises when the file may lack commits that somebody has seen.
+//! The run of a file: a number that rises when the file may lack commits that a client has seen.
 
 use rusqlite::{Connection, Result, params};
 

@@ -23,7 +23,7 @@ use crate::{fork, path};
 
 /// The most commands of one commit.
 const BATCH: usize = 512;
-/// How many reads may wait in the channel. Further callers wait for room.
+/// The most reads that wait in the channel. Further callers wait until it has space.
 const READS: usize = 1_024;
 
 /// Work for the reader's thread; `None` ends it.
@@ -58,7 +58,7 @@ struct Shared {
 pub struct Sqlite {
     shared: Arc<Shared>,
     flushes: bool,
-    /// How long a command waits for its turn. It is below the timeout of a call, so the caller learns who holds the file.
+    /// The time that a command waits for its turn. It is below the timeout of a call, so the caller learns who holds the file.
     patience: Duration,
     /// See [`fork::generation`].
     generation: u64,

@@ -52,7 +52,7 @@ pub trait Backend: Send + Sync {
         false
     }
 
-    /// How many tasks a worker ends and claims in one command. Where commits are scarce, it is more than usual.
+    /// The most tasks that a worker ends and claims in one command. Where commits are scarce, it is more than usual.
     fn tasks_per_sync(&self) -> usize {
         TASKS_PER_SYNC
     }

@@ -87,7 +87,7 @@ pub trait Snapshot {
         Ok(count)
     }
 
-    /// How many tasks a worker may claim in one command on it: see [`Backend::tasks_per_sync`](crate::backend::Backend::tasks_per_sync).
+    /// The most tasks that a worker may claim in one command on it: see [`Backend::tasks_per_sync`](crate::backend::Backend::tasks_per_sync).
     fn tasks_per_sync(&self) -> usize {
         TASKS_PER_SYNC
     }
@@ -100,7 +100,7 @@ pub(crate) type Slot = Option<Bytes>;
 #[derive(Debug, Default)]
 pub struct Buffer {
     tables: FixedMap<Table, BTreeMap<Key, Slot>>,
-    /// What the writes of the running command have replaced. It is here to keep its memory between commands.
+    /// The values that the writes of the running command have replaced. It is here to keep its memory between commands.
     pub(crate) undo: Vec<(Table, Key, Option<Slot>)>,
 }
 

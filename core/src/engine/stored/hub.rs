@@ -89,7 +89,7 @@ struct Listeners {
     /// By the key of an object, each with its number.
     by_object: FixedMap<Box<[u8]>, Vec<(u64, Listener)>>,
     added: u64,
-    /// How many of them [listen](Listener::listens).
+    /// The number of them that [listen](Listener::listens).
     listening: usize,
     /// By the key of an open object: how often the store has lost commits since it was opened.
     losses: FixedMap<Box<[u8]>, u64>,

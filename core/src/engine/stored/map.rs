@@ -6,7 +6,7 @@ use super::handle::Handle;
 use crate::engine::{Log, MapEngine, Page, Reply, Request, Tip, Verdict};
 use crate::model::map::value::{Entry, Key, Position};
 
-/// How many entries a page has when a whole map is loaded.
+/// The entries of a page when a whole map is loaded.
 const PAGE: usize = 10_000;
 
 pub(super) struct StoredMap {

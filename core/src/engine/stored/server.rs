@@ -1,4 +1,4 @@
-//! What an engine has beside its store if the rows are on a server: a login, a status and settings.
+//! The parts of an engine whose rows are on a server, beside its store: a login, a status and settings.
 
 use ponos_store::machine::requests::Request;
 

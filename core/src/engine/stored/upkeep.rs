@@ -9,7 +9,7 @@ use crate::error::Result;
 use crate::model::stream::record::EventId;
 use crate::time;
 
-/// How soon work that has failed is tried again.
+/// The pause before failed work is tried again.
 const AGAIN: Duration = Duration::from_secs(1);
 
 pub(super) async fn run(store: Store) {

@@ -362,7 +362,7 @@ pub(super) fn documentation(name: &str, text: &str) -> String {
 /// What a call returns, what reads its answer, and what there is with an error.
 pub(super) fn answer(surface: &Surface, operation: &Operation) -> Option<(String, String, String)> {
     let result = operation.result.as_str();
-    // What is read here needs no error, unless a codec reads it, a name may be none, or the engine has no statements.
+    // A read needs no error here, unless a codec reads it, a name may be none, or the engine has no statements.
     let fails = operation.waits
         || ["Value", "Option<Value>", "Task", "Statement"].contains(&result)
         || surface.is_uncoded(result);

@@ -89,7 +89,7 @@ pub type Keywords = BTreeMap<String, String>;
 /// A database, and how to use it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PostgresUrl {
-    /// What the URL says about the connection.
+    /// The settings of the connection in the URL.
     pub keywords: Keywords,
     /// The same for a connection that gets notifications, if the first goes through a pooler (`listen_url`).
     pub listener: Option<Keywords>,
@@ -133,7 +133,7 @@ impl fmt::Display for PostgresUrl {
     }
 }
 
-/// What stands between the scheme and the query, and the query, if it is a URL of Postgres. JDBC and SQLAlchemy have their own schemes.
+/// The part between the scheme and the query, and the query, if it is a URL of Postgres. JDBC and SQLAlchemy have their own schemes.
 pub(super) fn split(text: &str) -> Option<(&str, &str)> {
     let (scheme, rest) = text.strip_prefix("jdbc:").unwrap_or(text).split_once("://")?;
     let scheme = scheme.split('+').next()?;

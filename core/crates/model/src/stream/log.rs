@@ -23,7 +23,7 @@ pub enum WhenBehind {
 }
 
 impl WhenBehind {
-    /// How many times as large as its limits a stream may grow for a group that is behind. `None` if groups do not count.
+    /// The factor by which a stream may exceed its limits for a group that is behind. `None` if groups do not count.
     #[must_use]
     pub const fn slack(self) -> Option<u64> {
         match self {

@@ -27,7 +27,7 @@ pub enum Table {
 
 codes!(Table { Records, Accounts, Limits, Routes });
 
-/// How many tasks a sync ends and claims at most. With a page of timers, a full sync then takes Redis about 5 ms.
+/// The most tasks that a sync ends and claims. With a page of timers, a full sync then takes Redis about 5 ms.
 pub const TASKS_PER_SYNC: usize = 24;
 
 /// Tables, one sorted index and the heartbeats of workers.

@@ -289,7 +289,7 @@ BEGIN
     END LOOP;
 END $$;
 
--- What the check of a deployment needs to know.
+-- The facts for the check of a deployment.
 CREATE FUNCTION ponos.facts(
     OUT version text, OUT flushes boolean, OUT replicas bigint, OUT waits_for_replica boolean, OUT vacuums boolean,
     OUT isolation text, OUT refused bigint, OUT unapplied bigint, OUT snapshot_age bigint)

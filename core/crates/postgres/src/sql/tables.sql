@@ -26,7 +26,7 @@ CREATE TABLE ponos.commits (
     stored_time bigint NOT NULL,
     run bigint NOT NULL,
     oldest_kept bigint NOT NULL,
-    -- What is unread: transactions from this id on, batches and requests from these ids on, and then the transactions that were open.
+    -- Unread are the transactions from this id on, batches and requests from these ids on, and then the transactions that were open.
     cursor bigint[] NOT NULL
 ) WITH (vacuum_truncate = off);
 INSERT INTO ponos.commits VALUES (0, (random() * 1e15)::bigint, 0, 0, 0, 0, 0, ARRAY[0, NULL, NULL]::bigint[]);

@@ -29,9 +29,9 @@ const FIRST_TABLE: u64 = 16;
 /// With what the scope of an object begins while it is being imported. No name has this character.
 pub(super) const STAGED: char = '\u{1}';
 
-/// How many tables each object has. It need not use all.
+/// The number of tables of each object. It need not use all.
 const TABLES: usize = 10;
-/// How many rows one sweep deletes.
+/// The most rows that one sweep deletes.
 const SWEPT: usize = 1_000;
 
 /// A record of numbers, each a big-endian `u64`. Readers ignore bytes behind it, so it can grow.
@@ -71,7 +71,7 @@ impl Numbers for () {
 numbers! {
     /// The one row that all scopes share.
     struct Counters {
-        /// How many tables were ever made.
+        /// The number of tables that were ever made.
         tables,
         /// The highest generation of any destroyed object.
         ended,

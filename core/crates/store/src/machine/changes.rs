@@ -14,7 +14,7 @@ use crate::transaction::{Limit, Transaction};
 
 /// The most bytes of a log: large values leave it fewer changes than `log_len`.
 const LOG_BYTES: u64 = 64 << 20;
-/// How many rows of a log one read gives, and one write trims.
+/// The most rows of a log that one read gives, and one write trims.
 const PAGE: usize = 1_000;
 
 fn row_key(position: Position) -> [u8; 16] {

@@ -25,7 +25,7 @@ use crate::records::export::Page;
 pub struct MapLimits {
     /// The largest value that an edit may leave.
     pub max_value: usize,
-    /// How many changes the log keeps.
+    /// The number of changes that the log keeps.
     pub log_len: u64,
 }
 

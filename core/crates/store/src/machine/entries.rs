@@ -21,7 +21,7 @@ pub(super) const ENTRIES: usize = 0;
 pub(super) const SEGMENTS: usize = 1;
 pub(super) const CHANGES: usize = 2;
 
-/// How long a list may be without segments, and a segment that more is appended to.
+/// The greatest length of a list without segments, and of a segment that more is appended to.
 const SEGMENT: usize = 768;
 
 numbers! {
@@ -34,7 +34,7 @@ numbers! {
         seq,
         /// The store's run at the last write.
         run,
-        /// How many entries it has, expired ones included.
+        /// The number of its entries, expired ones included.
         keys,
         /// The size of its log.
         log_rows,

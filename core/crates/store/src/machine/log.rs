@@ -32,7 +32,7 @@ pub(super) const BEATS: usize = 6;
 /// One row without a key: each generation with the number of its first event.
 pub(super) const LINEAGE: usize = 7;
 
-/// How many bytes of the lineage are kept: 64 generations.
+/// The bytes of the lineage that are kept: 64 generations.
 const LINEAGE_BYTES: usize = 1_024;
 
 numbers! {
@@ -54,7 +54,7 @@ numbers! {
         seen,
         /// When the next delayed event is due; 0 if none waits.
         due,
-        /// How many events were ever delayed.
+        /// The number of events that were ever delayed.
         delays,
         /// The highest number of a removed event.
         last_removed,

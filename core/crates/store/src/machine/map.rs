@@ -161,7 +161,7 @@ pub fn tip(tx: &Transaction<'_>, object: &Object) -> Result<Option<Tip>> {
     Ok(Map::find(tx, object)?.map(tip))
 }
 
-/// How many keys are stored, expired ones included.
+/// The number of stored keys, expired ones included.
 pub fn count_keys(tx: &Transaction<'_>, object: &Object) -> Result<u64> {
     Ok(or_empty(tx, object)?.head.keys)
 }

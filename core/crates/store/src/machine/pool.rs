@@ -155,7 +155,7 @@ pub fn index(
     Ok(entries(tx, or_empty(tx, object)?.tables[INDEX], range, prefix, limit))
 }
 
-/// How many entries a range of the index has.
+/// The number of entries in a range of the index.
 pub fn count(tx: &Transaction<'_>, object: &Object, range: Range<'_>) -> Result<usize> {
     Ok(tx.count(or_empty(tx, object)?.tables[INDEX], range))
 }

@@ -24,9 +24,9 @@ use crate::transaction::{Limit, Transaction};
 
 /// A stored batch ends with the event that reaches this size, so that a read or a trim of one event stays cheap.
 const BATCH_BYTES: usize = 32 << 10;
-/// How many stored batches one command trims. It appends far fewer.
+/// The most stored batches that one command trims. It appends far fewer.
 const TRIMMED: usize = 1_024;
-/// How many delayed events one command appends.
+/// The most delayed events that one command appends.
 const RELEASED: usize = 500;
 
 pub(super) fn apply(tx: &mut Transaction<'_>, object: &Object, command: &StreamCommand) -> Result<Answer> {

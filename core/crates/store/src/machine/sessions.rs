@@ -9,7 +9,7 @@ use crate::records::u64_at;
 use crate::rows::{Buffer, Range, Snapshot};
 use crate::transaction::{Limit, Moment, Transaction};
 
-/// How many rows of ended sessions each new one deletes.
+/// The most rows of ended sessions that each new one deletes.
 const FORGOTTEN: usize = 4;
 
 /// Names a batch.

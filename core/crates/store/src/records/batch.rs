@@ -16,7 +16,7 @@ use super::{corrupt, put_sized, u32_at, u64_at};
 /// The bytes of a batch before its events.
 pub const HEAD: usize = 37;
 
-/// How many bytes the numbers in the head of a stream take.
+/// The size of the numbers in the head of a stream, in bytes.
 pub const STREAM_HEAD: usize = 88;
 
 /// Whether the head of a stream has format 1, as `lua/stream/outdated.lua` decides it.
@@ -34,7 +34,7 @@ pub struct Head {
     pub at: u64,
     /// The bytes of all earlier events in the stream's life.
     pub before: u64,
-    /// How many events it has.
+    /// The number of its events.
     pub count: u32,
 }
 

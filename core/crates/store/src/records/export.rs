@@ -86,7 +86,7 @@ impl KeyType {
             .find(|each| each.name().as_bytes() == name)
     }
 
-    /// How many words an item has.
+    /// The number of words of an item.
     #[must_use]
     pub const fn width(self) -> usize {
         match self {

@@ -252,7 +252,7 @@ pub enum Stored {
 /// The size of a long list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Segments {
-    /// How many segments it has. They are numbered from 1.
+    /// The number of its segments. They are numbered from 1.
     pub count: u32,
     /// Their bytes together.
     pub bytes: u32,

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use crate::time::{self, Instant};
 use crate::url::Callers;
 
-/// How long a call keeps its thread at most. The thread sleeps meanwhile.
+/// The longest time that a call keeps its thread. The thread sleeps meanwhile.
 pub(in crate::engine::redis) const KEPT: Duration = Duration::from_micros(250);
 
 /// The first calls of a loop do not keep their thread, and nor does one in [`TURN`] later. Other callers show up then.
@@ -26,7 +26,7 @@ pub(in crate::engine::redis) struct LoneCalls {
     last: Mutex<Option<Instant>>,
     /// How many calls in a row were alone.
     alone: AtomicU32,
-    /// How many calls in a row did not get their answer within [`KEPT`].
+    /// The number of calls in a row that did not get their answer within [`KEPT`].
     misses: AtomicU32,
     /// How soon after the answer to the one before a call follows it closely.
     close: Duration,
