@@ -8,6 +8,9 @@ from dataclasses import dataclass
 import ponos
 from deployment import Pod, until
 
+#: After these seconds, peers know each other's pods: each looks for its own once a second, and tells it once a second.
+#: The end of a container is then also after the start of its process by the whole seconds of Kubernetes.
+INTRODUCED = 4
 LONG_AGO = "2020-01-01T00:00:00Z"
 RUNNING = {"running": {"startedAt": LONG_AGO}}
 CREATING = {"waiting": {"reason": "ContainerCreating"}}
@@ -174,7 +177,7 @@ async def live_through(cluster, state):
         await settle(survivor, *ended)
         store = await survivor.ring.store("s", codec=ponos.text)
         await store.set("key", "value", level="all")
-        await asyncio.sleep(1)  # Kubernetes has its times in whole seconds
+        await asyncio.sleep(INTRODUCED)
         for pod in ended:
             await pod.ring.close()
         for pod in ended:

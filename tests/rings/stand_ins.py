@@ -54,11 +54,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self.send_line(event)
 
 
+class Server(http.server.ThreadingHTTPServer):
+    # Many peers start at once. A connection that is not queued is tried again only after a second.
+    request_queue_size = 256
+
+
 class ApiServer(Kubelet):
     """The pods of Kubernetes. A selector is `app=NAME`."""
 
     def __init__(self):
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server = Server(("127.0.0.1", 0), Handler)
         self.server.api = self
         self.server.handle_error = lambda *_: None  # peers hang up at their end
         self.access = f"registry=http://127.0.0.1:{self.server.server_port}"

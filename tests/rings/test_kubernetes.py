@@ -7,7 +7,18 @@ from pathlib import Path
 import ponos
 import pytest
 from deployment import Pod, until
-from lifecycle import LOOPING, STATES, container, join, outcomes, problem, settle, start, terminated
+from lifecycle import (
+    INTRODUCED,
+    LOOPING,
+    STATES,
+    container,
+    join,
+    outcomes,
+    problem,
+    settle,
+    start,
+    terminated,
+)
 from servers import MANIFEST
 from stand_ins import ApiServer
 
@@ -36,7 +47,7 @@ def test_the_pod_with_the_fix_joins_while_two_of_three_are_in_a_crash_loop(clust
     async def main():
         survivor, *looping = await asyncio.gather(*(start(cluster, "shop") for _ in range(3)))
         await settle(survivor, *looping)
-        await asyncio.sleep(1)  # Kubernetes has its times in whole seconds
+        await asyncio.sleep(INTRODUCED)
         for pod in looping:
             await pod.ring.close()
             cluster.set_status(pod, containerStatuses=[container(LOOPING, terminated())])
@@ -49,6 +60,7 @@ def test_a_pod_with_the_label_and_without_a_peer_is_named_to_members_and_clients
     async def main():
         survivor, *deleted = await asyncio.gather(*(start(cluster, "shop") for _ in range(3)))
         await settle(survivor, *deleted)
+        await asyncio.sleep(INTRODUCED)
         client, meshed = await ponos.connect_ring(f"ring://{survivor.address}/shop"), Pod()
         async with await asyncio.start_server(lambda _, writer: writer.close(), "127.0.0.1", meshed.port):
             cluster.created(meshed)
@@ -77,6 +89,7 @@ def test_pods_are_replaced_that_were_deleted_before_their_addresses_were_reporte
         first = await start(cluster, "shop")
         others = await asyncio.gather(start_unreported(), start_unreported())
         await settle(first, *others)
+        await asyncio.sleep(INTRODUCED)
         for pod in others:
             await pod.ring.close()
             cluster.deleted(pod)
