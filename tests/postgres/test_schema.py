@@ -77,16 +77,16 @@ def test_without_migration_the_printed_sql_creates_the_schema(db):
 def test_the_printed_sql_and_a_new_client_wait_for_no_lock_beside_running_work(db, client):
     text = script(db)
     pool = client.pool("jobs")
-    with pool.work({"echo": lambda job: job.payload}), db.transaction() as user:
-        task = db.value("SELECT ponos.enqueue('jobs', 'echo', 'x')", on=user)
-        db.rows(
-            "LOCK ponos.rows, ponos.commits, ponos.messages, ponos.batches IN ROW EXCLUSIVE MODE", on=user
-        )
-        with db.connect() as connection:
-            connection.execute(f"SET lock_timeout = '{HUNG // 3}s'")
-            run_script(connection, text)
-        assert_works(db.url())
-    assert pool.task(task).payload() == b"x"
+    lock = "LOCK ponos.rows, ponos.commits, ponos.messages, ponos.batches IN ROW EXCLUSIVE MODE"
+    with pool.work({"echo": lambda job: job.payload}):
+        with db.transaction() as user:
+            task = db.value("SELECT ponos.enqueue('jobs', 'echo', 'x')", on=user)
+            db.rows(lock, on=user)
+            with db.connect() as connection:
+                connection.execute(f"SET lock_timeout = '{HUNG // 3}s'")
+                run_script(connection, text)
+            assert_works(db.url())
+        assert pool.task(task).result(timeout=HUNG) == b"x"
 
 
 @pytest.mark.parametrize("table", ["orders", "format"])
