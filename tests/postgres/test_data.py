@@ -52,7 +52,8 @@ def test_large_values_pass_between_clients(db):
             one.map("notes").set("key", value)
             copy.sync()
             assert copy["key"] == value
-            by_sql = pool.task(db.value("SELECT ponos.enqueue('jobs', 'size', %s::bytea)", value))
+            statement = pool.enqueue_statement("size", value)
+            by_sql = pool.task(db.value("SELECT ponos.submit(%s)", statement.parameter))
             assert by_sql.result(timeout=HUNG) == pool.enqueue("size", value).result(timeout=HUNG) == b"1"
 
 
