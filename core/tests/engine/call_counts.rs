@@ -54,7 +54,8 @@ fn assert_at_most(allocations: u64, most: u64) {
 
 #[test]
 fn a_set_is_one_script_of_four_commands() -> Result<()> {
-    let (runtime, server) = (runtime(), RedisServer::start());
+    let runtime = runtime();
+    let server = RedisServer::start();
     let client = runtime.block_on(Ponos::open(&server.url()))?;
     let map = runtime.block_on(client.map("m"))?;
     let set = async || map.set("key", VALUE).await;
@@ -65,7 +66,8 @@ fn a_set_is_one_script_of_four_commands() -> Result<()> {
 
 #[test]
 fn a_publish_is_one_script_of_four_commands() -> Result<()> {
-    let (runtime, server) = (runtime(), RedisServer::start());
+    let runtime = runtime();
+    let server = RedisServer::start();
     let client = runtime.block_on(Ponos::open(&server.url()))?;
     let stream = runtime.block_on(client.stream("s"))?;
     let publish = async || stream.publish("topic", VALUE).await;
@@ -76,7 +78,8 @@ fn a_publish_is_one_script_of_four_commands() -> Result<()> {
 
 #[test]
 fn an_enqueue_is_one_script_on_its_fast_path() -> Result<()> {
-    let (runtime, server) = (runtime(), RedisServer::start());
+    let runtime = runtime();
+    let server = RedisServer::start();
     let client = runtime.block_on(Ponos::open(&server.url()))?;
     let pool = runtime.block_on(client.pool("p"))?;
     let enqueue = async || pool.enqueue("kind", VALUE).await;

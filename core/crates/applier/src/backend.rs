@@ -106,7 +106,7 @@ impl Remote {
         Err(Error::unavailable("the rows of a read have changed too often: try again"))
     }
 
-    /// Waits until the requests up to this one are applied, and sees to that if it may.
+    /// Waits until the requests up to this one are applied. A client with the right to write applies them itself.
     async fn apply_requests(&self, last: u64, patience: Duration) -> Result<()> {
         let deadline = time::awake() + patience;
         loop {

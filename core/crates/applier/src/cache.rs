@@ -100,7 +100,8 @@ impl Known {
         while let Some((start, span)) = self.spans.range::<Key, _>(..end).next_back()
             && span.end > *from
         {
-            let (start, span) = (start.clone(), span.clone());
+            let start = start.clone();
+            let span = span.clone();
             self.spans.remove(&start);
             if span.end > *end {
                 self.spans.insert(end.clone(), span.clone());

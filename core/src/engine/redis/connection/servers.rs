@@ -62,7 +62,8 @@ pub(in crate::engine::redis) struct Servers {
 impl Servers {
     pub(super) fn new(connector: Connector, topology: Topology, callers: Callers) -> Self {
         let (slots, nodes, changes, refresh, sentinel_failure, is_closed, room) = Default::default();
-        let (clock, lone_calls) = (EngineClock::new(&connector.url.prefix), LoneCalls::new(callers));
+        let clock = EngineClock::new(&connector.url.prefix);
+        let lone_calls = LoneCalls::new(callers);
         let is_sharded = AtomicBool::new(topology == Topology::Cluster);
         Self {
             connector,

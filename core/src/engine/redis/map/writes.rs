@@ -184,8 +184,9 @@ impl BatchKind for Writes {
 /// Every set has its revision, and their changes are known here.
 fn sets_done(answer: &Value, requests: &[&Request]) -> Option<Result<Done<Writes>>> {
     let Value::Text(head) = answer else { return None };
-    let number = |place: usize| records::u64_at(head, 8 * place);
-    let (generation, at, first) = (number(0)?, number(1)?, number(2)?);
+    let generation = records::u64_at(head, 0)?;
+    let at = records::u64_at(head, 8)?;
+    let first = records::u64_at(head, 16)?;
     let change = |(revision, request): (u64, &&Request)| {
         let (key, value) = codec::map::plain_set(request)?;
         let put = Effect::Put { key: key.clone(), value: value.clone(), shape: Shape::Plain, deadline: None };
