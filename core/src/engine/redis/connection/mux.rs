@@ -67,8 +67,15 @@ pub(in crate::engine::redis) struct Reading {
 
 impl Reading {
     /// Reads until `done`, which an answer is to make true; gives up after `patience`, and returns whether it is done.
-    pub(in crate::engine::redis) fn until(&self, patience: Duration, done: impl Fn() -> bool + Sync) -> bool {
-        (self.blocking)(&mut || self.read(patience, &done));
+    pub(in crate::engine::redis) fn until(self, patience: Duration, done: impl Fn() -> bool + Sync) -> bool {
+        let blocking = self.blocking;
+        let mut reading = Some(self);
+        // The socket goes back first: the thread may then wait long for the lock of its language.
+        blocking(&mut || {
+            if let Some(reading) = reading.take() {
+                reading.read(patience, &done);
+            }
+        });
         done()
     }
 
