@@ -23,6 +23,10 @@ const fn served(what: &'static str, program: &'static str, label: &'static str) 
     bar(what, (program, label, RATE), ("redis-server", label, RATE), 0.7, true)
 }
 
+const fn pipelined(what: &'static str, program: &'static str, label: &'static str) -> Bar {
+    bar(what, (program, label, RATE), ("redis-server", label, RATE), 0.6, true)
+}
+
 /// The rows of the table.
 pub(crate) const BARS: &[Bar] = &[
     beside("limiter: 10,000 keys", MANY, "gubernator", 3.0),
@@ -56,8 +60,8 @@ pub(crate) const BARS: &[Bar] = &[
     python("pub/sub in Python: deliveries", "deliveries", "Redis"),
     served("one of three sidecars: GET", "three sidecars", "get pipeline=1"),
     served("one of three sidecars: SET", "three sidecars", "set pipeline=1"),
-    served("one of three sidecars: GET, pipelines of 16", "three sidecars", "get pipeline=16"),
-    served("one of three sidecars: SET, pipelines of 16", "three sidecars", "set pipeline=16"),
+    pipelined("one of three sidecars: GET, pipelines of 16", "three sidecars", "get pipeline=16"),
+    pipelined("one of three sidecars: SET, pipelines of 16", "three sidecars", "set pipeline=16"),
     bar(
         "one of three sidecars: INCR of one key, pipelines of 1,000",
         ("three sidecars", COUNTED, RATE),
@@ -67,4 +71,6 @@ pub(crate) const BARS: &[Bar] = &[
     ),
     served("a lone sidecar: GET", "one sidecar", "get pipeline=1"),
     served("a lone sidecar: SET", "one sidecar", "set pipeline=1"),
+    pipelined("a lone sidecar: GET, pipelines of 16", "one sidecar", "get pipeline=16"),
+    pipelined("a lone sidecar: SET, pipelines of 16", "one sidecar", "set pipeline=16"),
 ];

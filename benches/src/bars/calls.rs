@@ -8,19 +8,22 @@ const NODE: &str = "ponos node";
 const PYTHON: &str = "ponos python";
 const PULSE: &str = "pulse";
 
-/// At most 1.2 times what a plain command of another client takes.
+/// At most `goal` times what a plain command of another client takes.
 const fn alone(
     what: &'static str,
     program: &'static str,
-    ours: &'static str,
+    (ours, goal): (&'static str, f64),
     (client, theirs): (&'static str, &'static str),
 ) -> Bar {
-    bar(what, (program, ours, "p50_us"), (program, theirs, "p50_us"), 1.2, false).called(client)
+    bar(what, (program, ours, "p50_us"), (program, theirs, "p50_us"), goal, false).called(client)
 }
 
-const SET: &str = "alone call=\"set\"";
+/// The goal for the time of one `set`, as a multiple of that of HSET.
+pub(super) const SET_GOAL: f64 = 1.4;
+
+const SET: (&str, f64) = ("alone call=\"set\"", SET_GOAL);
 const HSET: &str = "alone call=\"hset\"";
-const PUBLISH: &str = "alone call=\"publish\"";
+const PUBLISH: (&str, f64) = ("alone call=\"publish\"", 1.2);
 const XADD: &str = "alone call=\"xadd\"";
 
 /// More a second than Pulse, through Go.

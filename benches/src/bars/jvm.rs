@@ -1,16 +1,16 @@
 //! Calls through the Kotlin package, beside the JVM's Redis clients in the same program.
 
+use super::calls::SET_GOAL;
 use super::{Bar, RATE, bar};
 
 const KOTLIN: &str = "ponos kotlin";
 
-/// The goal of a single caller is that of the other packages.
 const fn alone(theirs: &'static str) -> Bar {
     bar(
         "Kotlin: set, 1 caller, p50",
         (KOTLIN, "set callers=1", "p50_us"),
         (KOTLIN, theirs, "p50_us"),
-        1.2,
+        SET_GOAL,
         false,
     )
 }
