@@ -54,9 +54,8 @@ export function callable<H extends Handlers>(handlers: H): H {
   return handlers;
 }
 
-/** The context of a call. Its signal asks the core: after a pause of the process, a handler runs before any news arrives. */
-function contextOf(given: object, stop: AbortController, isRunning: () => boolean): HandlerContext {
-  let signal: AbortSignal | undefined;
+/** A signal that asks the core: after a pause of the process, a handler runs before the notice to stop arrives. */
+function signalOf(given: object, stop: AbortController, isRunning: () => boolean): AbortSignal {
   const aborted = (): boolean => {
     try {
       if (given instanceof Job) read(given[NATIVE], "job.check");
@@ -71,15 +70,32 @@ function contextOf(given: object, stop: AbortController, isRunning: () => boolea
   const throwIfAborted = (): void => {
     if (aborted()) throw stop.signal.reason;
   };
-  return {
-    get signal() {
-      signal ??= Object.defineProperties(stop.signal, {
-        aborted: { get: aborted },
-        throwIfAborted: { value: throwIfAborted },
-      });
-      return signal;
-    },
+  return Object.defineProperties(stop.signal, {
+    aborted: { get: aborted },
+    throwIfAborted: { value: throwIfAborted },
+  });
+}
+
+const GET_SIGNAL = Symbol("get signal");
+
+/** All contexts share one getter. With one for each, V8 keeps every call alive until its next full collection. */
+const SIGNAL: PropertyDescriptor = {
+  enumerable: true,
+  configurable: true,
+  get(this: { [GET_SIGNAL]: () => AbortSignal }): AbortSignal {
+    return this[GET_SIGNAL]();
+  },
+};
+
+/** The context of a call. Its signal is made when the handler reads it, which most never do. */
+function contextOf(given: object, stop: AbortController, isRunning: () => boolean): HandlerContext {
+  let signal: AbortSignal | undefined;
+  const getSignal = (): AbortSignal => {
+    signal ??= signalOf(given, stop, isRunning);
+    return signal;
   };
+  const context = Object.defineProperty({}, GET_SIGNAL, { value: getSignal });
+  return Object.defineProperty(context, "signal", SIGNAL) as HandlerContext;
 }
 
 const isOfDecoding = (error: unknown): boolean => error instanceof PonosError && error.operation === "decode";
