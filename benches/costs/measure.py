@@ -1,6 +1,7 @@
 """Measures the costs of one call from each language, and writes benches/results/costs.md."""
 
 import argparse
+import os
 import shutil
 import socket
 import subprocess
@@ -31,9 +32,10 @@ def go(name: str, module: Path) -> list[str]:
 
 
 def rust() -> list[str]:
-    build = ["cargo", "build", "--profile", "dist", "--package", "ponos-benches", "--example", "caller"]
+    profile = os.environ.get("PONOS_PROFILE", "dist")
+    build = ["cargo", "build", "--profile", profile, "--package", "ponos-benches", "--example", "caller"]
     subprocess.run(build, cwd=ROOT, check=True)
-    return [str(ROOT / "target/dist/examples/caller")]
+    return [str(ROOT / "target" / profile / "examples/caller")]
 
 
 SYSTEMS: dict[str, Callable[[], list[str]]] = {
