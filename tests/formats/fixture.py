@@ -1,4 +1,4 @@
-"""Saved data: that of a Redis server as text, and SQLite files."""
+"""Saved data: the releases on record, and the data of a Redis server as text."""
 
 import json
 import os
@@ -101,18 +101,15 @@ def written_by(python: str) -> Keys:
         return server.dump()
 
 
-def releases() -> list[str]:
-    """The releases that `make record` has saved."""
-    found = sorted(file.stem for file in RELEASES.glob("*.json"))
-    assert found, f"{RELEASES} has no saved data"
-    return found
+def numbers_of(release: str) -> list[int]:
+    return [int(part) for part in release.split(".")]
 
 
-def sqlite_files() -> list[str]:
-    """The saved files of each format and each release, by their paths in this folder."""
-    found = sorted(str(file.relative_to(HERE)) for file in HERE.rglob("*.db"))
-    assert found, f"{HERE} has no saved SQLite file"
-    return found
+def releases(since: str) -> list[str]:
+    """The releases that `make record` has saved, from this one on."""
+    saved = sorted((file.stem for file in RELEASES.glob("*.json")), key=numbers_of)
+    assert since in saved, f"{RELEASES} has no saved data of {since}"
+    return saved[saved.index(since) :]
 
 
 def load(version: int | str) -> Keys:

@@ -1,4 +1,4 @@
-"""Saved data of Postgres: dumps of its schema. As a program, it writes one to the file that it is given."""
+"""Saved data of Postgres: dumps of its schema."""
 
 import atexit
 import itertools
@@ -15,6 +15,9 @@ sys.path.append(str(Path(__file__).parents[1] / "postgres"))
 from postgres_server import Postgres, programs
 
 NUMBERS = itertools.count()
+REQUEST = """
+    SELECT ponos.enqueue('durable', 'from_sql', jsonb_build_object('order', 7), scope => 'shop', task_id => 'from_sql')
+"""
 
 
 @cache
@@ -28,13 +31,6 @@ def server() -> Postgres:
 
 def empty_schema() -> str:
     return f"{server().url}?schema=moved_{next(NUMBERS)}"
-
-
-def dumps() -> list[str]:
-    """The saved dumps of each format and each release, by their paths in this folder."""
-    found = sorted(str(file.relative_to(fixture.HERE)) for file in fixture.HERE.rglob("*.dump"))
-    assert found, f"{fixture.HERE} has no saved dump"
-    return found
 
 
 def empty_database() -> str:
@@ -51,9 +47,7 @@ def save(dump: Path) -> None:
     """A dump opens in later releases of Postgres, and not in earlier ones. So this needs the oldest that the tests use."""
     url = empty_database()
     fixture.fill(url, sys.executable)
+    # No client runs, so the dump has this task as a request.
+    server().sql(REQUEST, url)
     options = ["--format=custom", "--schema=ponos", "--file", dump]
     subprocess.run([programs() / "pg_dump", *options, url], check=True)
-
-
-if __name__ == "__main__":
-    save(Path(sys.argv[1]))

@@ -17,6 +17,8 @@ Source = Callable[[Version, Path], AbstractContextManager[str]]
 #: The export of each scope, and what its engine has reported about it.
 Exports = dict[str, tuple[bytes, ponos.Transfer]]
 
+FIRST_WITH_SQL = "0.3.0"
+
 
 def sqlite_in(folder: Path) -> str:
     return f"sqlite:///{folder}/app.db"
@@ -114,15 +116,15 @@ def redis_to_memory(version: Version, folder: Path) -> Iterator[str]:
 
 
 @contextmanager
-def sqlite(file: Version, folder: Path) -> Iterator[str]:
-    shutil.copy(fixture.HERE / str(file), folder / "app.db")
+def sqlite(release: Version, folder: Path) -> Iterator[str]:
+    shutil.copy(fixture.RELEASES / f"{release}.db", folder / "app.db")
     yield sqlite_in(folder)
 
 
 @contextmanager
-def sqlite_to_redis(file: Version, folder: Path) -> Iterator[str]:
+def sqlite_to_redis(release: Version, folder: Path) -> Iterator[str]:
     with fixture.running() as server:
-        import_all(exports_of(sqlite, file), server.url)
+        import_all(exports_of(sqlite, release), server.url)
         yield server.url
 
 
@@ -141,21 +143,23 @@ def redis_to_postgres_and_back(version: Version, folder: Path) -> Iterator[str]:
 
 
 @contextmanager
-def postgres(dump: Version, folder: Path) -> Iterator[str]:
+def postgres(release: Version, folder: Path) -> Iterator[str]:
     url = saved_postgres.empty_database()
-    saved_postgres.restore(fixture.HERE / str(dump), url)
+    saved_postgres.restore(fixture.RELEASES / f"{release}.dump", url)
     yield url
 
 
 @contextmanager
-def postgres_to_redis(dump: Version, folder: Path) -> Iterator[str]:
+def postgres_to_redis(release: Version, folder: Path) -> Iterator[str]:
     with fixture.running() as server:
-        import_all(exports_of(postgres, dump), server.url)
+        import_all(exports_of(postgres, release), server.url)
         yield server.url
 
 
-def of(formats: tuple[int, ...]) -> list[tuple[Version, Source]]:
-    """The sources of a story that holds for these formats of Redis, and for all that came later."""
+def of(formats: tuple[int, ...], since: str) -> list[tuple[Version, Source]]:
+    """The sources of a story that holds for these formats of Redis, and for the releases from `since` on."""
+    releases = fixture.releases(since)
+    with_sql = [release for release in releases if release in fixture.releases(FIRST_WITH_SQL)]
     moves = [
         redis_to_sqlite,
         redis_to_sqlite_and_back,
@@ -165,7 +169,6 @@ def of(formats: tuple[int, ...]) -> list[tuple[Version, Source]]:
     ]
     return [
         *itertools.product(formats, [redis, redis_to_sqlite]),
-        *itertools.product(fixture.releases(), [redis, export_on_redis, export_on_sqlite, *moves]),
-        *itertools.product(fixture.sqlite_files(), [sqlite, sqlite_to_redis]),
-        *itertools.product(saved_postgres.dumps(), [postgres, postgres_to_redis]),
+        *itertools.product(releases, [redis, export_on_redis, export_on_sqlite, *moves]),
+        *itertools.product(with_sql, [sqlite, sqlite_to_redis, postgres, postgres_to_redis]),
     ]

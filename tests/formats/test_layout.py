@@ -129,6 +129,11 @@ def test_the_bytes_are_those_of_format_2(written, kind):
 
 def test_a_pool_has_the_keys_of_format_3(written):
     saved = pool_layout(without_history(fixture.load("0.2.0")))
-    assert pool_layout(written) >= saved
+    shared = pool_layout({key: value for key, value in written.items() if ":durable" not in key})
+    assert shared >= saved
     # Letters that 0.2.0 ignores: the copy of the history, retention, and own ids.
-    assert {letter for _, _, letter in pool_layout(written) - saved} == set("=gGN")
+    assert {letter for _, _, letter in shared - saved} == set("=gGN")
+
+
+def test_a_pool_with_durable_functions_has_the_keys_of_format_4(written):
+    assert pool_layout(written) == pool_layout(without_history(fixture.load("0.3.0")))

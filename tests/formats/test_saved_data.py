@@ -7,12 +7,13 @@ import time
 
 import fixture
 import ponos
+import ponos.sync
 import pytest
 import sources
 
 
-def on_saved_data(*formats):
-    """Runs a story on the saved data of these formats and of each release on record, by each of the ways in `sources.py`.
+def on_saved_data(*formats, since="0.2.0"):
+    """Runs a story on the saved data of these formats and of each release from `since` on, by each of the ways in `sources.py`.
 
     The runs go side by side, because some stories wait for the lease of a worker that is gone.
     """
@@ -34,7 +35,7 @@ def on_saved_data(*formats):
         def test(tmp_path_factory):
             with contextlib.ExitStack() as engines:
                 urls = {}
-                for version, source in sources.of(formats):
+                for version, source in sources.of(formats, since):
                     engine = source(version, tmp_path_factory.mktemp("saved"))
                     urls[f"{version} ({source.__name__})"] = engines.enter_context(engine)
                 asyncio.run(run_all(urls))
@@ -175,6 +176,38 @@ async def test_pauses_tenants_and_dependencies(client: ponos.Client) -> None:
         assert (await pool.task("t:away.twin").why()).cause == "paused"
         await pool.resume(tenant="away")
         assert await pool.task("t.join").result() == ["here", "away", "trace"]
+
+
+@on_saved_data(since="0.3.0")
+async def test_durable_functions(client: ponos.Client) -> None:
+    pool = await client.scope("shop").pool("durable", codec=ponos.json)
+    order = pool.task("t.order")
+    nap = pool.task("t.nap")
+    assert [(await task.info()).state for task in (order, nap)] == ["waiting", "waiting"]
+    assert (await nap.info()).due > time.time() + 365 * 86_400
+    assert [line.text for line in (await order.logs()).lines] == ["charged"]
+    assert ("acme", "export", 2) in [(limit.tenant, limit.key, limit.running) for limit in await pool.limits()]
+
+    async def repeated():
+        return "a function of once has run again"
+
+    async def resume(job):
+        with pytest.raises(ponos.PonosError, match="sold out"):
+            await job.once("reserve", repeated, retries=0)
+        receipt = await job.once("charge", repeated)
+        return [receipt, await job.wait("approval"), await job.wait("address"), await job.join("invoice")]
+
+    async with pool.work({"order": resume, "invoice": lambda job: job.payload * 2}):
+        await order.signal("approval", "ann")
+        assert await order.result() == ["receipt", "ann", "Köln", 42]
+
+
+@pytest.mark.parametrize("release", fixture.releases(sources.FIRST_WITH_SQL))
+def test_a_request_that_waits_in_postgres_becomes_its_task(release, tmp_path):
+    with sources.postgres(release, tmp_path) as url, ponos.sync.open(url) as client:
+        pool = client.scope("shop").pool("durable", codec=ponos.json)
+        with pool.work({"from_sql": lambda job: job.payload}):
+            assert pool.task("t.from_sql").result(timeout=60) == {"order": 7}
 
 
 @on_saved_data(2)

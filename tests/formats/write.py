@@ -4,6 +4,7 @@ It runs on every release, and ends as if it were killed: a consumer and a worker
 """
 
 import asyncio
+import contextlib
 import logging
 import os
 import sys
@@ -122,6 +123,36 @@ async def write_controls(client: Any) -> None:
     await pool.pause()
 
 
+async def write_durable(client: Any) -> None:
+    """What 0.3.0 has added: checkpoints, signals, children, logs, and the limit of one tenant's key."""
+    pool = await client.scope("shop").pool("durable", codec=ponos.json)
+
+    async def charge(job: Any) -> str:
+        await job.log("charged")
+        return "receipt"
+
+    async def reserve() -> None:
+        raise ValueError("sold out")
+
+    async def order(job: Any) -> None:
+        await job.once("charge", lambda: charge(job))
+        with contextlib.suppress(ponos.PonosError):
+            await job.once("reserve", reserve, retries=0)
+        await job.start("invoice", "invoice", 21)
+        await job.wait("approval")
+
+    async def nap(job: Any) -> None:
+        await job.sleep("nap", CENTURY)
+
+    await pool.limit_tenant_key("acme", "export", running=2)
+    tasks = [await pool.enqueue(kind, None, task_id=kind) for kind in ("order", "nap")]
+    await tasks[0].signal("address", "Köln")
+    async with pool.work({"order": order, "nap": nap}):
+        for task in tasks:
+            while (await task.info()).state != "waiting":
+                await asyncio.sleep(0.01)
+
+
 async def main(url: str) -> None:
     logging.disable(logging.ERROR)  # a handler fails on purpose
     client = await ponos.open(url)
@@ -129,6 +160,8 @@ async def main(url: str) -> None:
     await write_maps(client)
     if hasattr(client, "export_scope"):
         await write_controls(client)
+    if hasattr(client, "backup"):
+        await write_durable(client)
     held = [await write_pool(client, notes)] if hasattr(client, "pool") else []
     held.append(await write_streams(client, notes))
     await notes.set("written", time.time())

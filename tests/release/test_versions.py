@@ -36,8 +36,8 @@ def test_each_release_is_on_record() -> None:
             f"formats/releases/{release}.ponos",
         ):
             assert (ROOT / "tests" / file).exists(), "run make record"
-        has_sqlite = (ROOT / f"tests/formats/releases/{release}.db").exists()
-        assert has_sqlite or release == "0.2.0", "run make record"
+        for suffix in ("db", "dump") if release != "0.2.0" else ():
+            assert (ROOT / f"tests/formats/releases/{release}.{suffix}").exists(), "run make record"
 
 
 def test_the_docs_name_the_commit_of_a_release_once() -> None:
