@@ -138,4 +138,18 @@ test("threads are terminated while handlers run", { timeout: 600_000 }, async ()
   }
 });
 
+test("a context has a signal of its own, which a copy, a child or a proxy of it has too", async () => {
+  const stream = await filled(2);
+  const contexts = [];
+  const serving = await stream.serve("g", (_, context) => contexts.push(context), { from: "first" });
+  await becomes(() => contexts.length === 2);
+  await serving.close();
+  const [context, other] = contexts;
+  assert.ok(context.signal instanceof AbortSignal);
+  assert.notEqual(context.signal, other.signal);
+  assert.deepEqual(Reflect.ownKeys({ ...context }), ["signal"]);
+  for (const derived of [{ ...context }, Object.create(context), new Proxy(context, {})])
+    assert.equal(derived.signal, context.signal);
+});
+
 test.after(() => client.close());
