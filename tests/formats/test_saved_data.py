@@ -186,7 +186,8 @@ async def test_durable_functions(client: ponos.Client) -> None:
     assert [(await task.info()).state for task in (order, nap)] == ["waiting", "waiting"]
     assert (await nap.info()).due > time.time() + 365 * 86_400
     assert [line.text for line in (await order.logs()).lines] == ["charged"]
-    assert ("acme", "export", 2) in [(limit.tenant, limit.key, limit.running) for limit in await pool.limits()]
+    limits = [(limit.tenant, limit.key, limit.running) for limit in await pool.limits()]
+    assert ("acme", "export", 2) in limits
 
     async def repeated():
         return "a function of once has run again"
