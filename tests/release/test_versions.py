@@ -36,7 +36,9 @@ def test_each_release_is_on_record() -> None:
             f"formats/releases/{release}.ponos",
         ):
             assert (ROOT / "tests" / file).exists(), "run make record"
-        for suffix in ("db", "dump") if release != "0.2.0" else ():
+    # 0.2.0 has neither SQLite nor Postgres.
+    for release in released - {"0.2.0"}:
+        for suffix in ("db", "dump"):
             assert (ROOT / f"tests/formats/releases/{release}.{suffix}").exists(), "run make record"
 
 

@@ -19,12 +19,8 @@ const fn lone(peer: &'static str, wanted: f64) -> Bar {
     bar(what, (RUST, "round_trip", "p50_us"), (peer, "round_trip", "p50_us"), wanted, false)
 }
 
-const fn served(what: &'static str, program: &'static str, label: &'static str) -> Bar {
-    bar(what, (program, label, RATE), ("redis-server", label, RATE), 0.7, true)
-}
-
-const fn pipelined(what: &'static str, program: &'static str, label: &'static str) -> Bar {
-    bar(what, (program, label, RATE), ("redis-server", label, RATE), 0.6, true)
+const fn served(what: &'static str, program: &'static str, label: &'static str, wanted: f64) -> Bar {
+    bar(what, (program, label, RATE), ("redis-server", label, RATE), wanted, true)
 }
 
 /// The rows of the table.
@@ -58,10 +54,10 @@ pub(crate) const BARS: &[Bar] = &[
     lone("Redis", 0.7),
     python("limiter in Python: 10,000 keys", MANY, "gubernator"),
     python("pub/sub in Python: deliveries", "deliveries", "Redis"),
-    served("one of three sidecars: GET", "three sidecars", "get pipeline=1"),
-    served("one of three sidecars: SET", "three sidecars", "set pipeline=1"),
-    pipelined("one of three sidecars: GET, pipelines of 16", "three sidecars", "get pipeline=16"),
-    pipelined("one of three sidecars: SET, pipelines of 16", "three sidecars", "set pipeline=16"),
+    served("one of three sidecars: GET", "three sidecars", "get pipeline=1", 0.7),
+    served("one of three sidecars: SET", "three sidecars", "set pipeline=1", 0.7),
+    served("one of three sidecars: GET, pipelines of 16", "three sidecars", "get pipeline=16", 0.6),
+    served("one of three sidecars: SET, pipelines of 16", "three sidecars", "set pipeline=16", 0.6),
     bar(
         "one of three sidecars: INCR of one key, pipelines of 1,000",
         ("three sidecars", COUNTED, RATE),
@@ -69,8 +65,8 @@ pub(crate) const BARS: &[Bar] = &[
         0.3,
         true,
     ),
-    served("a lone sidecar: GET", "one sidecar", "get pipeline=1"),
-    served("a lone sidecar: SET", "one sidecar", "set pipeline=1"),
-    pipelined("a lone sidecar: GET, pipelines of 16", "one sidecar", "get pipeline=16"),
-    pipelined("a lone sidecar: SET, pipelines of 16", "one sidecar", "set pipeline=16"),
+    served("a lone sidecar: GET", "one sidecar", "get pipeline=1", 0.7),
+    served("a lone sidecar: SET", "one sidecar", "set pipeline=1", 0.7),
+    served("a lone sidecar: GET, pipelines of 16", "one sidecar", "get pipeline=16", 0.6),
+    served("a lone sidecar: SET, pipelines of 16", "one sidecar", "set pipeline=16", 0.6),
 ];
