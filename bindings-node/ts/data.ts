@@ -45,10 +45,13 @@ function lazy(this: { [READ]: () => unknown }): unknown {
 /** The lazy field. All records share one getter: with a getter for each, V8 would make a hidden class for each record. */
 const LAZY = { get: lazy, enumerable: true, configurable: false };
 
+/** A lazy field that a program may define anew. */
+export const CONFIGURABLE = { ...LAZY, configurable: true };
+
 /** Adds a field whose value is computed when it is read. A record can have one. */
-export function later(record: object, name: string, read: () => unknown): void {
+export function later(record: object, name: string, read: () => unknown, field = LAZY): void {
   Object.defineProperty(record, READ, method(read));
-  Object.defineProperty(record, name, LAZY);
+  Object.defineProperty(record, name, field);
 }
 
 /** Adds a field that throws when it is read. Copies of the record do not have it. */

@@ -3,6 +3,7 @@
 import { setImmediate } from "node:timers";
 import { show, wellFormed } from "./checks.js";
 import type { Values } from "./codec.js";
+import { CONFIGURABLE, later } from "./data.js";
 import { type Failure, PonosError, thrown } from "./error.js";
 import { described, print } from "./failure.js";
 import type { Command } from "./generated/command.js";
@@ -76,17 +77,6 @@ function signalOf(given: object, stop: AbortController, isRunning: () => boolean
   });
 }
 
-const GET_SIGNAL = Symbol("get signal");
-
-/** All contexts share one getter. With one for each, V8 keeps every call alive until its next full collection. */
-const SIGNAL: PropertyDescriptor = {
-  enumerable: true,
-  configurable: true,
-  get(this: { [GET_SIGNAL]: () => AbortSignal }): AbortSignal {
-    return this[GET_SIGNAL]();
-  },
-};
-
 /** The context of a call. Its signal is made when the handler reads it, which most never do. */
 function contextOf(given: object, stop: AbortController, isRunning: () => boolean): HandlerContext {
   let signal: AbortSignal | undefined;
@@ -94,8 +84,9 @@ function contextOf(given: object, stop: AbortController, isRunning: () => boolea
     signal ??= signalOf(given, stop, isRunning);
     return signal;
   };
-  const context = Object.defineProperty({}, GET_SIGNAL, { value: getSignal });
-  return Object.defineProperty(context, "signal", SIGNAL) as HandlerContext;
+  const context = {};
+  later(context, "signal", getSignal, CONFIGURABLE);
+  return context as HandlerContext;
 }
 
 const isOfDecoding = (error: unknown): boolean => error instanceof PonosError && error.operation === "decode";
