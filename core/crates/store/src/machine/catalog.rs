@@ -13,7 +13,7 @@ use crate::records::{corrupt, u64_at};
 use crate::rows::{Range, Snapshot, Table};
 use crate::transaction::{Limit, Transaction};
 
-/// By the key of an object: its [`Entry`]. Table 0 stays empty, and stands for those of an object that does not exist.
+/// By the key of an object: its `Entry`. Table 0 stays empty, and stands for those of an object that does not exist.
 pub const CATALOG: Table = Table(1);
 /// One row without a key: the [`Counters`].
 const COUNTERS: Table = Table(2);
