@@ -21,6 +21,8 @@ from main import SURFACES
             ["http GET /v1/stores/NAME/KEY?ttl", "http PUT /v1/status", "probes GET /gone"],
         ),
         ("urls", "redis://?username", ["redis://?ca", "redis://?gone_password", "ring://?db", "gone://?db"]),
+        ("urls", "sqlite://?sync", ["sqlite://?schema"]),
+        ("urls", "postgres://?ApplicationName", ["postgres://?sync"]),
         ("metrics", "ponos_tasks{state}", ["ponos_tasks{gone}", "ponos_tasks counter", "ponos_gone gauge"]),
         ("tracing", "otelponos Send", ["otelponos start"]),
     ],
@@ -28,6 +30,12 @@ from main import SURFACES
 def test_a_name_that_the_product_lacks_is_reported(surface: str, present: str, absent: list[str]) -> None:
     listing = "\n".join([present, *absent])
     assert list(SURFACES[surface](ROOT).broken(listing)) == absent
+
+
+def test_the_next_release_can_list_every_metric() -> None:
+    """The listing fails if its workload gives no sample of a declared metric."""
+    listing = SURFACES["metrics"](ROOT).listing()
+    assert "ponos_losses_total counter" in listing.splitlines()
 
 
 @pytest.mark.parametrize(

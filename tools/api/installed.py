@@ -51,6 +51,14 @@ def sidecar() -> Iterator[dict[str, str]]:
             process.kill()
 
 
+@contextmanager
+def redis() -> Iterator[Any]:
+    """Runs an empty Redis, as the tests of stored formats do."""
+    sys.path.append(str(ROOT / "tests/formats"))
+    with importlib.import_module("fixture").running() as server:
+        yield server
+
+
 class Response(NamedTuple):
     status: int
     body: str

@@ -102,7 +102,7 @@ class Probed(Surface):
         source = "".join(file.read_text() for file in self.tree.glob(pattern))
         if not source:
             raise ToolError(f"there is no {pattern}: teach tools/api where it has moved")
-        return set(re.findall(r'"/?([a-z][a-z0-9_-]*)"', source))
+        return set(re.findall(r'"/?([A-Za-z][\w-]*)"', source))
 
     def listing(self) -> str:
         return "".join(f"{name}\n" for name in sorted(self.offered(self.candidates())))

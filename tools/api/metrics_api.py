@@ -15,8 +15,11 @@ YEAR = 365 * 86_400
 
 class Metrics(Enumerated):
     def names(self) -> Iterator[str]:
-        with installed.module("ponos.sync").open("memory://?clock=test") as client:
+        ponos = installed.module("ponos.sync")
+        with ponos.open("memory://?clock=test") as client:
             text = exposition(client)
+        with installed.redis() as server, ponos.open(server.url) as client:
+            text += losses(client)
         with installed.sidecar() as addresses:
             text += installed.request(addresses["probes"], "GET", "/metrics").body
         for name, kind in re.findall(r"(?m)^# TYPE (\w+) (\w+)$", text):
@@ -51,7 +54,17 @@ def exposition(client: Any) -> str:
     with pool.work({"handled": lambda _: None}), orders.serve("group", lambda _: None) as serving:
         orders.publish("topic", b"")
         until(lambda: serving.counts().done and pool.tasks("done", 1))
+        orders.pause("group")
+        orders.publish("blocked", b"")
         return str(client.metrics(server=True, tenants=True))
+
+
+def losses(client: Any) -> str:
+    """Only a server can lose writes, and a client counts losses for the objects that it has written to."""
+    client.map("prices").set("key", b"")
+    client.stream("orders").publish("topic", b"")
+    client.pool("jobs").enqueue("unhandled", b"")
+    return str(client.metrics())
 
 
 def until(holds: Callable[[], object]) -> None:

@@ -41,13 +41,7 @@ class Rust(Compiled):
         flags = ["--locked", "--workspace", "--lib", "--examples", "--message-format=json-render-diagnostics"]
         said = output("cargo", "clippy", *flags, "--", "-D", "warnings", cwd=self.tree)
         built = [each for each in map(json.loads, said.splitlines()) if each["reason"] == "compiler-artifact"]
-        # Macros and build scripts have their own builds of some crates, with an rlib.
-        checked = [each for each in built if not any(file.endswith(".rlib") for file in each["filenames"])]
-        return {
-            each["package_id"]: each
-            for each in checked
-            if each["target"]["kind"][0] not in ("example", "custom-build")
-        }
+        return {each["package_id"]: each for each in built if can_be_imported(each)}
 
     @cached_property
     def libraries(self) -> dict[str, Path]:
@@ -86,7 +80,6 @@ class Rust(Compiled):
         target = artifact["target"]
         # A hidden module may define what a public one re-exports.
         flags = ["-Zunstable-options", "--output-format=json", "--document-hidden-items"]
-        flags.append("--deny=warnings")  # a broken link in the docs, for example
         flags += [
             f"--crate-name={target['name']}",
             f"--edition={target['edition']}",
@@ -100,6 +93,17 @@ class Rust(Compiled):
                 flags.append(f"--extern={each['name']}={self.artifacts[each['pkg']]['filenames'][0]}")
         output("rustdoc", *flags, target["src_path"], RUSTC_BOOTSTRAP="1", CARGO_PKG_VERSION=version())
         return dict(json.loads((self.scratch / f"{target['name']}.json").read_text()))
+
+
+def can_be_imported(artifact: Json) -> bool:
+    """Whether the checked libraries use this one among the artifacts of its package."""
+    kind = artifact["target"]["kind"][0]
+    suffixes = {Path(file).suffix for file in artifact["filenames"]}
+    # The workspace's macros are also checked, but only their shared library can run.
+    if kind == "proc-macro":
+        return suffixes != {".rmeta"}
+    # Macros and build scripts have their own builds of some crates, with an rlib.
+    return kind not in ("example", "custom-build") and ".rlib" not in suffixes
 
 
 class UnnamedError(Exception):

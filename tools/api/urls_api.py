@@ -11,7 +11,10 @@ from listing import UNKNOWN, Probed, ToolError
 
 SERVERS = ("redis", "rediss", "valkey", "valkeys")
 TOPOLOGIES = ("", "+sentinel", "+cluster")
-SCHEMES = ("memory", "unix", "ring", *map("".join, product(SERVERS, TOPOLOGIES)))
+DATABASES = ("sqlite", "sqlite3", "postgres", "postgresql")
+SCHEMES = ("memory", "unix", "ring", *DATABASES, *map("".join, product(SERVERS, TOPOLOGIES)))
+#: What follows the schemes that name no server. No file can be created at these paths.
+PLACES = {"memory": "", "unix": "/dev/null/socket", "sqlite": "/dev/null/db", "sqlite3": "/dev/null/db"}
 
 
 class Urls(Probed):
@@ -28,7 +31,7 @@ class Urls(Probed):
     def is_known(self, name: str, port: int) -> bool:
         """The error is about the first unknown parameter, and comes before any value is read."""
         scheme, parameter = name.split("://?")
-        place = {"memory": "", "unix": "/dev/null/socket"}.get(scheme, f"127.0.0.1:{port}/0")
+        place = PLACES.get(scheme, f"127.0.0.1:{port}/0")
         ponos = installed.module("ponos.sync")
         connect = ponos.join_ring if scheme == "ring" else ponos.open
         try:
