@@ -106,7 +106,9 @@ impl Results {
         let key = (program.to_owned(), label.to_owned(), figure.to_owned());
         let mut all = self.figures.get(&key)?.clone();
         all.sort_by(f64::total_cmp);
-        all.get(all.len() / 2).copied()
+        let upper = *all.get(all.len() / 2)?;
+        let lower = all[(all.len() - 1) / 2];
+        Some(f64::midpoint(lower, upper))
     }
 
     /// What a run has left in its file, and how many rounds it had.
