@@ -106,7 +106,8 @@ test_go() {
         return
     fi
     if [ "${PONOS_FULL:-}" = 1 ]; then go_tests -race "$@"; else go_tests -race -skip LeaveNoMemory "$@"; fi
-    go_tests -run LeaveNoMemory "$@"
+    # Go moves a test between threads, and glibc's arena for each of them keeps freed memory, which would count as a leak.
+    MALLOC_ARENA_MAX=1 go_tests -run LeaveNoMemory "$@"
 }
 
 # A stage that needs these programs compiles them itself if this has not run.
