@@ -16,7 +16,10 @@ HERE = Path(__file__).parent
 
 
 def test_clients_see_no_error_while_a_peer_is_killed(tmp_path):
-    subprocess.run(["go", "build", "-buildvcs=false", "-o", tmp_path / "client"], cwd=HERE / "go", check=True)
+    # With optimisation and debug information, go-redis takes longer to compile than all these tests to run.
+    unoptimised = "-gcflags=github.com/redis/...=-N -l -dwarf=false"
+    build = ["go", "build", "-buildvcs=false", unoptimised, "-o", tmp_path / "client"]
+    subprocess.run(build, cwd=HERE / "go", check=True)
     python = [sys.executable, HERE / "clients.py"]
     programs = {
         "python": [*python, "libraries"],
