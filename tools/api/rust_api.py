@@ -80,6 +80,7 @@ class Rust(Compiled):
         target = artifact["target"]
         # A hidden module may define what a public one re-exports.
         flags = ["-Zunstable-options", "--output-format=json", "--document-hidden-items"]
+        flags.append("--deny=warnings")  # a broken link in the docs, for example
         flags += [
             f"--crate-name={target['name']}",
             f"--edition={target['edition']}",
