@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use ponos::{ErrorKind, Event, From, IncrOptions, Map, Ponos, Reason, Result, SetOptions, WatchOptions};
 use ponos_test_support::{Proxy, RedisServer, SavedServer, soon, until};
 
@@ -145,6 +146,41 @@ async fn what_a_write_has_found_is_shown_whatever_it_returns() -> Result<()> {
     proxy.open();
     map.set("again", "1").await?;
     until("it hears again", async || Ok::<_, ponos::Error>(behind.get("again").is_some())).await
+}
+
+/// The server stops a call between the log and the hash, and the next call has as many changes or more.
+#[tokio::test]
+async fn a_write_that_was_stopped_halfway_takes_the_place_of_no_other() -> Result<()> {
+    tokio::try_join!(stop_a_write(1), stop_a_write(20))?;
+    Ok(())
+}
+
+async fn stop_a_write(after: usize) -> Result<()> {
+    let server = RedisServer::start();
+    let client = Ponos::open(&server.url()).await?;
+    let map = client.map("m").await?;
+    map.set("before", "1").await?;
+    let before = map.position();
+    assert_eq!(server.command(&["ACL", "SETUSER", "default", "-hset"]), "+OK\r\n");
+    map.set("half", "1").await.unwrap_err();
+    assert_eq!(server.command(&["ACL", "SETUSER", "default", "+@all"]), "+OK\r\n");
+    // The first calls are small. They change nothing, and the sets behind them share a call.
+    let keys: Vec<_> = (0..after).map(|number| format!("after{number:02}")).collect();
+    let deletes = try_join_all((0..10).map(|_| map.delete("none")));
+    let sets = try_join_all(keys.iter().map(|key| map.set(key, "1")));
+    tokio::try_join!(biased; deletes, sets)?;
+
+    let newcomer = Ponos::open(&server.url()).await?;
+    let loaded = newcomer.map("m").await?;
+    let mut events = loaded.watch_with(WatchOptions::default().from(From::Behind(before)));
+    let mut seen = Vec::new();
+    while seen.last() != keys.last() {
+        if let Some(Event::Set { key, .. }) = soon("an event", events.next()).await {
+            seen.push(key.to_string());
+        }
+    }
+    assert_eq!(seen, keys);
+    Ok(())
 }
 
 /// A position that was stored is one of a history: another one has the same numbers for other changes.

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use futures_util::future::join_all;
 use ponos::stream::{
     Delivery, EventId, Item, Message, Order, PublishOptions, ReaderOptions, Sink, SinkOptions, Start,
     StreamOptions,
@@ -603,27 +604,52 @@ async fn a_silent_server_with_older_data_is_told_too() -> Result<()> {
     Ok(())
 }
 
-/// A call that the server stops between the log and what it keeps about it: the next one goes on behind it, and nothing
-/// that was acknowledged is lost.
+/// A call that the server stops between the log and what it keeps about it: the next one goes on behind it, whether it has fewer
+/// events, as many or more, and nothing that was acknowledged is lost.
 #[tokio::test]
 async fn a_publish_that_was_stopped_halfway_takes_nothing_along() -> Result<()> {
+    tokio::try_join!(stop_a_publish(1, 1), stop_a_publish(3, 2), stop_a_publish(1, 3))?;
+    Ok(())
+}
+
+async fn stop_a_publish(halfway: usize, after: usize) -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let stream = client.stream("s").await?;
     fill(&stream, 100).await?;
     assert_eq!(server.command(&["ACL", "SETUSER", "default", "-hset"]), "+OK\r\n");
-    let stopped = stream.publish("t", "half").await.unwrap_err();
+    let stopped = stream.publish_batch(vec![Message::new("t", "half"); halfway]).await.unwrap_err();
     assert!(stopped.maybe_applied(), "{stopped}");
     assert_eq!(server.command(&["ACL", "SETUSER", "default", "+@all"]), "+OK\r\n");
-    stream.publish("t", "after").await?;
+    stream.publish_batch(vec![Message::new("t", "after"); after]).await?;
+    stream.publish("t", "end").await?;
     let mut reader = stream.reader_with(ReaderOptions::default().from(Start::First)).await?;
     let mut texts = Vec::new();
-    while texts.last().is_none_or(|text| text != "after") {
+    while texts.last().is_none_or(|text| text != "end") {
         let event = within(reader.next()).await.unwrap()?.event().expect("no gap");
         texts.push(String::from_utf8(event.payload().to_vec()).unwrap());
     }
-    assert!((101..=102).contains(&texts.len()), "{} events", texts.len());
     assert_eq!(texts[..100], (0..100).map(|number| number.to_string()).collect::<Vec<_>>());
+    assert_eq!(texts[100..], [vec!["half"; halfway], vec!["after"; after], vec!["end"]].concat());
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_stream_goes_on_after_many_publishes_were_stopped_halfway() -> Result<()> {
+    let server = RedisServer::start();
+    let mut streams = Vec::new();
+    for _ in 0..110 {
+        let client = Ponos::open(&server.url()).await?;
+        streams.push((client.stream("s").await?, client));
+    }
+    let stream = &streams[0].0;
+    stream.publish("t", "before").await?;
+    assert_eq!(server.command(&["ACL", "SETUSER", "default", "-hset"]), "+OK\r\n");
+    let stopped = join_all(streams.iter().map(|(stream, _)| stream.publish("t", "half"))).await;
+    assert!(stopped.iter().all(Result::is_err));
+    assert_eq!(server.command(&["ACL", "SETUSER", "default", "+@all"]), "+OK\r\n");
+    let after = stream.publish("t", "after").await?;
+    assert_eq!(after.seq, 3, "only the first of the stopped calls has reached the log");
     Ok(())
 }
 

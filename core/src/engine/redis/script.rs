@@ -176,6 +176,7 @@ const SHARED_PARTS: &[(&str, &str)] = &[
     ("--TOMBSTONE\n", include_str!("lua/tombstone.lua")),
     ("--HEAD\n", include_str!("lua/head.lua")),
     ("--EMPTY_LOG\n", include_str!("lua/empty_log.lua")),
+    ("--OVERLAP\n", include_str!("lua/overlap.lua")),
 ];
 
 /// What the scripts for maps have in common, and the parts of the long one, by the lines that they stand for.

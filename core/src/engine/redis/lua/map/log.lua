@@ -10,6 +10,9 @@ local count = revision - first + 1
 records[1] = struct.pack('>I8I8I8I4', generation, now, first, count)
 local message = table.concat(records)
 mean = mean == 0 and #message or math.ceil(mean * 0.95 + #message * 0.05)
+local life = generation
+--OVERLAP
+if overlaps then redis.call('UNLINK', log) end -- as when XADD refuses
 --APPEND
 -- The server trims only whole blocks of some kilobytes, so small changes need not ask each time.
 if revision % 16 < count or #message > 512 then

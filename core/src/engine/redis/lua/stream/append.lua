@@ -10,11 +10,12 @@ local bytes = #events - 4 * count
 -- making would take a third of their time. What they do is what `append` does, without its ifs.
 local roomy = last + count - cut < max_len and total + bytes - base <= max_bytes and max_age == 0
 if roomy and last > 0 and not renewed and total - mark_bytes < max_bytes / 256 then
-  local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, last + 1, now, total, count)
+  local first = last + 1
+  local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, now, total, count)
   local id = string.format('%d-%d', life, last + count)
-  -- It fails if the log is ahead of its info, which is for the others to mend.
-  if type(redis.pcall('XADD', log, id, head, events)) == 'string' then
-    local first = last + 1
+--OVERLAP
+  -- A log that is ahead of its info is for the others to mend.
+  if not overlaps and type(redis.pcall('XADD', log, id, head, events)) == 'string' then
     last, total = last + count, total + bytes
     local packed =
       struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)

@@ -18,10 +18,14 @@ local function id_of(number) return string.format('%d-%d', life, number) end
 -- A call that was stopped between the log and info has left an entry that only the log knows: it counts.
 local function catch_up()
   if life == 0 then return end
-  for _, entry in ipairs(redis.call('XRANGE', log, '(' .. id_of(last), '+', 'COUNT', 100)) do
+  while true do
+    local entry = redis.call('XRANGE', log, '(' .. id_of(last), '+', 'COUNT', 1)[1]
+    if not entry then break end
     local head, events = entry[2][1], entry[2][2]
     local _, first, _, before, count = struct.unpack('>I8I8I8I8I4', head, 2)
     last, total = first + count - 1, before + #events - 4 * count
+    -- It is stored at once, so that such entries do not pile up while every call is stopped.
+    redis.call('HSET', info, '', string.sub(meta, 1, 8) .. struct.pack('>I8I8', last, total) .. string.sub(meta, 25))
   end
   before_all = last
 end
