@@ -104,6 +104,15 @@ impl Held {
         }
     }
 
+    /// The record, if it has a ledger.
+    #[must_use]
+    pub fn with_ledger(&self) -> Option<&Record> {
+        match &self.0 {
+            Form::Packed(_) => None,
+            Form::Whole(whole) => whole.record.ledger().map(|_| &whole.record),
+        }
+    }
+
     /// Its key and its record, to be sent.
     #[must_use]
     pub fn entry(&self) -> (Bytes, Record) {

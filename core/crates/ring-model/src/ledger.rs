@@ -1,7 +1,7 @@
 //! The ledger of a key: the results of the [commands](super::stateful) that its record includes.
 //!
 //! It is part of the record, so it moves with the key and outlives the peer that ran the commands. A result stays until its caller has
-//! gone on to later calls, or until no peer may run the call any more.
+//! gone on to later calls, or until no peer may run the call any more. Owners keep the ledger of a [replaced](super::replaced) record aside.
 
 use std::collections::BTreeMap;
 
@@ -27,10 +27,7 @@ impl Ledger {
     /// The ledger of a record.
     #[must_use]
     pub fn of(record: Option<&Record>) -> Self {
-        record
-            .and_then(Record::changes)
-            .and_then(|changes| Self::read(changes.ledger.clone()))
-            .unwrap_or_default()
+        record.and_then(Record::ledger).cloned().and_then(Self::read).unwrap_or_default()
     }
 
     /// Whether a call is a late copy of one that has ended at its caller.
@@ -43,6 +40,28 @@ impl Ledger {
     #[must_use]
     pub fn ending(&self, from: PeerId, call: u64) -> Option<&Ending> {
         self.0.get(&from)?.endings.get(&call)
+    }
+
+    /// Whether a call must not run any more: it has a result here, or has ended at its caller.
+    #[must_use]
+    pub fn includes(&self, from: PeerId, call: u64) -> bool {
+        self.is_stale(from, call) || self.ending(from, call).is_some()
+    }
+
+    /// The time of the ring after which no peer may run any of its calls.
+    #[must_use]
+    pub fn until(&self) -> u64 {
+        self.0.values().map(|account| account.until).max().unwrap_or(0)
+    }
+
+    /// Adds the results of another ledger of the key, which is encoded.
+    pub fn merge(&mut self, other: &Bytes) {
+        for (peer, theirs) in Self::read(other.clone()).unwrap_or_default().0 {
+            let account = self.0.entry(peer).or_default();
+            account.oldest = account.oldest.max(theirs.oldest);
+            account.until = account.until.max(theirs.until);
+            account.endings.extend(theirs.endings);
+        }
     }
 
     /// Adds the result of a step.

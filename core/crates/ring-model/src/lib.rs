@@ -57,6 +57,7 @@ pub mod placement;
 pub mod quorum;
 pub mod receipts;
 pub mod record;
+pub mod replaced;
 pub mod replies;
 pub mod request;
 pub mod seen;

@@ -57,6 +57,7 @@ use super::layout::{Member, Sizes, Tiers};
 use super::message::{Beat, Body, Loss, Message};
 use super::receipts::Receipts;
 use super::record::{Key, Record};
+use super::replaced::Replaced;
 use super::request::{Done, Op, Options, Request, Unmet};
 use super::seen::Written;
 use super::stamp::Clock;
@@ -274,6 +275,7 @@ pub struct Peer {
     /// When it has written values beside others.
     written: Written,
     receipts: BTreeMap<PeerId, Receipts>,
+    replaced: Replaced,
     open: BTreeMap<u64, Box<Open>>,
     /// Commands of the program, by its calls.
     commands: BTreeMap<u64, Command>,
@@ -337,6 +339,7 @@ impl Peer {
             turns: Turns::default(),
             written: Written::default(),
             receipts: BTreeMap::new(),
+            replaced: Replaced::default(),
             open: BTreeMap::new(),
             commands: BTreeMap::new(),
             running: BTreeSet::new(),
@@ -540,7 +543,11 @@ impl Peer {
         if let Some(view) = &self.view {
             self.tiers = self.tiers.with(view.oldest().sizes().tier(partition));
         }
-        let is_new = self.partitions.entry(partition).or_default().put(key, record, self.now.here);
+        let held = self.partitions.entry(partition).or_default();
+        if let Some(older) = held.replaced(key, &record) {
+            self.replaced.add(key, older, self.clock.now(self.now.wall).ms());
+        }
+        let is_new = held.put(key, record, self.now.here);
         if self.view.as_ref().is_none_or(|view| !view.owns(self.me.id, partition)) {
             self.strays.entry(partition).or_insert(self.now.here);
         }

@@ -181,6 +181,22 @@ impl Record {
         self
     }
 
+    /// Its [ledger](super::ledger), if that is not empty.
+    #[must_use]
+    pub fn ledger(&self) -> Option<&Bytes> {
+        self.changes().map(|changes| &changes.ledger).filter(|ledger| !ledger.is_empty())
+    }
+
+    /// The same record with another ledger.
+    #[must_use]
+    pub fn with_ledger(mut self, ledger: Bytes) -> Self {
+        let more = self.more.get_or_insert_with(|| Box::new(More::Changes(Changes::default())));
+        if let More::Changes(changes) = &mut **more {
+            changes.ledger = ledger;
+        }
+        self
+    }
+
     /// The same, proposed with another ballot.
     #[must_use]
     pub fn with_ballot(mut self, ballot: Ballot) -> Self {

@@ -392,6 +392,10 @@ impl Request {
         self.answered.insert(from);
         // To a change it matters what else may follow the record.
         let is_change = self.changing.is_some();
+        if let Some((changing, ledger)) = self.changing.as_mut().zip(record.as_ref().and_then(Record::ledger))
+        {
+            changing.note_ledger(ledger);
+        }
         let version_of = |record: &Option<Record>| {
             let rank = record.as_ref().map(Record::rank);
             rank.map(|(version, ballot)| (version, ballot.filter(|_| is_change)))

@@ -86,6 +86,12 @@ impl Version {
         self.change & !Self::CREATED
     }
 
+    /// Whether both come from the same plain write, by any number of changes.
+    #[must_use]
+    pub fn has_origin_of(self, other: Self) -> bool {
+        (self.stamp, self.by) == (other.stamp, other.by)
+    }
+
     /// Its version in another ring. Who has created a key there by a change, such as the first increment of a counter, did not know what
     /// this ring has for it: so that stays.
     ///

@@ -10,6 +10,7 @@
 
 use bytes::Bytes;
 
+use super::PeerId;
 use super::record::{Key, Record};
 use super::stamp::{Stamp, Version};
 
@@ -145,6 +146,8 @@ pub struct Commit {
     pub base: Version,
     /// The new state and ledger. Without them the commit only checks that `base` is current.
     pub next: Option<(State, Bytes)>,
+    /// The callers and numbers of the calls whose steps have run. The commit is refused if a ledger of the owners includes one.
+    pub runs: Vec<(PeerId, u64)>,
 }
 
 /// The version that a [`Commit`] names a record by.

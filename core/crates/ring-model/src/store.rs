@@ -70,6 +70,20 @@ impl Partition {
         self.records.get(stable(key), key).map(Held::rank)
     }
 
+    /// Of a record and the one that is held for its key: the older one, if it has a ledger that the newer one does not come from.
+    #[must_use]
+    pub fn replaced<'a>(&'a self, key: &Key, record: &'a Record) -> Option<&'a Record> {
+        let held = self.records.get(stable(key), key)?;
+        let (version, _) = held.rank();
+        if version.has_origin_of(record.version) {
+            None
+        } else if version < record.version {
+            held.with_ledger()
+        } else {
+            record.ledger().map(|_| record)
+        }
+    }
+
     /// Takes in a record, unless it has one that is as new. Whether it did.
     pub fn put(&mut self, key: &Key, record: Record, now: u64) -> bool {
         let hash = stable(key);

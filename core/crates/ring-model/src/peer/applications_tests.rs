@@ -14,6 +14,8 @@ struct Trio {
     peers: Vec<Peer>,
     now: u64,
     paused: Option<PeerId>,
+    /// The calls of commands that were sent to the paused peer.
+    unread: Vec<Input>,
     loses: fn(&Body) -> bool,
     /// The outputs for the programs.
     told: Vec<Output>,
@@ -31,6 +33,7 @@ impl Trio {
             peers: peers.collect(),
             now: 0,
             paused: None,
+            unread: Vec::new(),
             loses: |_| false,
             told: Vec::new(),
             calls: 0,
@@ -45,9 +48,12 @@ impl Trio {
         let (mut inputs, now) =
             (VecDeque::from([(id, input)]), Moment { here: self.now, wall: 1_000_000 + self.now });
         while let Some((id, input)) = inputs.pop_front() {
-            if self.paused == Some(id)
-                || matches!(&input, Input::Message(_, message) if (self.loses)(&message.body))
-            {
+            let body = if let Input::Message(_, message) = &input { Some(&message.body) } else { None };
+            if self.paused == Some(id) && matches!(body, Some(Body::Apply(_))) {
+                self.unread.push(input);
+                continue;
+            }
+            if self.paused == Some(id) || body.is_some_and(self.loses) {
                 continue;
             }
             for output in self.peers[id as usize].step(now, input) {
@@ -86,6 +92,14 @@ impl Trio {
 
     /// Calls the command through a peer. Returns the length of the state, and whether that peer had it before the answer.
     fn append(&mut self, id: PeerId) -> (usize, bool) {
+        self.begin_append(id);
+        let result = self.result();
+        let had = self.value(id) == result;
+        (0..3).for_each(|id| self.step(id, Input::Flush));
+        (result.unwrap().len(), had)
+    }
+
+    fn begin_append(&mut self, id: PeerId) {
         self.calls += 1;
         self.told.clear();
         self.step(
@@ -98,13 +112,67 @@ impl Trio {
                 ..Apply::default()
             }),
         );
-        let result = self.told.iter().find_map(|output| {
-            if let Output::Applied(answer) = output { answer.ending.clone().ok() } else { None }
-        });
-        let had = self.peers[id as usize].held(&KEY).and_then(|record| record.value) == result;
-        (0..3).for_each(|id| self.step(id, Input::Flush));
-        (result.unwrap().len(), had)
     }
+
+    /// The result of the last call, if it has one.
+    fn result(&self) -> Option<Bytes> {
+        self.told.iter().find_map(|output| {
+            if let Output::Applied(answer) = output { answer.ending.clone().ok() } else { None }
+        })
+    }
+
+    fn value(&self, id: PeerId) -> Option<Bytes> {
+        self.peers[id as usize].held(&KEY).and_then(|record| record.value)
+    }
+
+    fn exact() -> Self {
+        let mut trio = Self::new();
+        (0..3).for_each(|id| trio.step(id, Input::Define("append".into(), Some(Mode::Exact))));
+        trio
+    }
+
+    fn put(&mut self, id: PeerId, value: Option<&'static str>) {
+        let options = Options { level: Level::Quorum, sloppy: false, patience: 1_000 };
+        self.step(id, Input::Call(1, KEY, Op::Put(value.map(Bytes::from), None), options));
+    }
+}
+
+#[test]
+fn a_stalled_runner_does_not_run_a_call_again_after_a_plain_write() {
+    for (value, appends) in [(Some("set"), 0), (None, 0), (Some("set"), 1)] {
+        let mut trio = Trio::exact();
+        let [stalled, other, caller] = trio.owners()[..] else { unreachable!() };
+        trio.paused = Some(stalled);
+        trio.begin_append(caller);
+        trio.pass(2 * BEAT);
+        assert_eq!(trio.result(), Some("x".into()));
+        trio.put(other, value);
+        trio.pass(BEAT);
+        (0..appends).for_each(|_| assert_eq!(trio.append(other).0, 4));
+        let before = trio.value(other);
+        assert_ne!(before, Some("x".into()));
+
+        trio.paused = None;
+        let late = std::mem::take(&mut trio.unread);
+        assert!(!late.is_empty());
+        late.into_iter().for_each(|call| trio.step(stalled, call));
+        trio.pass(2 * BEAT);
+        assert_eq!(trio.value(other), before);
+    }
+}
+
+#[test]
+fn a_call_whose_answer_was_lost_gets_its_first_result_after_a_plain_write() {
+    let mut trio = Trio::exact();
+    let [runner, other, caller] = trio.owners()[..] else { unreachable!() };
+    trio.loses = |body| matches!(body, Body::Applied(_));
+    trio.begin_append(caller);
+    assert_eq!((trio.value(other), trio.result()), (Some("x".into()), None));
+    trio.put(other, Some("set"));
+    trio.paused = Some(runner);
+    trio.loses = |_| false;
+    trio.pass(4 * BEAT);
+    assert_eq!((trio.value(other), trio.result()), (Some("set".into()), Some("x".into())));
 }
 
 #[test]

@@ -17,6 +17,7 @@ impl Peer {
         let Some(view) = self.view.clone() else { return };
         // After that time, their writes are too old to be read.
         self.receipts.retain(|_, receipts| self.now.here < receipts.heard + self.rules.remember);
+        self.replaced.forget(self.clock.now(self.now.wall).ms());
         self.review_transient();
         let most = if self.bytes() > self.rules.max_memory / 10 * 9 { URGENT } else { MANY };
         let mut looked = 0;

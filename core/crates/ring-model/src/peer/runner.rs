@@ -188,7 +188,14 @@ impl Peer {
             if queue.batch.done.is_empty() {
                 self.drop_lapsed(queue.partition, &queue.key);
                 let record = self.newest(&queue);
-                let (base, ledger) = (version_of(record.as_ref()), Ledger::of(record.as_ref()));
+                let (base, mut ledger) = (version_of(record.as_ref()), Ledger::of(record.as_ref()));
+                // The answer to a refused commit has what the owners know beyond the record.
+                let shown = queue.known.as_ref().and_then(Record::ledger);
+                if let Some(shown) =
+                    shown.filter(|shown| Some(*shown) != record.as_ref().and_then(Record::ledger))
+                {
+                    ledger.merge(shown);
+                }
                 queue.batch =
                     Batch { base, ledger, state: State::of(record), began: here, ..Batch::default() };
             }
@@ -270,6 +277,8 @@ impl Peer {
             let replies = self.runner.replies.get(&call.from);
             call.is_in_doubt || replies.is_some_and(|replies| replies.is_repeated(call.apply.call))
         });
+        let calls = batch.done.iter().map(|(call, _)| (call.from, call.apply.call));
+        let runs = calls.filter(|(from, call)| !batch.ledger.includes(*from, *call)).collect();
         let next = batch.writes.then(|| {
             batch
                 .done
@@ -277,7 +286,7 @@ impl Peer {
                 .for_each(|(call, ending)| batch.ledger.add(call.from, &call.apply, ending.clone()));
             (batch.state.clone(), batch.ledger.write(self.clock.next(self.now.wall).ms()))
         });
-        let commit = Commit { base: batch.base, next };
+        let commit = Commit { base: batch.base, next, runs };
         self.request(queue, Op::Commit(commit));
     }
 

@@ -266,7 +266,8 @@ impl Peer {
             let (to, body) = match answer {
                 Answer::Outbid(Claim { from, round, .. }) => (from, Body::Outbid(round)),
                 Answer::Granted(Claim { from, round, key, .. }) => {
-                    (from, Body::Found(round, self.held(&key)))
+                    let held = self.held(&key).map(|held| self.replaced.added_to(&key, held));
+                    (from, Body::Found(round, held))
                 }
             };
             self.send(to, body);

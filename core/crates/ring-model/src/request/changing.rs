@@ -4,6 +4,7 @@ use bytes::Bytes;
 
 use super::super::agreement::{Attempt, ChangeId, Proposal};
 use super::super::change::Left;
+use super::super::ledger::Ledger;
 use super::super::record::Record;
 use super::super::stamp::{Stamp, Version};
 use super::super::stateful::{State, version_of};
@@ -16,6 +17,8 @@ pub(super) struct Changing {
     pub(super) attempt: Attempt,
     /// What it was proposed for last: that record, with the change that may follow it.
     proposed: Option<Record>,
+    /// The different ledgers that owners have shown.
+    ledgers: Vec<Bytes>,
     /// How it has ended: the caller is told when enough owners have the record that this follows from.
     pub(super) end: Option<(Option<Record>, Option<Refusal>)>,
 }
@@ -38,6 +41,21 @@ impl Changing {
         let since = if self.attempt.since == Stamp::default() { attempt.since } else { self.attempt.since };
         self.attempt = Attempt { since, ..attempt };
         self.proposed.clone()
+    }
+
+    /// An owner has shown a ledger with its record.
+    pub(super) fn note_ledger(&mut self, ledger: &Bytes) {
+        if !self.ledgers.contains(ledger) {
+            self.ledgers.push(ledger.clone());
+        }
+    }
+
+    /// All that owners have shown as one ledger, if that includes a call which a commit has run again.
+    fn ledger_against(&self, op: &Op) -> Option<Ledger> {
+        let Op::Commit(commit) = op else { return None };
+        let mut ledger = Ledger::default();
+        self.ledgers.iter().for_each(|shown| ledger.merge(shown));
+        commit.runs.iter().any(|(from, call)| ledger.includes(*from, *call)).then_some(ledger)
     }
 
     /// Whether it was done, or may have been: owners were asked to agree on it.
@@ -65,6 +83,10 @@ impl Changing {
                 Some(_) => {}
                 None => return Step::Forgotten,
             }
+        }
+        if let Some(ledger) = self.ledger_against(op) {
+            let shown = newest.clone().map(|record| record.with_ledger(ledger.write(0)));
+            return self.end(shown, Some(Refusal::RevisionDiffers), newest);
         }
         match eval(op, newest.as_ref(), now) {
             Ok(Some(((value, expires), ledger))) => {
