@@ -22,3 +22,8 @@ pub mod seeds;
 pub mod shrink;
 pub mod topology;
 mod world;
+
+/// Half of a run's time would go into the system's allocator: each command of a client is some small pieces.
+/// It is here so that the tests use it too.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -13,10 +13,6 @@ use ponos_sim::seeds::Seeds;
 use ponos_sim::shrink::shrink;
 use ponos_sim::topology::Topology;
 
-/// Half of a run's time would go into the system's allocator: each command of a client is some small pieces.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 /// Each seed that is a multiple of this is run twice, to see that it repeats its run.
 const REPEATED: u64 = 50;
 
