@@ -467,7 +467,7 @@ impl frame::Record {
         };
         let past: Vec<_> = self.past.into_iter().map(past).collect();
         let next = read_all(self.next, |next| next.read())?;
-        let has_changes = !past.is_empty() || next.is_some();
+        let has_changes = !past.is_empty() || next.is_some() || !self.ledger.is_empty();
         if let Some(siblings) = self.siblings {
             let is_alone = !has_changes && self.value.is_none();
             return is_alone.then(|| Record::beside(siblings.read()));

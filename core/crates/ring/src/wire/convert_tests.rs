@@ -72,6 +72,7 @@ pub(crate) fn messages() -> Vec<Message> {
         Body::Hear(round, 3),
         Body::Read(round, key.clone()),
         Body::Found(round, Some(record.clone())),
+        Body::Found(round, Some(record.clone().with_ledger("replaced".into()))),
         Body::Found(round, None),
         Body::Found(round, Some(Record::beside(edit.siblings()))),
         Body::Write(round, key.clone(), record.clone()),

@@ -22,6 +22,8 @@ mod queue;
 mod refusal;
 mod repeats;
 mod service;
+#[cfg(test)]
+mod stall_tests;
 mod tls;
 
 use std::collections::{BTreeMap, BTreeSet};
