@@ -57,8 +57,8 @@ impl Cursor {
 #[derive(Clone, Debug)]
 pub struct Sync {
     me: PeerId,
-    /// The number of the newest layout in which each partition was synced.
-    synced: BTreeMap<PartitionId, u64>,
+    /// The number of the newest layout in which each partition was synced. It is a list, because each tick reads all of it.
+    synced: Vec<Option<u64>>,
     /// Those that it has pulled each partition from, in this view.
     got: BTreeMap<PartitionId, BTreeSet<PeerId>>,
     pulls: BTreeMap<(PartitionId, PeerId), Cursor>,
@@ -76,16 +76,24 @@ impl Sync {
     /// A peer that has nothing yet.
     #[must_use]
     pub fn new(me: PeerId) -> Self {
-        let (synced, got, pulls, given) =
-            (BTreeMap::new(), BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self { me, synced, got, pulls, wanted: BTreeSet::new(), turn: (0, 0), given, loaded: 0 }
+        let (got, pulls, given) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+        Self { me, synced: Vec::new(), got, pulls, wanted: BTreeSet::new(), turn: (0, 0), given, loaded: 0 }
     }
 
     /// A peer gets its first view. If it has owned a partition since the ring began, it has what there was then: nothing.
     pub fn begin(&mut self, layout: &Layout) {
-        let first = layout.partitions().filter(|partition| layout.since(*partition) == FIRST);
-        let own = first.filter(|partition| layout.owns(self.me, *partition));
-        self.synced = own.map(|partition| (partition, FIRST)).collect();
+        self.synced.clear();
+        for partition in layout.partitions() {
+            if layout.since(partition) == FIRST && layout.owns(self.me, partition) {
+                self.set_synced(partition, FIRST);
+            }
+        }
+    }
+
+    fn set_synced(&mut self, partition: PartitionId, layout: u64) {
+        let at = usize::from(partition);
+        self.synced.resize(self.synced.len().max(at + 1), None);
+        self.synced[at] = Some(layout);
     }
 
     /// Another view has begun. What others had they may have dropped, if they were away for some views.
@@ -104,8 +112,8 @@ impl Sync {
     /// Whether an owner has what it owns in a layout.
     #[must_use]
     pub fn is_synced(&self, layout: &Layout, partition: PartitionId) -> bool {
-        let is_synced = |number: &u64| *number >= layout.since(partition);
-        self.synced.get(&partition).is_some_and(is_synced) || !layout.uses(partition)
+        let synced = self.synced.get(usize::from(partition)).copied().flatten();
+        synced.is_some_and(|number| number >= layout.since(partition)) || !layout.uses(partition)
     }
 
     /// The partitions that it owns and has not got.
@@ -154,7 +162,7 @@ impl Sync {
             let needed = if oldest.uses(partition) { enough(owners.len()).min(left) } else { 0 };
             let itself = usize::from(owners.contains(&self.me) && self.is_source(view, partition));
             if has.len() + itself >= needed {
-                self.synced.insert(partition, view.newest().number());
+                self.set_synced(partition, view.newest().number());
                 continue;
             }
             let is_asked = self.pulls.range((partition, 0)..=(partition, PeerId::MAX)).next().is_some();
