@@ -99,6 +99,9 @@ func TestOnceRetriedStoresTheLastError(t *testing.T) {
 }
 
 func TestASuspendedHandlerIsToldSoAndCannotCompensate(t *testing.T) {
+	if ranInOwnProcess(t) {
+		return
+	}
 	told := quiet(t)
 	var refunds atomic.Int32
 	seen := make(chan error, 3)
@@ -130,6 +133,9 @@ func TestASuspendedHandlerIsToldSoAndCannotCompensate(t *testing.T) {
 }
 
 func TestGoroutinesCallTypedChildrenThroughMiddleware(t *testing.T) {
+	if ranInOwnProcess(t) {
+		return
+	}
 	told := quiet(t)
 	marking := Middleware[any]{Handler: func(next TaskHandler[any]) TaskHandler[any] {
 		return func(ctx context.Context, job *Job[any]) (any, error) {

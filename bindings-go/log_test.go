@@ -29,6 +29,21 @@ func (g *guarded) String() string {
 	return g.text.String()
 }
 
+// ranInOwnProcess runs the test in a new process, and is false only there. It is for tests of all that the default
+// logger gets: other tests call SetLogger, and their records may arrive after they have ended.
+func ranInOwnProcess(t *testing.T) bool {
+	t.Helper()
+	if os.Getenv("PONOS_OWN_PROCESS") != "" {
+		return false
+	}
+	child := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")
+	child.Env = append(os.Environ(), "PONOS_OWN_PROCESS=1")
+	if output, err := child.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, output)
+	}
+	return true
+}
+
 func TestTheCoreSpeaksToALogger(t *testing.T) {
 	var heard guarded
 	handler := slog.NewTextHandler(&heard, &slog.HandlerOptions{Level: LevelTrace})
@@ -49,13 +64,7 @@ func TestTheCoreSpeaksToALogger(t *testing.T) {
 }
 
 func TestALossGoesToTheDefaultLogger(t *testing.T) {
-	// In a process of its own, because other tests call SetLogger.
-	if os.Getenv("PONOS_DEFAULT_LOGGER") == "" {
-		child := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")
-		child.Env = append(os.Environ(), "PONOS_DEFAULT_LOGGER=1")
-		if output, err := child.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, output)
-		}
+	if ranInOwnProcess(t) {
 		return
 	}
 	server := redis(t)

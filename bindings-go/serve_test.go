@@ -8,21 +8,15 @@ import (
 	"log/slog"
 	"runtime"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 )
 
 // quiet keeps what handlers fail with, instead of writing it.
-func quiet(t *testing.T) *strings.Builder {
-	before, out := slog.Default(), new(strings.Builder)
-	var lock sync.Mutex
-	slog.SetDefault(slog.New(slog.NewTextHandler(writer(func(p []byte) (int, error) {
-		lock.Lock()
-		defer lock.Unlock()
-		return out.Write(p)
-	}), nil)))
+func quiet(t *testing.T) *guarded {
+	before, out := slog.Default(), new(guarded)
+	slog.SetDefault(slog.New(slog.NewTextHandler(out, nil)))
 	t.Cleanup(func() { slog.SetDefault(before) })
 	return out
 }
