@@ -76,8 +76,16 @@ impl Sync {
     /// A peer that has nothing yet.
     #[must_use]
     pub fn new(me: PeerId) -> Self {
-        let (got, pulls, given) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self { me, synced: Vec::new(), got, pulls, wanted: BTreeSet::new(), turn: (0, 0), given, loaded: 0 }
+        Self {
+            me,
+            synced: Vec::new(),
+            got: BTreeMap::new(),
+            pulls: BTreeMap::new(),
+            wanted: BTreeSet::new(),
+            turn: (0, 0),
+            given: BTreeMap::new(),
+            loaded: 0,
+        }
     }
 
     /// A peer gets its first view. If it has owned a partition since the ring began, it has what there was then: nothing.

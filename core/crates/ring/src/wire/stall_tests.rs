@@ -147,8 +147,13 @@ fn an_exact_command_that_has_returned_undoes_no_later_write() {
                 let put = Op::Put(value_of(next.clone()), None);
                 network.call(|call| Input::Call(call, KEY, put, options));
             } else {
-                let (command, payload) = ("swap".into(), next.clone());
-                let swap = Apply { command, key: KEY, payload, patience: PATIENCE, ..Apply::default() };
+                let swap = Apply {
+                    command: "swap".into(),
+                    key: KEY,
+                    payload: next.clone(),
+                    patience: PATIENCE,
+                    ..Apply::default()
+                };
                 let before = network.call(|call| Input::Apply(Apply { call, ..swap }));
                 assert_eq!(before, expected, "seed {seed}, write {number}");
             }
