@@ -12,6 +12,9 @@ import pytest
 
 ANY = "*"
 
+# What a pool has at some moments only, by the last letter of its key: idle workers, their signals, and the notes from their reports.
+MOMENTARY = {("i", "i"), ("i", "s"), ("t", "Y")}
+
 
 def numbers(layout, text):
     """The numbers at the front of a value, and the rest. Times and random ids differ between runs."""
@@ -93,15 +96,20 @@ def layout(keys, kind):
     }
 
 
+def letter_of(key, type_, element):
+    """The kind of an element of a pool."""
+    return element[0][0] if type_ == "hash" else key.endswith(":i") and element[1][0]
+
+
 def pool_layout(keys):
     """The keys of a pool, with the kinds of their elements. The bytes of those are in pool-records-3.txt."""
-    return {
-        (key, type_, element[0][0] if type_ == "hash" else key.endswith(":i") and element[1][0])
+    found = {
+        (key, type_, letter_of(key, type_, element))
         for key, (type_, elements) in keys.items()
         for element in elements
-        # Whether the worker is idle or has signals depends on the moment.
-        if key.split(":")[2] == "w" and not (key.endswith(":i") and element[1][0] in "is")
+        if key.split(":")[2] == "w"
     }
+    return {(key, type_, letter) for key, type_, letter in found if (key[-1], letter) not in MOMENTARY}
 
 
 def without_history(keys: fixture.Keys) -> fixture.Keys:

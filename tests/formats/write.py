@@ -17,6 +17,11 @@ DAY = 86_400.0
 CENTURY = 36_500 * DAY
 
 
+async def reach(task: Any, state: str) -> None:
+    while (await task.info()).state != state:
+        await asyncio.sleep(0.01)
+
+
 async def write_maps(client: Any) -> None:
     await (await client.map("bytes")).set("all", bytes(range(256)))
     await (await client.map("text", codec=ponos.text)).set("grüße", "köln")
@@ -90,9 +95,12 @@ async def write_pool(client: Any, notes: Any) -> object:
         "first": ("later", {"key": "line", "tenant": "small"}),
         "big": ("later", {"tenant": "big"}),
     }
-    tasks = {
-        name: await pool.enqueue(kind, 21, task_id=name, **more) for name, (kind, more) in options.items()
-    }
+    tasks = {}
+    for name, (kind, more) in options.items():
+        tasks[name] = await pool.enqueue(kind, 21, task_id=name, **more)
+        # One at a time: a pool stores more if the worker finds many kinds ready at once.
+        if name in ("done", "dead", "parked", "running"):
+            await reach(tasks[name], name)
     batch = await pool.enqueue_batch("later", [1, 2], "later", "end of the batch")
     await notes.set("tasks", {"batch": batch.last} | {name: task.id for name, task in tasks.items()})
     await pool.schedule("leap", "double", 1, cron="30 3 29 2 *", zone="Europe/Berlin", paused=True)
@@ -101,9 +109,6 @@ async def write_pool(client: Any, notes: Any) -> object:
     await pool.dispatch("sleeper", "bob", None)
     await pool.notify("bob", "wake up")
     await started.wait()
-    for name in ("done", "dead", "parked"):
-        while (await tasks[name].info()).state != name:
-            await asyncio.sleep(0.01)
     return worker
 
 
@@ -149,8 +154,7 @@ async def write_durable(client: Any) -> None:
     await tasks[0].signal("address", "Köln")
     async with pool.work({"order": order, "nap": nap}):
         for task in tasks:
-            while (await task.info()).state != "waiting":
-                await asyncio.sleep(0.01)
+            await reach(task, "waiting")
 
 
 async def main(url: str) -> None:
