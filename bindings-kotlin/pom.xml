@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.github.ponos-dev</groupId>
   <artifactId>ponos</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <name>Ponos</name>
   <description>Replicated maps, event streams, worker pools and quorum rings for Kotlin</description>
   <url>https://github.com/ponos-dev/ponos</url>

@@ -2,4 +2,4 @@ module ponos-driver
 
 go 1.24
 
-require github.com/ponos-dev/ponos-go v0.3.0
+require github.com/ponos-dev/ponos-go v0.4.0
