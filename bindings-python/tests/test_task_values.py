@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, make_dataclass
 from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum, IntEnum
+from pathlib import Path
 from random import Random
 from typing import Any, Generic, Literal, NamedTuple, NewType, TypedDict, TypeVar
 from uuid import UUID
@@ -80,6 +81,15 @@ class Page(pydantic.BaseModel, Generic[T]):
 
 class Price(msgspec.Struct, rename="camel"):
     net_amount: Decimal
+
+
+class Point(NamedTuple):
+    x: int
+    y: int
+
+
+class Address(TypedDict):
+    street: str
 
 
 LOGIN = Login(userId=7, dryRun=True, token="abc")
@@ -230,7 +240,13 @@ def test_it_arrives(app, caplog, hint, value):
         (float, 2**53 + 1),
         (float, math.nan),
         (Page[float | None], Page[float | None](items=[math.inf])),
-        (Color, "green"),
+        (Cat, {}),
+        (Cat, "tom"),
+        (list[Cat] | None, [{}]),
+        (Login, {"user_id": "seven"}),
+        (Price, {}),
+        (tuple[int, int], (1, 2, 3)),
+        (int, NOW),
         (object, print),
     ],
     ids=str,
@@ -251,6 +267,8 @@ def test_it_is_refused(app, hint, value):
         (list[Cat], [Cat(7)], [Cat(7)]),
         (int, "7", "7"),
         (list[defaultdict[str, int]], [defaultdict(int)], [{}]),
+        (Cat, Dog("rex"), Cat("rex")),
+        (dict[datetime, int], {NOW.isoformat(): 1}, {NOW: 1}),
     ],
     ids=str,
 )
@@ -259,6 +277,153 @@ def test_what_a_release_let_pass_is_warned_of_and_refused_if_strict(app, caplog,
     assert "the argument value" in warnings(caplog)[0]
     with pytest.raises(TypeError, match="the argument value"):
         echo_of(ponos.App(app.url, "p", strict=True), hint).payload(value=value)
+
+
+#: Pairs of a hint and a value that does not fit it, which 0.2.0 delivers as it was given.
+LOOSE_VALUES = [
+    (dict[str, str], {"name": "Ann", "items": ["pen"]}),
+    (Literal["red"], "green"),
+    (Color, "green"),
+    (Path, "/srv/report"),
+    (UUID, "order-7"),
+    (datetime, 1_700_000_000),
+    (bytes, "plain text"),
+    (str, ["ann"]),
+    (list[str], "ann"),
+    (list[str] | None, {"to": "ann"}),
+    (int | str, [7]),
+    (Cat | Dog, {"wings": 2}),
+    (set[str], [["ann"]]),
+    (Point, [1, 2, 3]),
+    (Address, {"street": ["High Street"]}),
+    (pydantic.HttpUrl, "/home"),
+    (Cat, Cat(["tom"])),
+    (list[Cat] | None, [Cat(["tom"])]),
+]
+
+
+@pytest.mark.parametrize(("hint", "value"), LOOSE_VALUES, ids=str)
+def test_a_value_that_does_not_fit_passes_unless_strict(app, caplog, hint, value):
+    assert sent(app, hint, value) == (value, repr(value))
+    assert "the argument value of 'echo 0'" in warnings(caplog)[0]
+    assert "the result of 'echo 0'" in warnings(caplog)[-1]
+    with pytest.raises(TypeError, match="the argument value"):
+        echo_of(ponos.App(app.url, "p", strict=True), hint).payload(value=value)
+
+
+@pytest.mark.parametrize(
+    ("hint", "value"),
+    [
+        (list[Color], [Color.RED, "green"]),
+        (Kitten, Kitten(["tom"], date.max)),
+        (int | Cat, Cat(["tom"])),
+        (list[int] | list[Cat], [Cat(7)]),
+    ],
+    ids=str,
+)
+def test_what_fits_is_converted_beside_what_does_not(app, caplog, hint, value):
+    assert echo_of(app, hint).payload(value=value)
+    assert len(warnings(caplog)) == 1
+    assert sent(app, hint, value) == (value, repr(value))
+
+
+@pytest.mark.parametrize("hint", ["Unknown", "os.Unknown", "a list", [int], list[[int]]], ids=str)
+def test_an_annotation_that_is_no_type_lets_all_pass(app, caplog, hint):
+    @app.task
+    def spread(first: hint, *others: hint, **named: hint) -> None: ...
+
+    assert spread.payload([1], [2], last=[3]) == {"first": [1], "others": [[2]], "last": [3]}
+    assert warnings(caplog) == []
+
+
+def test_a_mismatch_is_logged_once_and_without_its_value(run, app, caplog):
+    @app.task
+    def paint(color: Color) -> msgspec.defstruct("Paint", [("color", Color)]):
+        return {"color": color}
+
+    async def story():
+        async with app.work():
+            for secret in ("hunter2", "swordfish"):
+                assert await (await paint.enqueue(secret)).result() == {"color": secret}
+
+    run(story())
+    cure = "correct the annotation or the value"
+    assert warnings(caplog) == [
+        f"the argument color of 'paint': the str in place of Color passes as it is; {cure}",
+        f"the result of 'paint' does not fit its type, and stays plain JSON; {cure}",
+    ]
+
+
+def test_a_mismatch_passes_however_its_task_was_added(run, app):
+    calls = asyncio.Queue()
+
+    @app.task
+    async def paint(day: date, *colors: Color, **labels: str) -> None:
+        calls.put_nowait((day, colors, labels))
+
+    @app.task
+    async def parent(job: ponos.Job[Any], name: str) -> None:
+        await paint.call(job, name, date.max, Color.RED, "green", rooms=["hall"])
+
+    stored = {"day": "9999-12-31", "colors": ["red", "green"], "rooms": ["hall"]}
+    expected = (date.max, (Color.RED, "green"), {"rooms": ["hall"]})
+    paint.enqueue(date.max, Color.RED, "green", rooms=["hall"])
+
+    async def story():
+        pool = (await app.open()).pool
+        async with app.work():
+            assert await calls.get() == expected
+            await pool.enqueue("paint", stored)
+            assert await calls.get() == expected
+            await pool.enqueue_many("paint", [stored])
+            assert await calls.get() == expected
+            await (await parent.enqueue("child")).result()
+            assert await calls.get() == expected
+            await pool.schedule("often", "paint", stored, every=0.01)
+            assert await calls.get() == expected
+
+    run(story())
+
+
+def test_a_strict_worker_declines_a_mismatch(run, url):
+    app = ponos.App(url, "p", strict=True)
+    echo = echo_of(app, Color)
+
+    async def story():
+        async with app.work():
+            task = await (await app.open()).pool.enqueue(echo.kind, {"value": "green"})
+            with pytest.raises(ponos.ConflictError, match="its payload does not fit the function"):
+                await task.result()
+        await app.close()
+
+    run(story())
+
+
+def test_a_typed_job_passes_a_mismatch_and_has_checkpoints_of_other_types(run, app, caplog):
+    @app.task(retries=0)
+    def paint(job: ponos.sync.Job[list[Color]]) -> bool:
+        return job.once("count", lambda: 7) == 7 and job.payload == [Color.RED, "green"]
+
+    async def story():
+        pool = (await app.open()).pool
+        async with app.work():
+            assert await (await pool.enqueue("paint", ["red", "green"])).result()
+
+    run(story())
+    assert len(warnings(caplog)) == 1
+
+
+def test_a_codec_passes_a_mismatch_unless_strict(app):
+    client = app.open_sync().client
+    cat = Cat(["tom"])
+    pool = client.pool("cats", codec=ponos.json(Cat))
+    with pool.work({"echo": lambda job: job.payload}):
+        assert pool.enqueue("echo", cat).result(timeout=60) == cat
+    strict = ponos.json(Cat, strict=True)
+    with pytest.raises(TypeError, match="does not fit"):
+        client.pool("strict cats", codec=strict).enqueue("echo", cat)
+    with pytest.raises(ponos.InvalidError, match="does not fit"):
+        strict.decode(b'{"name":["tom"]}')
 
 
 def test_what_is_stored_is_plain_json(app):
@@ -371,6 +536,7 @@ async def main():
     async with functions.work(), handlers.work():
         first = await later.enqueue(last)
         assert await (await later.options(after=[first.id]).enqueue(Day(datetime.date.min))).result() == last
+        assert await (await later.enqueue(Day("soon"))).result() == Day("soon")
         opened = await handlers.open()
         assert await (await opened.pool.enqueue("year", last)).result() == 9999
         untyped = await opened.client.pool("handlers", codec=ponos.json)
@@ -379,6 +545,7 @@ async def main():
 """
 
 
+@pytest.mark.ci
 def test_child_processes_do_the_same(python, tmp_path):
     (tmp_path / "days.py").write_text(IN_CHILDREN)
     ran = python(

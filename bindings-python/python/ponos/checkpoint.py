@@ -89,11 +89,7 @@ class _Usual(Form):
         self._usual = usual
 
     def decode(self, data: bytes) -> Any:
-        written = super().decode(data)
-        try:
-            return self._usual.read(written)
-        except TypeError:
-            return written
+        return self._usual.read_if_similar(super().decode(data))
 
 
 class _Annotated(Form):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from dataclasses import is_dataclass
 from json import JSONDecoder, JSONEncoder
 from reprlib import repr as shown
 from typing import Any, Generic, NoReturn, Protocol, TypeVar, get_origin
@@ -15,7 +14,9 @@ from ._ponos import Handle
 from .error import PonosError
 from .errors import InvalidError
 from .values import models
-from .values.declared import Declared, Stored, warn_once
+from .values.declared import Declared, warn_once
+from .values.hints import is_record
+from .values.tolerance import Rule, loose, similar, stored
 
 V = TypeVar("V")
 
@@ -103,7 +104,7 @@ class _Json(Checked[Any]):
 
     is_json = True
 
-    def __call__(self, kind: type[V]) -> Codec[V]:
+    def __call__(self, kind: type[V], *, strict: bool = False) -> Codec[V]:
         """JSON for the values of a class: a dataclass, a pydantic model or a msgspec struct; also `list[Order]` and the like.
 
             from dataclasses import dataclass
@@ -119,18 +120,17 @@ class _Json(Checked[Any]):
             assert orders["7"].items == ["pen"]
 
         Others read it as JSON, in any language. Fields that the class does not know are left out.
+
+        Args:
+            strict: Whether a field that does not fit its annotation is refused. Default: in a dataclass, it passes with a warning.
         """
-        is_class = isinstance(kind, type) and (is_dataclass(kind) or _writes_itself(kind))
+        is_class = isinstance(kind, type) and is_record(kind)
         if not is_class and get_origin(kind) is None:
             raise TypeError(f"json(…) takes a dataclass, a pydantic model or a msgspec struct, not {kind!r}")
-        return _Typed(kind, Stored)
+        return _Typed(kind, stored, strict)
 
     def for_tasks(self) -> Checked[Any]:
         return _task_json
-
-
-def _writes_itself(kind: object) -> bool:
-    return hasattr(kind, "model_validate_json") or hasattr(kind, "__struct_fields__")
 
 
 class _Typed(Checked[Any]):
@@ -139,17 +139,19 @@ class _Typed(Checked[Any]):
     is_json = True
     declared: Declared
 
-    def __init__(self, kind: Any, rules: type[Declared]) -> None:
+    def __init__(self, kind: Any, rule: Rule, strict: bool) -> None:
         self._kind = kind
+        self._strict = strict
         super().__init__(
             "json", self._write_checked, self._read_checked, object if get_origin(kind) else kind
         )
-        self.declared = rules(kind, f"a value of json({getattr(kind, '__name__', kind)})")
+        what = f"a value of json({getattr(kind, '__name__', kind)})"
+        self.declared = Declared(kind, what, strict=strict, rule=rule)
         # Maps and streams leave these to their libraries, which is several times as fast as reading each value back.
-        if rules is Stored and hasattr(kind, "model_validate_json"):
+        if rule is stored and hasattr(kind, "model_validate_json"):
             self._write = _write_model
             self._read = models.reader(kind)
-        elif rules is Stored and hasattr(kind, "__struct_fields__"):
+        elif rule is stored and hasattr(kind, "__struct_fields__"):
             self._write = msgspec.json.encode
             self._read = msgspec.json.Decoder(kind).decode
 
@@ -163,7 +165,9 @@ class _Typed(Checked[Any]):
         return value
 
     def for_tasks(self) -> Checked[Any]:
-        return _TypedTasks(self._kind, Declared)
+        # 0.2.0 took only classes here, so no program relies on a loose `list[int]`.
+        rule = loose if get_origin(self._kind) is None else similar
+        return _TypedTasks(self._kind, rule, self._strict)
 
 
 class _TypedTasks(_Typed):

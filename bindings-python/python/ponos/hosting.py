@@ -21,6 +21,7 @@ from .handling import _Call, _current, unwind
 from .lending import adopt, lender
 from .thread_job import adopter
 from .values.declared import Declared
+from .values.hints import usable_hint
 
 __all__ = [
     "AddingTask",
@@ -40,6 +41,7 @@ __all__ = [
     "set_timed",
     "task_codec",
     "unwind",
+    "usable_hint",
     "wait_for_enqueues",
 ]
 

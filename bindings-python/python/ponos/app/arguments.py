@@ -59,7 +59,7 @@ class Arguments:
         # Not before the first task: they may name classes further down in their module.
         types = {}
         for name, each in self._signature.parameters.items():
-            hint = self._hint(each.annotation) or Any
+            hint = hosting.usable_hint(self._hint(each.annotation) or Any)
             if each.kind is Parameter.VAR_POSITIONAL:
                 hint = GenericAlias(tuple, (hint, ...))
             elif each.kind is Parameter.VAR_KEYWORD:

@@ -24,6 +24,8 @@ class Change:
     #: Whether 0.2.0 made the same change, and a sound program may rely on it.
     is_customary: bool
     place: str = ""
+    #: Whether a dataclass, model or struct arrives as an unrelated one that its fields fit.
+    is_other_record: bool = False
 
     def __str__(self) -> str:
         how = "with another value" if self.given is self.arrived else f"as {self.arrived.__name__}"
@@ -52,6 +54,9 @@ def changes(given: Any, arrived: Any, in_model: bool = False) -> Iterator[Change
         yield Change(type(given), dict, True)
         for field in fields(given):
             yield from changes(getattr(given, field.name), arrived.get(field.name), in_model)
+    elif not in_model and _fields(given) is not None and _fields(arrived) is not None:
+        yield Change(type(given), type(arrived), False, is_other_record=True)
+        yield from _of_fields(given, arrived, not is_dataclass(given))
     elif type(given) is type(arrived):
         # A time in an hour that comes twice equals none of another zone, and NaN equals nothing.
         if not (isinstance(given, (datetime, Decimal)) and str(given) == str(arrived)):
@@ -64,6 +69,8 @@ def _is_other_form(given: Any, arrived: Any, in_model: bool) -> bool:
     """Whether one of the two is the plain JSON of the other."""
     if isinstance(arrived, (bytes, bytearray)):
         return False  # text that happens to be base64 was not meant so
+    if in_model and isinstance(given, str) and isinstance(arrived, (int, float)):
+        return True  # pydantic parses text that was assigned to a field without validation
     if isinstance(given, WRITABLE):
         return not isinstance(arrived, WRITABLE) or plain(arrived) == given
     return (in_model or _fields(given) is not None) and isinstance(arrived, WRITABLE)
@@ -74,15 +81,22 @@ def _of_dictionary(given: dict[Any, Any], arrived: dict[Any, Any], in_model: boo
         if key != other_key:
             was_written = in_model or isinstance(key, WRITABLE)
             is_same_text = plain_key(key) == plain_key(other_key)
-            yield Change(type(key), type(other_key), was_written and is_same_text, "(a key)")
+            is_parsed = isinstance(key, str) and not isinstance(other_key, (str, bytes))
+            yield Change(type(key), type(other_key), is_parsed or (was_written and is_same_text), "(a key)")
         yield from changes(part, other, in_model)
 
 
 def _of_record(given: Any, arrived: Any, in_model: bool) -> Iterator[Change]:
     if _generic(given) is not _generic(arrived):
         yield Change(type(given), type(arrived), True)
+    yield from _of_fields(given, arrived, in_model)
+
+
+def _of_fields(given: Any, arrived: Any, in_model: bool) -> Iterator[Change]:
     for name, is_carried in (_fields(arrived) or {}).items():
-        for change in changes(getattr(given, name, None), getattr(arrived, name, None), in_model):
+        if not hasattr(given, name):
+            continue  # it gets its default, and nothing is lost
+        for change in changes(getattr(given, name), getattr(arrived, name, None), in_model):
             is_customary = change.is_customary or not is_carried
             yield replace(change, place=f".{name}{change.place}", is_customary=is_customary)
 

@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Iterable, Sequence
-from dataclasses import is_dataclass
-from enum import EnumMeta
+from collections.abc import Collection, Iterable, Sequence
 from types import UnionType
 from typing import Any
 
 from .. import log_text
 from ..errors import InvalidError
 from .changes import Change, changes
-from .hints import SCALARS, cached, class_of, classes_within, is_typed_dict
+from .hints import SCALARS, cached, classes_within, is_typed_dict, usable_hint
 from .plain import plain
-from .restore import intolerant, restored
+from .restore import restored
+from .tolerance import Rule, Tolerance, exact, loose, similar
+
+CURE = "correct the annotation or the value"
 
 _log = log_text.logger("ponos.values")
 
@@ -27,14 +28,14 @@ def warn_once(text: str) -> None:
 class Declared:
     """Converts the values of one parameter, result or codec. `what` names that in errors and warnings.
 
-    Unless it is `strict`, it only warns of what 0.2.0 let pass: a tuple that arrives as a list, or a number in place of text.
+    A part that does not fit passes with a warning if the `rule` allows it. With `strict`, none does.
     """
 
-    def __init__(self, hint: Any, what: str, *, strict: bool = False) -> None:
-        self._hint: Any = hint if isinstance(hint, Hashable) else Any  # an annotation may be any expression
+    def __init__(self, hint: Any, what: str, *, strict: bool = False, rule: Rule = loose) -> None:
+        self._hint = usable_hint(hint)
         self._what = what
         self._strict = strict
-        self._tolerance = intolerant if strict else self._tolerates
+        self._rule = exact if strict else rule
 
     def needs_conversion(self) -> bool:
         """Whether it names a class that a codec does not return by itself."""
@@ -51,21 +52,25 @@ class Declared:
             written = plain(value)
         except (ValueError, RecursionError) as error:
             raise InvalidError(f"{self._what} cannot be written: {error!s:.600}") from error
-        self._check(value, written)
+        self._check(value, self.read(written))
         return written
 
     def read(self, written: Any) -> Any:
-        """The value of plain JSON. Raises `TypeError` if that does not fit."""
+        """The value of plain JSON. Raises `TypeError` for a mismatch that may not pass."""
+        return self._read(written, self._rule)
+
+    def read_if_similar(self, written: Any) -> Any:
+        """For JSON that may rightly be of another type, which then stays plain and causes no warning."""
         try:
-            return restored(self._hint, written, self._tolerance)
-        except Exception as error:  # noqa: BLE001 (a constructor may raise anything)
-            raise TypeError(f"{self._what} does not fit its type: {_reason(error):.600}") from None
+            return self._read(written, exact if self._strict else similar)
+        except TypeError:
+            return written
 
     def write_result(self, value: Any) -> Any:
         """As `write`, but a change is a warning: a task whose work is done must not die of it."""
         written = plain(value)
         try:
-            self._check(value, written)
+            self._check(value, self.read_result(written))
         except TypeError as error:
             warn_once(str(error))
         return written
@@ -74,19 +79,32 @@ class Declared:
         """As `read`, but what does not fit stays plain JSON."""
         try:
             return None if written is None else self.read(written)
-        except TypeError as error:
-            warn_once(str(error))
+        except TypeError:
+            # The error may quote the value, which would leak it and make each warning a new one.
+            warn_once(f"{self._what} does not fit its type, and stays plain JSON; {CURE}")
             return written
 
-    def _check(self, value: Any, written: Any) -> None:
-        arrived = self.read(written)
+    def _read(self, written: Any, rule: Rule) -> Any:
+        if type(written) is self._hint:
+            return written
+        tolerance = Tolerance(rule)
+        try:
+            value = restored(self._hint, written, tolerance)
+        except Exception as error:  # noqa: BLE001 (a constructor may raise anything)
+            raise TypeError(f"{self._what} does not fit its type: {_reason(error):.600}") from None
+        for hint, found in tolerance.mismatches:
+            wanted = hint.__name__ if isinstance(hint, type) else hint
+            warn_once(f"{self._what}: the {found.__name__} in place of {wanted} passes as it is; {CURE}")
+        return value
+
+    def _check(self, value: Any, arrived: Any) -> None:
         if arrived is value:
             return
         for change in changes(value, arrived):
             if self._allows(change):
                 continue
             text = f"{self._what}: {change}; declare a type that restores it"
-            if self._strict or not change.is_customary:
+            if self._strict or not self._is_customary(change):
                 raise TypeError(text)
             warn_once(text)
 
@@ -97,26 +115,10 @@ class Declared:
         is_abstract = bool(classes_within(self._hint) & {Sequence, Collection, Iterable})
         return is_abstract and change.given is tuple and change.arrived is list
 
-    def _tolerates(self, hint: Any, value: Any) -> bool:
-        if value is None:  # as in `name: str = None`
-            return True
-        if not self._is_unchecked(hint, value):
-            return False
-        warn_once(f"{self._what} has a {type(value).__name__} in place of {getattr(hint, '__name__', hint)}")
-        return True
-
-    def _is_unchecked(self, hint: Any, value: Any) -> bool:
-        if hint in (str, int, float, bool):
-            return type(value) in SCALARS
-        is_base_class = type(value) in getattr(hint, "__mro__", ())
-        return is_base_class and not isinstance(hint, EnumMeta)
-
-
-class Stored(Declared):
-    """The type of a map, stream or store. No other worker can take over there, so all that 0.2.0 has read is still read."""
-
-    def _is_unchecked(self, hint: Any, value: Any) -> bool:
-        return hint is not type(None) and not is_dataclass(class_of(hint))
+    def _is_customary(self, change: Change) -> bool:
+        # A class that the hint names has to arrive as itself, not as another member of its union.
+        is_stand_in = change.is_other_record and change.given not in classes_within(self._hint)
+        return change.is_customary or is_stand_in
 
 
 def _reason(error: Any) -> str:

@@ -14,6 +14,9 @@ SCALARS = frozenset({str, int, float, bool, NoneType})
 
 UNIONS = (Union, UnionType)
 
+#: What an annotation raises that only type checkers can evaluate.
+EVALUATION_ERRORS = (NameError, AttributeError, SyntaxError, TypeError)
+
 F = TypeVar("F", bound=Callable[..., object])
 
 
@@ -30,6 +33,25 @@ def class_of(hint: Any) -> Any:
 def is_typed_dict(hint: Any) -> bool:
     """Whether it is a `TypedDict`, also one of `typing_extensions`."""
     return hasattr(class_of(hint), "__required_keys__")
+
+
+def is_record(kind: Any) -> bool:
+    """Whether it is a dataclass, a pydantic model or a msgspec struct."""
+    return is_dataclass(kind) or hasattr(kind, "model_validate_json") or hasattr(kind, "__struct_fields__")
+
+
+def is_hashable(value: object) -> bool:
+    """Unlike `isinstance(value, Hashable)`, this also looks at the parts of the value."""
+    try:
+        hash(value)
+    except TypeError:
+        return False
+    return True
+
+
+def usable_hint(annotation: Any) -> Any:
+    """An annotation may be any expression. One that has no hash, such as `[int]`, counts as `Any`."""
+    return annotation if is_hashable(annotation) else Any
 
 
 def unwrapped(hint: Any) -> Any:
@@ -54,10 +76,10 @@ def field_hints(hint: Any) -> dict[str, Any]:
     )
     try:
         hints = get_type_hints(kind)
-    except NameError:
+    except EVALUATION_ERRORS:
         hints = {name: _evaluated(annotation, kind) for name, annotation in written.items()}
     arguments = _type_arguments(hint)
-    return {name: _filled(hints[name], arguments) for name in written}
+    return {name: _filled(usable_hint(hints[name]), arguments) for name in written}
 
 
 def _evaluated(annotation: object, kind: type) -> Any:
@@ -66,7 +88,7 @@ def _evaluated(annotation: object, kind: type) -> Any:
     holder = type("Holder", (), {"__annotations__": {"it": annotation}})
     try:
         return get_type_hints(holder, names, {kind.__name__: kind})["it"]
-    except NameError:
+    except EVALUATION_ERRORS:
         return Any
 
 

@@ -8,30 +8,35 @@ from __future__ import annotations
 
 import json
 from collections import Counter, OrderedDict, deque
-from collections.abc import Callable, Iterable, Mapping, Set  # noqa: PYI025 (the abstract one is meant)
+from collections.abc import Iterable, Mapping, Set  # noqa: PYI025 (the abstract one is meant)
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from enum import EnumMeta
-from typing import Any, Literal, get_args
+from types import NoneType
+from typing import Any, Literal, NamedTuple, get_args
 
 import msgspec
 
 from . import models
-from .hints import SCALARS, UNIONS, cached, class_of, classes_within, field_hints, is_typed_dict, unwrapped
+from .hints import (
+    SCALARS,
+    UNIONS,
+    cached,
+    class_of,
+    classes_within,
+    field_hints,
+    is_hashable,
+    is_record,
+    is_typed_dict,
+    unwrapped,
+)
 from .plain import plain
-
-#: Says whether a value that does not fit a hint passes as it is.
-Tolerance = Callable[[Any, Any], bool]
+from .tolerance import Tolerance, exact
 
 MISFITS = (TypeError, ValueError, NameError, msgspec.ValidationError)
 
 
-def intolerant(hint: Any, value: Any) -> bool:
-    """Lets nothing pass."""
-    return False
-
-
-def restored(hint: Any, value: Any, tolerates: Tolerance) -> Any:
+def restored(hint: Any, value: Any, tolerance: Tolerance) -> Any:
     """The value with the type of the hint. Raises one of `MISFITS`, or whatever a constructor raises."""
     if hint is Any or type(value) is hint:
         return value
@@ -42,11 +47,11 @@ def restored(hint: Any, value: Any, tolerates: Tolerance) -> Any:
         except MISFITS as error:
             refusal = error
     if (inner := unwrapped(hint)) is not hint:
-        return restored(inner, value, tolerates)
-    made = _by_parts(hint, value, tolerates)
+        return restored(inner, value, tolerance)
+    made = _by_parts(hint, value, tolerance)
     if made is not NotImplemented:
         return made
-    if tolerates(hint, value):
+    if tolerance.admit(hint, value):
         return value
     raise refusal or TypeError(f"expected {hint}, got {type(value).__name__}")
 
@@ -65,54 +70,82 @@ def _unknown(hint: Any, value: Any) -> Any:
     raise TypeError(f"JSON cannot be read as {hint}")
 
 
-def _by_parts(hint: Any, value: Any, tolerates: Tolerance) -> Any:
+def _by_parts(hint: Any, value: Any, tolerance: Tolerance) -> Any:
     """`NotImplemented` if the value does not have the shape of the hint."""
     kind = class_of(hint)
     if kind in UNIONS:
-        return _member(get_args(hint), value, tolerates)
+        return _member(get_args(hint), value, tolerance)
     if kind is Literal or isinstance(kind, EnumMeta):
         choices: Iterable[Any] = get_args(hint) or hint
         return next((each for each in choices if plain(each) == value), NotImplemented)
     if not isinstance(kind, type) or getattr(kind, "_is_protocol", False):
         return value  # nothing is known of it
     if models.is_pydantic(kind) and value is not None:
-        return _unknown(hint, value)
+        return _pydantic(hint, value, tolerance)
     if isinstance(value, dict) and (is_dataclass(kind) or is_typed_dict(kind)):
-        return _record(hint, value, tolerates)
+        return _record(hint, value, tolerance)
     if isinstance(value, dict) and issubclass(kind, Mapping):
         keys, items, *_ = (*get_args(hint), Any, Any)
-        made = {_key(keys, key, tolerates): restored(items, each, tolerates) for key, each in value.items()}
-        return kind(made) if kind in (OrderedDict, Counter) else _in_place_of(kind, made, tolerates)
+        made = {_key(keys, key, tolerance): restored(items, each, tolerance) for key, each in value.items()}
+        return kind(made) if kind in (OrderedDict, Counter) else _in_place_of(kind, made, tolerance)
     if isinstance(value, list) and issubclass(kind, Iterable):
-        return _collection(hint, value, tolerates)
+        return _collection(hint, value, tolerance)
     return value if isinstance(value, bool) and kind in (int, float) else NotImplemented
 
 
-def _in_place_of(kind: type, made: Any, tolerates: Tolerance) -> Any:
+def _in_place_of(kind: type, made: Any, tolerance: Tolerance) -> Any:
     """A class such as `defaultdict` cannot be made of its items alone."""
-    return made if isinstance(made, kind) or tolerates(kind, made) else NotImplemented
+    return made if isinstance(made, kind) or tolerance.admit(kind, made) else NotImplemented
 
 
-def _member(members: tuple[Any, ...], value: Any, tolerates: Tolerance) -> Any:
-    """The first member of a union that writes this very JSON, or else the first that reads it."""
+def _pydantic(hint: Any, value: Any, tolerance: Tolerance) -> Any:
+    try:
+        return _unknown(hint, value)
+    except MISFITS:
+        if is_record(class_of(hint)) or not tolerance.admit(hint, value):
+            raise
+        return value
+
+
+def _member(members: tuple[Any, ...], value: Any, tolerance: Tolerance) -> Any:
+    """The value as the member of a union that reads it under the strictest rule."""
     if type(value) in SCALARS and type(value) in members:
         return value
-    for tolerance in (intolerant, tolerates):
-        fitting = []
-        for member in members:
+    choices = [member for member in members if member is not NoneType]
+    for rule in tolerance.rules_from_strictest():
+        readings = []
+        for member in choices:
+            # Only the mismatches of the chosen member count.
+            trial = Tolerance(rule)
             with suppress(*MISFITS):
-                fitting.append(restored(member, value, tolerance))
-        if len(fitting) > 1:
-            return next((each for each in fitting if plain(each) == value), fitting[0])
-        if fitting:
-            return fitting[0]
+                readings.append(_Reading(restored(member, value, trial), trial))
+        if readings:
+            best = _best(readings, value)
+            tolerance.mismatches += best.tolerance.mismatches
+            return best.value
     return NotImplemented
 
 
-def _record(hint: Any, value: dict[str, Any], tolerates: Tolerance) -> Any:
+class _Reading(NamedTuple):
+    """A value as one member of a union."""
+
+    value: Any
+    tolerance: Tolerance
+
+
+def _best(readings: list[_Reading], written: Any) -> _Reading:
+    """The first that writes this very JSON, or else the first. One that only lets it pass comes last."""
+    if len(readings) == 1:
+        return readings[0]
+    converted = [each for each in readings if each.value is not written or not each.tolerance.mismatches]
+    candidates = converted or readings
+    return next((each for each in candidates if plain(each.value) == written), candidates[0])
+
+
+def _record(hint: Any, value: dict[str, Any], tolerance: Tolerance) -> Any:
     kind = class_of(hint)
     hints = field_hints(hint)
-    known = {name: restored(hints[name], each, tolerates) for name, each in value.items() if name in hints}
+    known = {name: restored(hints[name], each, tolerance) for name, each in value.items() if name in hints}
     if is_typed_dict(kind):
         return value | known
     later = {field.name for field in fields(kind) if not field.init}
@@ -122,26 +155,30 @@ def _record(hint: Any, value: dict[str, Any], tolerates: Tolerance) -> Any:
     return made
 
 
-def _key(hint: Any, key: str, tolerates: Tolerance) -> Any:
+def _key(hint: Any, key: str, tolerance: Tolerance) -> Any:
     with suppress(*MISFITS):
-        return restored(hint, key, intolerant)
+        return restored(hint, key, Tolerance(exact))
     with suppress(*MISFITS):
-        return restored(hint, json.loads(key), intolerant)
-    return restored(hint, key, tolerates)
+        return restored(hint, json.loads(key), Tolerance(exact))
+    return restored(hint, key, tolerance)
 
 
-def _collection(hint: Any, value: list[Any], tolerates: Tolerance) -> Any:
+def _collection(hint: Any, value: list[Any], tolerance: Tolerance) -> Any:
     kind = class_of(hint)
     hints = get_args(hint) or (Any, ...)
     if issubclass(kind, (str, bytes, bytearray, Mapping)):
         return NotImplemented
     if hasattr(kind, "_fields"):
+        if len(value) != len(kind._fields):
+            return NotImplemented
         named = field_hints(hint)
         parts = zip(kind._fields, value, strict=True)
-        return kind(*(restored(named.get(name, Any), each, tolerates) for name, each in parts))
+        return kind(*(restored(named.get(name, Any), each, tolerance) for name, each in parts))
     if kind is tuple and hints[-1] is not ...:
-        return tuple(restored(part, each, tolerates) for part, each in zip(hints, value, strict=True))
-    items = [restored(hints[0], each, tolerates) for each in value]
+        return tuple(restored(part, each, tolerance) for part, each in zip(hints, value, strict=True))
+    items = [restored(hints[0], each, tolerance) for each in value]
+    if issubclass(kind, Set) and not all(map(is_hashable, items)):
+        return _in_place_of(kind, items, tolerance)
     if kind in (tuple, frozenset, deque):
         return kind(items)
-    return _in_place_of(kind, set(items) if issubclass(kind, Set) else items, tolerates)
+    return _in_place_of(kind, set(items) if issubclass(kind, Set) else items, tolerance)
