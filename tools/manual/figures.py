@@ -8,7 +8,9 @@ from typing import Any
 
 from pages import ROOT
 
-TABLES: dict[str, list[dict[str, Any]]] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text())
+SETTINGS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text())
+ENGINES: dict[str, str] = SETTINGS["engines"]
+TABLES: dict[str, list[dict[str, Any]]] = {name: rows for name, rows in SETTINGS.items() if name != "engines"}
 RATE = "ops_per_s"
 NANOSECONDS = {"ns_per_op": 1, "mean_us": 1e3, "p50_us": 1e3, "p99_us": 1e3, "ms": 1e6}
 
@@ -48,7 +50,7 @@ def line(row: dict[str, Any]) -> str:
     part, program, bench, figure = row["of"]
     unit = row.get("unit", "")
     ours = medians(part)[program, bench, figure]
-    cells = [row["what"], with_unit(ours, figure, unit)]
+    cells = [row["what"], engines(row), with_unit(ours, figure, unit)]
     if "peer" in row:
         peer = row["peer"]
         theirs = medians(part)[peer.get("program", program), peer.get("bench", bench), figure]
@@ -56,12 +58,25 @@ def line(row: dict[str, Any]) -> str:
     return f"| {' | '.join(cells)} |\n"
 
 
-def table(name: str) -> str:
+def engines(row: dict[str, Any]) -> str:
+    ours: str = row["engine"]
+    if "peer" not in row:
+        return ours
+    theirs = row["peer"].get("engine")
+    return f"{ours}, against {theirs}" if theirs else f"both on {ours}"
+
+
+def rows_of(name: str) -> list[dict[str, Any]]:
     """The table `headlines` has the rows that are marked as such."""
     if name == "headlines":
-        rows = [row for rows in TABLES.values() for row in rows if row.get("headline")]
-    else:
-        rows = TABLES[name]
-    columns = ["What", "Ponos", "Compared with", "Ponos is"] if "peer" in rows[0] else ["What", "Ponos"]
+        return [row for other in TABLES for row in rows_of(other) if row.get("headline")]
+    return [row | {"engine": ENGINES[name]} for row in TABLES[name]]
+
+
+def table(name: str) -> str:
+    rows = rows_of(name)
+    columns = ["What", "Engine", "Ponos"]
+    if "peer" in rows[0]:
+        columns += ["Compared with", "Ponos is"]
     head = f"| {' | '.join(columns)} |\n{'|---' * len(columns)}|\n"
     return head + "".join(map(line, rows))
