@@ -2,12 +2,13 @@
 # Keeps the public API of every release: tools/api/main.py says how.
 #   tools/api.sh [SURFACE…]         fails if something of a listing in tests/api is gone or narrower
 #   tools/api.sh --write RELEASE    lists the API of this tree as that of a release; tools/record.sh calls it
-# The surfaces python, node, go, rust and tracing need only the source. kotlin needs the installed jar; command, dashboard, sidecar,
-# urls and metrics need the installed wheel.
+# The surfaces python, node, go, rust, features and tracing need only the source. kotlin needs the installed jar; command, dashboard,
+# sidecar, urls, metrics and sql need the installed wheel. metrics also starts a redis-server, and sql a Postgres.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 if [ ! -x .venv/bin/python ]; then
     echo "there is no .venv: run make setup" >&2
     exit 1
 fi
+export PYTHONPATH=$PWD/tests/support/python
 PYTHONDONTWRITEBYTECODE=1 exec .venv/bin/python tools/api/main.py "$@"

@@ -24,6 +24,7 @@ from main import SURFACES
         ("urls", "sqlite://?sync", ["sqlite://?schema"]),
         ("urls", "postgres://?ApplicationName", ["postgres://?sync"]),
         ("metrics", "ponos_tasks{state}", ["ponos_tasks{gone}", "ponos_tasks counter", "ponos_gone gauge"]),
+        ("features", "ponos/sqlite", ["ponos/gone", "ponos/default enables sqlite"]),
         ("tracing", "otelponos Send", ["otelponos start"]),
     ],
 )

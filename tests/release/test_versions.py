@@ -4,9 +4,11 @@ import re
 
 import pytest
 from listing import ROOT, version
+from main import SURFACES
 
 NUMBER = r"(\d+\.\d+\.\d+)"
 GO_MODULE = rf"ponos-go\S* v{NUMBER}"
+UNLISTED_SURFACES = {"0.2.0": {"features", "sql"}}
 PLACES = {
     "package.json": rf'"version": "{NUMBER}"',
     "bindings-node/package.json": rf'"version": "{NUMBER}"',
@@ -25,9 +27,37 @@ def test_a_file_has_the_version_of_the_workspace(file: str) -> None:
     assert set(re.findall(PLACES[file], (ROOT / file).read_text())) == {version()}
 
 
+def releases() -> set[str]:
+    return set(re.findall(rf"(?m)^## {NUMBER}$", (ROOT / "CHANGELOG.md").read_text()))
+
+
+def test_only_the_version_of_the_tree_may_be_unreleased() -> None:
+    headings = set(re.findall(r"(?m)^## (\d.*)$", (ROOT / "CHANGELOG.md").read_text()))
+    assert headings - releases() <= {f"{version()} (unreleased)", "0.1.0 preview"}
+
+
+def test_an_unreleased_version_has_no_record() -> None:
+    """`make record` keeps a file that exists, so an early record would lack what is added after it."""
+    listed = {folder.name for folder in ROOT.glob("tests/api/*.*.*")}
+    stored = {file.stem for file in ROOT.glob("tests/formats/releases/*")}
+    assert listed | stored <= releases()
+
+
+def test_the_guide_has_the_commit_of_each_earlier_release() -> None:
+    named = re.findall(rf"(?m)^\| {NUMBER} \| `[0-9a-f]+` \|", (ROOT / "docs/upgrading.md").read_text())
+    # A release cannot name its own commit, and a later commit must have another version.
+    assert set(named) == releases() - {version()}
+
+
+def test_each_release_lists_every_surface() -> None:
+    for release in releases() - {"0.1.0"}:
+        listed = {file.stem for file in ROOT.glob(f"tests/api/{release}/*.txt")}
+        assert set(SURFACES) - listed == UNLISTED_SURFACES.get(release, set()), "run make record"
+
+
 def test_each_release_is_on_record() -> None:
     # The record of 0.1.0 is filed under its commits and formats.
-    released = set(re.findall(rf"(?m)^## {NUMBER}$", (ROOT / "CHANGELOG.md").read_text())) - {"0.1.0"}
+    released = releases() - {"0.1.0"}
     assert released
     for release in released:
         for file in (

@@ -27,7 +27,8 @@ def module(name: str) -> Any:
     folders = [str(package.parent) for package in HOME.glob("lib/*/site-packages/ponos")]
     if not folders:
         raise ToolError("the wheel is not installed: run make package")
-    sys.path.extend(folders)
+    # In front, because `make develop` lets .venv import the sources.
+    sys.path[:0] = folders
     return importlib.import_module(name)
 
 
@@ -56,6 +57,14 @@ def redis() -> Iterator[Any]:
     """Runs an empty Redis, as the tests of stored formats do."""
     sys.path.append(str(ROOT / "tests/formats"))
     with importlib.import_module("fixture").running() as server:
+        yield server
+
+
+@contextmanager
+def postgres() -> Iterator[Any]:
+    """Runs a Postgres with the schema that the wheel creates."""
+    with importlib.import_module("ponos_testing.postgres").Postgres("fsync=off") as server:
+        module("ponos.sync").open(server.url).close()
         yield server
 
 

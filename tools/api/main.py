@@ -2,7 +2,7 @@
 
 tests/api/RELEASE/SURFACE.txt is a listing. Those of Python, Node and Rust are programs: each line uses one name with the types that the
 release gave it, and the language's own type checker compiles them against this tree. That of Go is the package's declarations, which
-apidiff compares. The others are compared with the installed packages. No old commit is built.
+apidiff compares. The others are compared with the source or the installed packages. No old commit is built.
 
 tests/api/RELEASE/exceptions.toml has the names that could not be kept, each with words that docs/upgrading.md has to say about it.
 """
@@ -17,6 +17,7 @@ import tomllib
 from pathlib import Path
 
 from command_api import Command
+from features_api import Features
 from go_api import Go
 from kotlin_api import Kotlin
 from listing import ROOT, Broken, Surface, ToolError
@@ -25,6 +26,7 @@ from node_api import Node
 from python_api import Python
 from routes_api import Dashboard, Sidecar
 from rust_api import Rust
+from sql_api import Sql
 from tracing_api import Tracing
 from urls_api import Urls
 
@@ -35,6 +37,7 @@ SURFACES: dict[str, type[Surface]] = {
     "node": Node,
     "go": Go,
     "rust": Rust,
+    "features": Features,
     "tracing": Tracing,
     "kotlin": Kotlin,
     "command": Command,
@@ -42,6 +45,7 @@ SURFACES: dict[str, type[Surface]] = {
     "sidecar": Sidecar,
     "urls": Urls,
     "metrics": Metrics,
+    "sql": Sql,
 }
 
 
