@@ -14,9 +14,10 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-sys.path += [str(Path(__file__).parents[2] / folder) for folder in ("benches", "tests/postgres")]
+sys.path += [str(Path(__file__).parents[2] / folder) for folder in ("benches", "tests/support/python")]
 
-from postgres_server import Postgres, programs
+from ponos_testing.postgres import Postgres
+from ponos_testing.programs import postgres_bin
 from programs import first_line, running, tell
 from systems import SYSTEMS, proxy
 
@@ -119,7 +120,7 @@ class Bench:
 
     def statements_per_second(self, statement: str) -> float:
         options = ["--no-vacuum", "--protocol=extended", "--client=8", "--time=5", "--file=-", self.url]
-        report = subprocess.check_output([programs() / "pgbench", *options], input=statement, text=True)
+        report = subprocess.check_output([postgres_bin() / "pgbench", *options], input=statement, text=True)
         return float(re.findall(r"tps = ([\d.]+)", report)[0])
 
     def sql(self) -> Iterator[Sample]:
@@ -130,7 +131,7 @@ class Bench:
     def snapshot(self, minutes: float) -> Iterator[Sample]:
         yield {"bench": "before_snapshot", "ops_per_s": self.drain()[0]}
         with running(
-            programs() / "psql", "--no-psqlrc", "--quiet", "--tuples-only", self.server.url
+            postgres_bin() / "psql", "--no-psqlrc", "--quiet", "--tuples-only", self.server.url
         ) as holder:
             tell(holder, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;")
             first_line(holder)

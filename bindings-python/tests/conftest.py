@@ -1,20 +1,21 @@
-"""Every story runs on both event loops and has an engine of its own."""
+"""Every story has an engine of its own. It runs on asyncio's event loop, and in `make ci` on uvloop."""
 
 import asyncio
 import itertools
 import os
-import shutil
 import signal
-import socket
 import subprocess
 import sys
-import time
 from collections.abc import Callable, Coroutine, Iterator
 from contextlib import AbstractContextManager, contextmanager
+from importlib.metadata import distributions
+from pathlib import Path
 from typing import Any
 
 import pytest
-import uvloop
+from ponos_testing.interpreter import python_with_ponos
+from ponos_testing.redis import Redis, running_redis
+from ponos_testing.tiers import IS_FULL
 
 Story = Coroutine[Any, Any, Any]
 # A program that a shell starts in the background ignores Ctrl-C, and so would all that the tests start.
@@ -23,9 +24,37 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 _numbers = itertools.count()
 
 
-@pytest.fixture(params=["asyncio", "uvloop"])
+@pytest.hookimpl(tryfirst=True)
+def pytest_cmdline_main(config: pytest.Config) -> None:
+    """Hands the run over to .venv, so that nobody has to activate it."""
+    python = python_with_ponos()
+    if python is None:
+        raise pytest.UsageError("the Python package is not built: run `make develop` at the root of the tree")
+    if python == sys.executable:
+        return
+    # pytest has redirected standard input already, and the new process needs it for --pdb.
+    if capture := config.pluginmanager.get_plugin("capturemanager"):
+        capture.stop_global_capturing()
+    os.execv(python, [python, "-m", "pytest", *config.invocation_params.args])
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """A test that is named by its node id runs whatever its tier: see pytest.ini."""
+    for argument in config.args:
+        file, _, name = argument.partition("::")
+        if not name:
+            continue
+        path = (config.invocation_params.dir / file).resolve()
+        for item in items:
+            function = item.name.partition("[")[0]
+            if name in (item.name, function) and item.path.resolve() == path:
+                item.add_marker("named")
+
+
+@pytest.fixture(params=["asyncio", pytest.param("uvloop", marks=pytest.mark.ci)])
 def new_loop(request: pytest.FixtureRequest) -> Callable[[], asyncio.AbstractEventLoop]:
-    return asyncio.new_event_loop if request.param == "asyncio" else uvloop.new_event_loop
+    return pytest.importorskip(request.param).new_event_loop
 
 
 @pytest.fixture
@@ -55,44 +84,44 @@ def python() -> Callable[..., subprocess.CompletedProcess[str]]:
     return program
 
 
-@contextmanager
-def running(port: int) -> Iterator[str]:
-    """A redis-server on this port, and its URL; it is killed at the end."""
-    program = os.environ.get("PONOS_REDIS_SERVER", "redis-server")
-    assert shutil.which(program), f"there is no {program}: run `make setup`"
-    command = [program, "--bind", "127.0.0.1", "--port", str(port), "--save", "", "--loglevel", "warning"]
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
-        try:
-            end = time.monotonic() + 120
-            while socket.socket().connect_ex(("127.0.0.1", port)) != 0:
-                assert time.monotonic() < end, "the server does not answer"
-                time.sleep(0.005)
-            yield f"redis://127.0.0.1:{port}"
-        finally:
-            process.kill()
-
-
 @pytest.fixture
-def start_server() -> Iterator[Callable[[], AbstractContextManager[str]]]:
+def start_server(tmp_path_factory: pytest.TempPathFactory) -> Callable[[], AbstractContextManager[str]]:
     """Starts a redis-server of the test's own, each time on the same port."""
-    # While this socket is bound, the system gives its port to nobody else. The server can still listen there.
-    with socket.socket() as reservation:
-        reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        reservation.bind(("127.0.0.1", 0))
-        yield lambda: running(reservation.getsockname()[1])
+    redis = Redis(tmp_path_factory.mktemp("redis"))
+
+    @contextmanager
+    def running() -> Iterator[str]:
+        with redis:
+            yield redis.url
+
+    return running
 
 
 @pytest.fixture
-def server(start_server: Callable[[], AbstractContextManager[str]]) -> Iterator[str]:
+def server() -> Iterator[str]:
     """The URL of a redis-server of the test's own."""
-    with start_server() as url:
-        yield f"{url}?timeout=60s&connect_timeout=60s"
+    with running_redis() as redis:
+        yield redis.patient_url
+
+
+@pytest.fixture
+def wheel() -> None:
+    """For a test that reads the metadata of the package, which `make develop` does not write."""
+    if not list(distributions(name="ponos")):
+        pytest.skip("needs the wheel: run `make package`, and use target/installed/python/bin/python")
+
+
+@pytest.fixture
+def procfs() -> None:
+    """For a test that looks at processes, threads or descriptors."""
+    if not Path("/proc/self/stat").exists():
+        pytest.skip("there is no /proc")
 
 
 @pytest.fixture
 def is_full() -> bool:
     """Whether this run is part of `make test-full`."""
-    return os.environ.get("PONOS_FULL") == "1"
+    return IS_FULL
 
 
 @pytest.fixture

@@ -3,14 +3,13 @@
 import ast
 import asyncio
 import inspect
-import os
 import re
-from pathlib import Path
 
 import ponos
 import pytest
+from ponos_testing.paths import ROOT
 
-PAGE = Path(os.environ["PONOS_ROOT"], "docs/coming-from.md").read_text()
+PAGE = (ROOT / "docs/coming-from.md").read_text()
 
 #: What is there before the first line: a pool whose worker has handlers, and `job`, a task that runs.
 BEFORE = """

@@ -3,15 +3,16 @@
 import re
 import subprocess
 import sys
-from pathlib import Path
 
 import ponos
 import ponos.sync
+import pytest
+from ponos_testing.paths import ROOT
 
-ROOT = Path(__file__).parents[2]
 ORDER = [sys.executable, ROOT / "examples/python/order.py"]
 
 
+@pytest.mark.ci
 def test_airports_are_counted_exactly_though_workers_are_killed(server: str) -> None:
     program = ROOT / "examples/python/airports.py"
     ran = subprocess.run(
@@ -31,6 +32,7 @@ def test_one_order_is_shipped_and_one_refunded() -> None:
     assert (ran.stdout.splitlines(), ran.stderr, ran.returncode) == (lines, "", 0)
 
 
+@pytest.mark.ci
 def test_the_worker_of_orders_runs_until_it_is_terminated(server: str) -> None:
     with subprocess.Popen([*ORDER, "work", server], stdout=subprocess.PIPE, text=True) as worker:
         try:

@@ -7,6 +7,8 @@ from collections.abc import Callable
 
 import pytest
 
+pytestmark = pytest.mark.ci
+
 BEGIN = """
 import asyncio, os, sys, threading, time
 import ponos

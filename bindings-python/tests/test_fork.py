@@ -5,6 +5,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.ci
+
 CHILD = """
 import asyncio, os, sys
 import ponos

@@ -8,9 +8,12 @@ from pathlib import Path
 
 import ponos
 import pytest
+from ponos_testing.tiers import IS_FULL
+
+pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("procfs")]
 
 #: Without PONOS_FULL=1, counts and slack are both divided by this: the bytes that a call may leave stay the same.
-DIVISOR = 1 if os.environ.get("PONOS_FULL") == "1" else 5
+DIVISOR = 1 if IS_FULL else 5
 
 #: By how much memory may grow after the warm-up, in KiB: what is kept of each client would be far more.
 SLACK = 16 * 1024 // DIVISOR

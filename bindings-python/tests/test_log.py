@@ -5,13 +5,7 @@ import time
 
 import ponos
 import pytest
-
-
-def until(true, seconds=60.0):
-    limit = time.monotonic() + seconds
-    while not true() and time.monotonic() < limit:
-        time.sleep(0.005)
-    assert true()
+from ponos_testing.waiting import until
 
 
 def test_records_come_when_they_are_asked_for(run, url, caplog):

@@ -6,7 +6,7 @@ import sys
 import ponos
 import ponos.sync
 import pytest
-from test_log import until
+from ponos_testing.waiting import until
 
 CRASHING_WORKER = """
 import os, sys, time, ponos.sync
@@ -51,6 +51,7 @@ def crash(server):
     return worker.pid
 
 
+@pytest.mark.ci
 def test_a_crashed_attempt_names_its_process_and_keeps_its_log(server):
     with ponos.sync.open(server) as client:
         pool = client.pool("jobs", codec=ponos.json, lease=1)
@@ -64,6 +65,7 @@ def test_a_crashed_attempt_names_its_process_and_keeps_its_log(server):
         assert [(line.attempt, line.text) for line in task.logs().lines][:1] == [(1, "loading the photo")]
 
 
+@pytest.mark.ci
 def test_the_task_of_the_last_worker_is_cancelled_and_deleted_after_its_death(server):
     with ponos.sync.open(server) as client:
         pool = client.pool("jobs", codec=ponos.json, lease=1)

@@ -10,6 +10,9 @@ from pathlib import Path
 import ponos
 import ponos.sync
 import pytest
+from ponos_testing.waiting import until
+
+pytestmark = pytest.mark.ci
 
 PROGRAM = """
 import asyncio, ctypes, multiprocessing, os, subprocess, sys, threading, time
@@ -130,10 +133,9 @@ def wait_for_end(*pids):
         except OSError:
             return False
 
-    end = time.monotonic() + 60
-    while any(map(runs, pids)):
-        assert time.monotonic() < end
-        time.sleep(0.01)
+    if not Path("/proc/self/stat").exists():
+        pytest.skip("without /proc, every process would seem to have ended")
+    until(lambda: not any(map(runs, pids)), f"the end of {pids}", timeout_seconds=60)
 
 
 def error_of(task):

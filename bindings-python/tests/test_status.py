@@ -3,6 +3,10 @@
 import asyncio
 
 import ponos
+import pytest
+from ponos_testing.waiting import until_async
+
+pytestmark = pytest.mark.ci
 
 
 def test_a_lost_server_and_its_return_are_told(run, start_server):
@@ -13,22 +17,20 @@ def test_a_lost_server_and_its_return_are_told(run, start_server):
             async for status in client.statuses():
                 told.append(status)
 
-        async def until(*wanted):
-            async with asyncio.timeout(20):
-                while told != list(wanted):
-                    await asyncio.sleep(0.01)
+        async def expect(*wanted):
+            await until_async(lambda: told == list(wanted), lambda: f"{wanted}: {told}", timeout_seconds=20)
             assert client.status == wanted[-1]
 
         with start_server() as url:
             client = await ponos.open(url)
             listening = asyncio.create_task(listen(client))
-            await until("live")
-        await until("live", "lost")
+            await expect("live")
+        await expect("live", "lost")
         with start_server():
-            await until("live", "lost", "live")
+            await expect("live", "lost", "live")
             await client.ping()
             await client.close()
-            await until("live", "lost", "live", "closed")
+            await expect("live", "lost", "live", "closed")
             await asyncio.wait_for(listening, 20)  # the loop has ended by itself
 
     run(story())

@@ -9,6 +9,7 @@ import time
 import ponos
 import ponos.sync
 import pytest
+from ponos_testing.waiting import until
 
 
 @pytest.fixture
@@ -68,6 +69,7 @@ def test_who_waits_wakes_threads_and_is_woken_by_them(client):
         assert sorted(got) == [0, 1, 2, 3]
 
 
+@pytest.mark.ci
 def test_ctrl_c_ends_a_call_that_waits(client):
     numbers = client.map("m")
     begun = time.monotonic()
@@ -108,9 +110,7 @@ def test_handlers_run_in_threads(client):
 
     stream.publish_batch([ponos.Message("t", number) for number in range(8)])
     with stream.serve("g", handler, from_="first", concurrency=4) as serving:
-        end = time.monotonic() + 20
-        while serving.counts().done < 9 and time.monotonic() < end:
-            time.sleep(0.002)
+        until(lambda: serving.counts().done >= 9, "all deliveries", timeout_seconds=20)
         serving.set_concurrency(1)
         assert serving.counts().done == 9
     assert len(names) > 1 and threading.current_thread().name not in names
@@ -118,6 +118,7 @@ def test_handlers_run_in_threads(client):
     serving.ended()
 
 
+@pytest.mark.ci
 def test_a_program_that_forgets_to_close_ends_in_order(python, is_full):
     program = """
 import ponos, ponos.sync, time

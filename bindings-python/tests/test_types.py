@@ -5,6 +5,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.ci
+
 PROGRAM = """
 from collections.abc import Mapping
 from typing import Any

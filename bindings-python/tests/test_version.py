@@ -8,6 +8,8 @@ from pathlib import Path
 import ponos
 import pytest
 
+pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("wheel")]
+
 
 def test_the_version_is_that_of_the_wheel() -> None:
     assert ponos.__version__ == version("ponos")

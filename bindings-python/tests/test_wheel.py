@@ -1,26 +1,25 @@
 """What the wheel says about itself, and what it carries beside its code."""
 
 import json
-import os
 import subprocess
 import sys
 from importlib.metadata import distribution
-from pathlib import Path
 
+import pytest
 from ponos import _ponos
+from ponos_testing.paths import ROOT
 
-ROOT = Path(os.environ["PONOS_ROOT"])
-WHEEL = distribution("ponos")
+pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("wheel")]
 
 
 def read(name: str) -> str:
-    text = WHEEL.read_text(name)
+    text = distribution("ponos").read_text(name)
     assert text is not None, f"the wheel has no {name}"
     return text
 
 
 def test_it_has_its_licence_and_the_notices_of_what_is_linked_in() -> None:
-    assert WHEEL.metadata.get_all("License-File") == ["LICENSE", "THIRD-PARTY-NOTICES.txt"]
+    assert distribution("ponos").metadata.get_all("License-File") == ["LICENSE", "THIRD-PARTY-NOTICES.txt"]
     assert read("licenses/LICENSE") == (ROOT / "LICENSE").read_text()
     notices = read("licenses/THIRD-PARTY-NOTICES.txt")
     assert "\npyo3 " in notices and "Mozilla Public License" in notices

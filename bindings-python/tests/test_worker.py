@@ -1,6 +1,5 @@
 """The command `ponos worker`, on the program of docs/frameworks.md."""
 
-import os
 import queue
 import re
 import select
@@ -13,11 +12,12 @@ from pathlib import Path
 import ponos
 import ponos.sync
 import pytest
+from ponos_testing.paths import ROOT
+
+pytestmark = pytest.mark.ci
 
 COMMAND = [str(Path(sys.executable).parent / "ponos"), "worker"]
-PROGRAM = re.search(
-    r"(?s)```python\n(# tasks\.py.*?)```", Path(os.environ["PONOS_ROOT"], "docs/frameworks.md").read_text()
-)
+PROGRAM = re.search(r"(?s)```python\n(# tasks\.py.*?)```", (ROOT / "docs/frameworks.md").read_text())
 
 #: A handler that says that it runs, and waits; one that blocks its event loop; one that exits in a task of its own.
 SLOW = """

@@ -7,10 +7,10 @@ import sys
 from functools import cache
 from pathlib import Path
 
+from ponos_testing.paths import INSTALLED, ROOT
+
 LANGUAGES = ["rust", "python", "node", "go", "kotlin"]
 
-ROOT = Path(os.environ["PONOS_ROOT"])
-INSTALLED = Path(os.environ["PONOS_INSTALLED"])
 EXAMPLES = ROOT / "examples"
 
 

@@ -1,17 +1,14 @@
 """The example of an order is one durable function in all languages."""
 
 import subprocess
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 
 import ponos
 import ponos.sync
 import programs
 import pytest
-
-#: After how many seconds a wait counts as a hang.
-HANG = 120
+from ponos_testing.waiting import HANG_SECONDS, until
 
 #: So that no call fails on a busy machine.
 PATIENT = "?timeout=60s&connect_timeout=60s"
@@ -29,16 +26,9 @@ def worker(language: str, url: str) -> Iterator[subprocess.Popen[str]]:
             process.kill()
 
 
-def until(condition: Callable[[], bool]) -> None:
-    end = time.monotonic() + HANG
-    while not condition():
-        assert time.monotonic() < end, "it hangs"
-        time.sleep(0.05)
-
-
 @pytest.mark.parametrize("language", programs.LANGUAGES)
 def test_one_order_is_shipped_and_one_is_refunded(language: str) -> None:
-    printed = subprocess.check_output(programs.command(language), text=True, timeout=HANG)
+    printed = subprocess.check_output(programs.command(language), text=True, timeout=HANG_SECONDS)
     assert printed.splitlines() == [
         "charged 500",
         "shipped: label 1, label 2",
@@ -56,13 +46,16 @@ def test_an_order_outlives_its_worker_and_ends_in_another_language(url: str) -> 
             task = pool.enqueue("order", {"item": "pen", "cents": 500})
             until(lambda: task.info().state == "waiting")
             first.kill()
-            assert first.communicate(timeout=HANG)[0] == "charged 500\n"
+            assert first.communicate(timeout=HANG_SECONDS)[0] == "charged 500\n"
 
         with worker("go", url) as second:
             task.signal("approval", {"approved": True, "boxes": 2})
-            assert task.result(timeout=HANG) == {"status": "shipped", "labels": ["label 1", "label 2"]}
+            assert task.result(timeout=HANG_SECONDS) == {
+                "status": "shipped",
+                "labels": ["label 1", "label 2"],
+            }
             second.terminate()
-            assert second.communicate(timeout=HANG)[0] == ""
+            assert second.communicate(timeout=HANG_SECONDS)[0] == ""
             assert second.returncode == 0
 
         assert shop.map("stock", codec=ponos.json)["pen"] == -1

@@ -1,14 +1,14 @@
 """Saved data: the releases on record, and the data of a Redis server as text."""
 
 import json
-import os
 import socket
 import subprocess
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
+
+from ponos_testing.redis import running_redis
 
 HERE = Path(__file__).parent
 RELEASES = HERE / "releases"
@@ -68,25 +68,8 @@ class Server:
 @contextmanager
 def running() -> Iterator[Server]:
     """An empty server on loopback, which is killed at the end."""
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    program = os.environ.get("PONOS_REDIS_SERVER", "redis-server")
-    command = [program, "--bind", "127.0.0.1", "--port", str(port), "--save", ""]
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
-        try:
-            yield connect(port, time.monotonic() + 30)
-        finally:
-            process.kill()
-
-
-def connect(port: int, deadline: float) -> Server:
-    while True:
-        try:
-            return Server(port)
-        except ConnectionRefusedError:
-            if time.monotonic() > deadline:
-                raise
-            time.sleep(0.01)
+    with running_redis() as redis:
+        yield Server(redis.port)
 
 
 def fill(url: str, python: str) -> None:

@@ -3,17 +3,12 @@
 import asyncio
 import json
 import sys
-from collections.abc import Callable
 from typing import Any
 
 import ponos
+from ponos_testing.waiting import until_async
 
 COUNT = 200
-
-
-async def until(holds: Callable[[], object]) -> None:
-    while not holds():
-        await asyncio.sleep(0.01)
 
 
 async def write(name: str, totals: Any, names: Any, stream: Any) -> None:
@@ -50,11 +45,11 @@ async def main(url: str, name: str) -> dict[str, Any]:
         ):
             consumer = tasks.create_task(consume(sink))
             await totals.incr("ready")
-            await until(lambda: totals["ready"] == 2)
+            await until_async(lambda: totals["ready"] == 2, poll_seconds=0.01)
             await write(name, totals, names, stream)
             read = [(await anext(reader)).value for _ in range(2 * COUNT)]
             await totals.incr("finished")
-            await until(lambda: totals["finished"] == 2 and totals.get("consumed") == 2 * COUNT)
+            await until_async(lambda: totals["finished"] == 2 and totals.get("consumed") == 2 * COUNT)
             consumer.cancel()
         shared = {
             "writes": totals["writes"],

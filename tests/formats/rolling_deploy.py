@@ -10,13 +10,15 @@ import fixture
 import ponos
 import ponos.sync
 import pytest
+from ponos_testing.programs import find_program
+from ponos_testing.waiting import until
 from side_by_side import V0_2_0, python_of
 
 
 def is_merged(server):
     """Whether the pool's record `Extension` has an epoch."""
     script = "return (select(2, struct.unpack('>I8I8', redis.call('HGET', KEYS[1], 'X'))))"
-    command = ["redis-cli", "-u", server.url, "EVAL", script, "1", "ponos:{shop}:w:p:t"]
+    command = [find_program("redis-cli"), "-u", server.url, "EVAL", script, "1", "ponos:{shop}:w:p:t"]
     return int(subprocess.check_output(command)) > 0
 
 
@@ -106,11 +108,8 @@ def test_a_task_waits_once_0_2_0_has_left_and_keeps_the_checkpoints_of_that_rele
         receipt = job.once("charge", lambda: "by this release")
         return [receipt, job.wait("approval")]
 
-    def until(task, state):
-        deadline = time.monotonic() + 120
-        while task.info().state != state:
-            assert time.monotonic() < deadline, task.why()
-            time.sleep(0.05)
+    def wait_for_state(task, state):
+        until(lambda: task.info().state == state, lambda: f"{state}: {task.why()}")
 
     with fixture.running() as server, ponos.sync.open(server.url) as client:
         pool = client.pool("p", codec=ponos.json)
@@ -118,13 +117,13 @@ def test_a_task_waits_once_0_2_0_has_left_and_keeps_the_checkpoints_of_that_rele
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as old:
             assert old.stdout.readline() == b"ready\n"
             begun = pool.enqueue("order", None)
-            until(begun, "dead")
+            wait_for_state(begun, "dead")
             pool.work({"early": order})
             early = pool.enqueue("early", None, retries=0)
-            until(early, "delayed")
+            wait_for_state(early, "delayed")
             with pytest.raises(ponos.ConflictError, match=r"release 0\.2\.0"):
                 early.signal("approval", "too early")
-        until(early, "waiting")
+        wait_for_state(early, "waiting")
         pool.work({"order": order})
         begun.resume()
         for task, receipt in [(early, "by this release"), (begun, "by 0.2.0")]:

@@ -9,10 +9,8 @@ from functools import cache
 from pathlib import Path
 
 import fixture
-
-sys.path.append(str(Path(__file__).parents[1] / "postgres"))
-
-from postgres_server import Postgres, programs
+from ponos_testing.postgres import Postgres
+from ponos_testing.programs import postgres_bin
 
 NUMBERS = itertools.count()
 REQUEST = """
@@ -40,7 +38,7 @@ def empty_database() -> str:
 
 
 def restore(dump: Path, url: str) -> None:
-    subprocess.run([programs() / "pg_restore", "--single-transaction", "--dbname", url, dump], check=True)
+    subprocess.run([postgres_bin() / "pg_restore", "--single-transaction", "--dbname", url, dump], check=True)
 
 
 def save(dump: Path) -> None:
@@ -50,4 +48,4 @@ def save(dump: Path) -> None:
     # No client runs, so the dump has this task as a request.
     server().sql(REQUEST, url)
     options = ["--format=custom", "--schema=ponos", "--file", dump]
-    subprocess.run([programs() / "pg_dump", *options, url], check=True)
+    subprocess.run([postgres_bin() / "pg_dump", *options, url], check=True)

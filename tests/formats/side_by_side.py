@@ -13,6 +13,8 @@ import fixture
 import ponos
 import ponos.sync
 import pytest
+from ponos_testing.paths import SUPPORT
+from ponos_testing.waiting import until
 
 V0_2_0 = "65827566"
 
@@ -33,7 +35,8 @@ def test_an_earlier_release_shares_maps_and_streams(server, commit):
         [python_of(commit), fixture.HERE / "peer.py", server.url, "old"],
         [sys.executable, fixture.HERE / "peer.py", server.url, "new"],
     ]
-    peers = [subprocess.Popen(command, stdout=subprocess.PIPE) for command in commands]
+    environment = os.environ | {"PYTHONPATH": str(SUPPORT)}
+    peers = [subprocess.Popen(command, stdout=subprocess.PIPE, env=environment) for command in commands]
     try:
         old, new = (json.loads(peer.communicate(timeout=120)[0]) for peer in peers)
     finally:
@@ -117,14 +120,11 @@ def test_0_2_0_shares_a_group_and_a_pool_and_each_takes_over_from_the_other(
         python = python_of(V0_2_0) if name == "old" else sys.executable
         process = stack.enter_context(subprocess.Popen([python, "-c", MEMBER, server.url, name, role]))
         stack.callback(process.kill)
-        until(lambda: name in seen)
+        wait_for(lambda: name in seen)
         return process
 
-    def until(condition: Callable[[], bool]) -> None:
-        end = time.monotonic() + 60
-        while not condition():
-            assert time.monotonic() < end, list(seen)
-            time.sleep(0.05)
+    def wait_for(condition: Callable[[], bool]) -> None:
+        until(condition, lambda: f"more than {list(seen)}", timeout_seconds=60)
 
     def has_long(name: str) -> list[bool]:
         return [f"{sort} long {name}" in seen for sort in ("event", "task", "resident")]
@@ -141,7 +141,7 @@ def test_0_2_0_shares_a_group_and_a_pool_and_each_takes_over_from_the_other(
         stream.publish("t", b"long")
         pool.enqueue("task", b"long", retries=0)
         pool.dispatch("resident", "ann", b"long", moves="never")
-        until(lambda: all(has_long(victim)))
+        wait_for(lambda: all(has_long(victim)))
 
         start(heir, "finishes")
         for number in range(200):
@@ -149,13 +149,13 @@ def test_0_2_0_shares_a_group_and_a_pool_and_each_takes_over_from_the_other(
             pool.enqueue("task", b"%d" % number)
         time.sleep(6)  # longer than any of the leases: neither is to evict the other
         for sort in ("event", "task"):
-            until(lambda sort=sort: sorted(short(sort, "old") + short(sort, "new")) == list(range(200)))
+            wait_for(lambda sort=sort: sorted(short(sort, "old") + short(sort, "new")) == list(range(200)))
             assert short(sort, "old") and short(sort, "new")
         assert not any(has_long(heir))
 
         first.kill()
-        until(lambda: all(has_long(heir)))
-        until(lambda: stream.info().groups[0].pending == 0)
+        wait_for(lambda: all(has_long(heir)))
+        wait_for(lambda: stream.info().groups[0].pending == 0)
         assert pool.tasks("dead", 10) == []
 
 

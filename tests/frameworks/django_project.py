@@ -6,8 +6,8 @@ import sys
 from importlib.util import find_spec
 from pathlib import Path
 
-from pages import blocks
-from programs import running
+from ponos_testing.pages import blocks
+from ponos_testing.processes import running
 
 FRAMEWORK = "django.tasks" if find_spec("django.tasks") else "django_tasks"
 

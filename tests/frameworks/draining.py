@@ -8,8 +8,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import ponos
 import ponos.sync
-from programs import HANG, request, running, until
-from servers import free_port
+from ponos_testing.ports import free_port
+from ponos_testing.processes import running
+from ponos_testing.waiting import HANG_SECONDS, until
+from ponos_testing.web import request
 
 
 @contextlib.contextmanager
@@ -19,7 +21,7 @@ def mail_service():
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self):
             server.requests.append(self.path)
-            server.may_answer.wait(HANG)
+            server.may_answer.wait(HANG_SECONDS)
             self.send_response(202)
             self.send_header("Content-Length", "0")
             self.end_headers()
@@ -44,9 +46,9 @@ def is_listening(process, port):
 
 def finishes_its_task_after_sigterm(command, folder, redis):
     port = free_port()
-    with mail_service() as mail, ponos.sync.open(redis.url) as client:
+    with mail_service() as mail, ponos.sync.open(redis.patient_url) as client:
         pool = client.pool("mails", codec=ponos.json)
-        variables = {"PONOS_URL": redis.url, "MAIL_URL": f"http://127.0.0.1:{mail.server_port}"}
+        variables = {"PONOS_URL": redis.patient_url, "MAIL_URL": f"http://127.0.0.1:{mail.server_port}"}
         with running(command, folder, PORT=str(port), SERVER_PORT=str(port), **variables) as process:
             until(lambda: is_listening(process, port))
             task = pool.task(request(f"http://127.0.0.1:{port}/mails/ann", "POST"))
@@ -55,7 +57,7 @@ def finishes_its_task_after_sigterm(command, folder, redis):
             until(lambda: process.poll() is not None or any(each.leaving for each in pool.workers()))
             later = pool.enqueue("send", "bob")
             mail.may_answer.set()
-            process.wait(HANG)
+            process.wait(HANG_SECONDS)
         assert (task.info().state, task.info().starts) == ("done", 1)
         assert task.result() == 202
         assert (later.info().starts, pool.workers()) == (0, [])

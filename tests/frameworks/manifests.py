@@ -4,7 +4,7 @@ import sys
 from pathlib import Path
 
 import yaml
-from pages import ROOT
+from ponos_testing.paths import ROOT
 
 FOLDER = ROOT / "examples/kubernetes"
 WORKER = yaml.safe_load((FOLDER / "worker.yaml").read_text())

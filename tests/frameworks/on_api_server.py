@@ -3,7 +3,7 @@
 import json
 
 from manifests import EXPORTER, FOLDER, SERVICE, WORKER, container
-from servers import Etcd, Kubernetes
+from ponos_testing.registries import Etcd, Kubernetes
 
 
 def test_the_manifests_are_valid_and_a_second_apply_keeps_the_scale(tmp_path):

@@ -8,8 +8,10 @@ import django_project
 import ponos
 import ponos.sync
 from draining import is_listening
-from programs import HANG, request, running, until
-from servers import free_port
+from ponos_testing.ports import free_port
+from ponos_testing.processes import running
+from ponos_testing.waiting import HANG_SECONDS, until
+from ponos_testing.web import request
 
 BEFORE_THE_FORK = """
 from django.db import connection, transaction
@@ -25,7 +27,7 @@ CSRF = {"Cookie": f"csrftoken={'a' * 32}", "X-CSRFToken": "a" * 32}
 
 
 def test_forked_web_servers_add_tasks_and_read_results(own_redis, tmp_path):
-    django_project.create(tmp_path, own_redis.url)
+    django_project.create(tmp_path, own_redis.patient_url)
     django_project.append(tmp_path / "mysite/wsgi.py", BEFORE_THE_FORK)
     subprocess.run([sys.executable, "manage.py", "migrate"], cwd=tmp_path, check=True)
     port = free_port()
@@ -38,7 +40,7 @@ def test_forked_web_servers_add_tasks_and_read_results(own_redis, tmp_path):
                 until(lambda id=id: "SUCCESSFUL" in request(f"http://127.0.0.1:{port}/status/{id}"))
         finally:
             server.terminate()  # so that it ends its workers
-            server.wait(HANG)
-    with ponos.sync.open(own_redis.url) as client:
+            server.wait(HANG_SECONDS)
+    with ponos.sync.open(own_redis.patient_url) as client:
         pool = client.pool("django", codec=ponos.json)
         assert len(pool.find(kind="mails:shop.tasks.welcome").tasks) == 5

@@ -6,7 +6,8 @@ import subprocess
 
 import pytest
 from draining import finishes_its_task_after_sigterm
-from pages import ROOT, block, blocks
+from ponos_testing.pages import block, blocks
+from ponos_testing.paths import ROOT
 
 README = "bindings-kotlin/README.md"
 #: Not the user's own, so that a test never replaces a jar that they have installed.

@@ -4,7 +4,8 @@ import shutil
 import subprocess
 
 from draining import finishes_its_task_after_sigterm
-from pages import ROOT, block
+from ponos_testing.pages import block
+from ponos_testing.paths import ROOT
 
 
 def test_it_drains_on_sigterm(own_redis, tmp_path):

@@ -20,16 +20,16 @@ from django.db import connections, transaction
 from django.test import Client, modify_settings
 from django.utils import timezone
 from django_project import worker
-from pages import ROOT
 from ponos.django import BackendOptions, PonosBackend
 from ponos.django.framework import TaskResultDoesNotExist, signals, task_backends
-from programs import HANG, until
+from ponos_testing.paths import ROOT
+from ponos_testing.waiting import HANG_SECONDS, until
 
 
 @pytest.fixture(scope="module")
 def project(redis, tmp_path_factory):
     folder = tmp_path_factory.mktemp("project")
-    django_project.create(folder, redis.url)
+    django_project.create(folder, redis.patient_url)
     django_project.extend(folder)
     sys.path.insert(0, str(folder))
     os.environ["DJANGO_SETTINGS_MODULE"] = "mysite.settings"
@@ -103,7 +103,7 @@ def test_a_task_and_its_caller_may_be_async(tasks):
             await result.arefresh()
         return (await tasks.count_groups.aget_result(result.id)).return_value
 
-    assert asyncio.run(asyncio.wait_for(story(), HANG)) == 1
+    assert asyncio.run(asyncio.wait_for(story(), HANG_SECONDS)) == 1
 
 
 def test_a_failure_is_final_by_default_and_has_its_exception(project, tasks):
@@ -249,7 +249,7 @@ print(echo.enqueue("parent again").id)
 """
     folder = os.path.dirname(tasks.__file__) + "/.."
     ids = subprocess.check_output(
-        [sys.executable, "-c", program], cwd=folder, text=True, timeout=HANG
+        [sys.executable, "-c", program], cwd=folder, text=True, timeout=HANG_SECONDS
     ).split()
     values = [value_of(tasks.echo.get_result(id))[0] for id in ids]
     assert values == [["parent"], ["child"], ["parent again"]]
@@ -266,7 +266,7 @@ def test_a_worker_runs_its_queue_by_priority_and_drains_on_sigterm(project, task
         process.send_signal(signal.SIGTERM)
         until(lambda: pool_of("threads").workers()[0].leaving)
         (tmp_path / "release").touch()
-        assert process.wait(HANG) == 0
+        assert process.wait(HANG_SECONDS) == 0
     assert (value_of(held), held.attempts) == (process.pid, 1)
     assert reaches(other_queue, "READY").attempts == 0
 
@@ -330,4 +330,4 @@ def test_the_guide_has_each_option():
 
 def test_ponos_alone_does_not_import_django():
     program = "import sys, ponos, ponos.sync, ponos.cli; sys.exit('django' in sys.modules)"
-    subprocess.run([sys.executable, "-c", program], check=True, timeout=HANG)
+    subprocess.run([sys.executable, "-c", program], check=True, timeout=HANG_SECONDS)

@@ -12,12 +12,14 @@ import ponos.sync
 import pytest
 from draining import is_listening
 from manifests import EXPORTER, SCALED, TRIGGERS, WORKER, command, container, option
-from pages import block
 from ponos.app.command import CLOSING_TIME, EXIT_TIME
 from ponos.app.process import STOP_TIME
-from programs import HANG, request, running, until
-from prometheus import Prometheus
-from servers import free_port
+from ponos_testing.pages import block
+from ponos_testing.ports import free_port
+from ponos_testing.processes import running
+from ponos_testing.prometheus import Prometheus
+from ponos_testing.waiting import HANG_SECONDS, until
+from ponos_testing.web import request
 
 HELD = """
 @app.task
@@ -49,28 +51,31 @@ def worker_pod(folder, redis):
             text = request(f"http://127.0.0.1:{port}{asked['path']}")
         return text
 
-    with running(command(WORKER, port), folder, PONOS_URL=redis.url) as process:
+    with running(command(WORKER, port), folder, PONOS_URL=redis.patient_url) as process:
         until(lambda: is_listening(process, port))
         yield process, probe
 
 
 def test_a_worker_passes_its_probes_while_it_drains(own_redis, tmp_path):
-    with worker_pod(tmp_path, own_redis) as (process, probe), ponos.sync.open(own_redis.url) as client:
+    with (
+        worker_pod(tmp_path, own_redis) as (process, probe),
+        ponos.sync.open(own_redis.patient_url) as client,
+    ):
         pool = client.pool("mails", codec=ponos.json)
-        assert pool.enqueue("send", {"to": "ann"}).result(timeout=HANG) == "sent to ann"
+        assert pool.enqueue("send", {"to": "ann"}).result(timeout=HANG_SECONDS) == "sent to ann"
         task = pool.enqueue("held", None)
         until(lambda: task.info().state == "running")
         process.send_signal(signal.SIGTERM)
         until(lambda: pool.workers()[0].leaving)
         probe()
         (tmp_path / "release").touch()
-        assert process.wait(HANG) == 0
+        assert process.wait(HANG_SECONDS) == 0
         assert (task.info().state, task.info().starts) == ("done", 1)
 
 
 def test_a_worker_passes_its_probes_while_redis_is_down(own_redis, tmp_path):
     with worker_pod(tmp_path, own_redis) as (_, probe):
-        with ponos.sync.open(own_redis.url) as client:
+        with ponos.sync.open(own_redis.patient_url) as client:
             until(client.pool("mails", codec=ponos.json).workers)
         own_redis.kill()
         until(
@@ -123,7 +128,7 @@ def crashed(pool, stack):
     program = f"""import os, ponos, ponos.sync
 pool = ponos.sync.open({stack.url!r}).pool({pool.name!r}, codec=ponos.json)
 pool.work({{"send": lambda job: os._exit(7)}}).ended()"""
-    assert subprocess.run([sys.executable, "-c", program], timeout=HANG, check=False).returncode == 7
+    assert subprocess.run([sys.executable, "-c", program], timeout=HANG_SECONDS, check=False).returncode == 7
     until(lambda: not pool.workers())
 
 
@@ -173,7 +178,7 @@ def monitoring(folder, redis):
         return [float(each["value"][1]) for each in answer["data"]["result"]]
 
     with (
-        running(command(EXPORTER, port), folder, PONOS_URL=redis.url) as exporter,
+        running(command(EXPORTER, port), folder, PONOS_URL=redis.patient_url) as exporter,
         Prometheus(folder, {"ponos": port}) as prometheus,
     ):
         yield exporter, values
@@ -182,8 +187,8 @@ def monitoring(folder, redis):
 @pytest.fixture(scope="module")
 def scene(redis, tmp_path_factory):
     with contextlib.ExitStack() as stack:
-        stack.url = redis.url
-        client = stack.enter_context(ponos.sync.open(redis.url))
+        stack.url = redis.patient_url
+        client = stack.enter_context(ponos.sync.open(redis.patient_url))
         for name, (prepare, _) in (TASKS | ONE_WORKER).items():
             prepare(client.pool(name, codec=ponos.json), stack)
         exporter, values = stack.enter_context(monitoring(tmp_path_factory.mktemp("prometheus"), redis))

@@ -3,7 +3,8 @@
 import re
 
 import pytest
-from pages import ROOT, blocks
+from ponos_testing.pages import blocks
+from ponos_testing.paths import ROOT
 
 SHOWN = [
     ("docs/frameworks.md", "ts", "examples/nestjs/src/*.ts"),

@@ -1,17 +1,12 @@
-"""A real server on loopback, started as the tests of formats start theirs."""
+"""A real server on loopback."""
 
-import sys
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
-
-sys.path.append(str(Path(__file__).parents[1] / "formats"))
+from ponos_testing.redis import running_redis
 
 
 @pytest.fixture
 def url() -> Iterator[str]:
-    from fixture import running
-
-    with running() as server:
+    with running_redis() as server:
         yield server.url

@@ -15,17 +15,14 @@ Then it closes in order. A payload is a verb and a name, and a line of the journ
 import os
 import signal
 import subprocess
-import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
 import hosts
 import ponos.sync
+from ponos_testing.waiting import until
 from relay import Relay
-
-#: After how many seconds a wait counts as a hang.
-HANG = 120
 
 #: So that no call fails on a busy machine.
 PATIENT = "?timeout=60s&connect_timeout=60s"
@@ -118,12 +115,17 @@ class Deployment:
         return (self.folder / "log").read_bytes().decode()
 
     def until(self, condition: Callable[[], object]) -> None:
-        end = time.monotonic() + HANG
-        while not condition():
-            codes = [process.poll() for process in self.processes]
-            assert time.monotonic() < end, f"it hangs; exit codes: {codes}"
+        def exit_codes() -> list[int | None]:
+            return [process.poll() for process in self.processes]
+
+        def is_met() -> bool:
+            if condition():
+                return True
+            codes = exit_codes()
             assert set(codes) <= {None, 0, -signal.SIGKILL}, f"a service has failed; exit codes: {codes}"
-            time.sleep(0.05)
+            return False
+
+        until(is_met, lambda: f"the services; exit codes: {exit_codes()}", poll_seconds=0.05)
 
     def wait_for(self, count: int = 1, **wanted: str) -> None:
         """Waits for such lines about so many names."""

@@ -7,11 +7,11 @@ import sys
 from functools import cache
 from pathlib import Path
 
+from ponos_testing.paths import INSTALLED, ROOT
+
 HOSTS = ["rust", "python", "python-threads", "python-children", "node", "go", "kotlin"]
 
 HERE = Path(__file__).parent
-ROOT = Path(os.environ["PONOS_ROOT"])
-INSTALLED = Path(os.environ["PONOS_INSTALLED"])
 
 
 @cache

@@ -12,6 +12,9 @@ class Relay:
         self.delay = 0.0
         #: Whether bytes vanish. The connections stay open.
         self.is_cut = False
+        #: How many delays have followed each other. Answers that are under way together count once.
+        self.round_trips = 0
+        self._round_trip_ends_at = 0.0
         self._port = port
         self._closed = Future[None]()
         listening = Future[int]()
@@ -37,5 +40,11 @@ class Relay:
 
     async def _copy(self, source: asyncio.StreamReader, target: asyncio.StreamWriter, is_late: bool) -> None:
         while data := await source.read(1 << 16):
-            if not self.is_cut:
-                asyncio.get_running_loop().call_later(self.delay if is_late else 0, target.write, data)
+            if self.is_cut:
+                continue
+            loop = asyncio.get_running_loop()
+            delay = self.delay if is_late else 0
+            if delay and loop.time() >= self._round_trip_ends_at:
+                self.round_trips += 1
+                self._round_trip_ends_at = loop.time() + delay
+            loop.call_later(delay, target.write, data)

@@ -1,6 +1,5 @@
 """The promises of docs/guarantees.md about handlers: each for every sort of work, wherever a handler runs."""
 
-import os
 import signal
 import time
 from collections.abc import Callable, Iterator
@@ -10,8 +9,10 @@ from itertools import product
 from pathlib import Path
 
 import pytest
-from deployment import HANG, Deployment
+from deployment import Deployment
 from hosts import HOSTS
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import HANG_SECONDS
 
 
 def poison_is_given_up_alone(it: Deployment) -> None:
@@ -37,9 +38,15 @@ def cut_off_handler_stops_before_another_begins(it: Deployment) -> None:
     it.wait_for(service="old", what="holds")
     it.relay.is_cut = True
     it.start("new")
-    it.until(lambda: len(it.lines(service="new")) > 10)
-    services = [line.service for line in it.lines()]
-    assert "old" not in services[services.index("new") :]
+    # A handler that went on would keep writing between the lines of the new one.
+    it.until(lambda: [line.service for line in it.lines()[-25:]] == ["new"] * 25)
+    lines = it.lines()
+    takeover = [line.service for line in lines].index("new")
+    late = [line for line in lines[takeover:] if line.service == "old"]
+    if IS_FULL:
+        assert late == []
+    # A busy machine can freeze the old handler between reading its stop reason and writing that line.
+    assert all(line.detail == "fenced" for line in late[1:])
 
 
 def paused_handler_knows_at_once_of_its_loss(it: Deployment) -> None:
@@ -62,7 +69,7 @@ def deploys_cost_nothing(it: Deployment) -> None:
     for service in ("first", "second", "third"):
         process = it.start(service)
         it.wait_for(service=service, what="holds")
-        process.communicate(timeout=HANG)
+        process.communicate(timeout=HANG_SECONDS)
         assert process.returncode == 0
         assert it.given_up() == []
     assert [line.detail for line in it.lines(what="began")] == ["1"] * 3
@@ -71,13 +78,13 @@ def deploys_cost_nothing(it: Deployment) -> None:
 
 def draining_handler_is_told_and_may_finish(it: Deployment) -> None:
     it.add("hold", "work")
-    process = it.start("only", grace=HANG)
+    process = it.start("only", grace=HANG_SECONDS)
     it.wait_for(what="holds", detail="none")
     assert process.stdin is not None
     process.stdin.close()
     it.wait_for(what="holds", detail="draining")
     it.open_gate()
-    assert process.wait(HANG) == 0
+    assert process.wait(HANG_SECONDS) == 0
     assert len(it.lines(what="ended")) == 1
 
 
@@ -94,6 +101,22 @@ def time_limit_counts_the_handlers_time(it: Deployment) -> None:
     assert len(it.lines(what="holds", name="long")) > 20
 
 
+def time_limit_begins_after_the_wait_for_a_place(it: Deployment) -> None:
+    """Each task keeps the only place until its limit, so the next has waited that long before it begins."""
+
+    def all_begin_within_their_limit(batch: int) -> bool:
+        names = {f"work{batch}-{number}" for number in range(3)}
+        for name in names:
+            it.add("hold", name, kind="timed")
+        it.until(lambda: names <= set(it.given_up()))
+        return names <= {line.name for line in it.lines(what="holds", detail="none")}
+
+    it.start("only", is_narrow=True)
+    # A busy machine can freeze a handler before its first line. A limit that counts the wait spoils every batch.
+    assert any(all_begin_within_their_limit(batch) for batch in range(3))
+    it.until(lambda: "time limit" in it.log())
+
+
 def steps_share_round_trips(it: Deployment) -> None:
     count = 16
     for number in range(count):
@@ -104,7 +127,9 @@ def steps_share_round_trips(it: Deployment) -> None:
     began = time.monotonic()
     it.open_gate()
     it.wait_for(count, what="ended")
-    assert (time.monotonic() - began) / it.relay.delay < count / 2
+    if IS_FULL:
+        assert (time.monotonic() - began) / it.relay.delay < count / 2
+    assert 0 < it.relay.round_trips < count / 2
     assert it.scope.map("totals")["n"] == b"%d" % count
 
 
@@ -112,7 +137,7 @@ def text_stays_text_in_the_log(it: Deployment) -> None:
     it.add("fail", "work", text="mark\rFORGED\u2028FORGED\x1b[2J\nFORGED\n  FORGED")
     process = it.start("only")
     it.until(lambda: "mark" in it.log())
-    process.communicate(timeout=HANG)
+    process.communicate(timeout=HANG_SECONDS)
     assert "\x1b[2J" not in it.log()
     assert [line for line in it.log().splitlines() if line.lstrip().startswith("FORGED")] == []
 
@@ -122,20 +147,21 @@ class Promise:
     play: Callable[[Deployment], None]
     #: In seconds. It is long where no lease is to end.
     lease: int
-    #: The cells that `make test` runs. None of a promise that a slow machine can fail.
+    #: The cells that `make ci` runs. None of a play that a slow machine can fail.
     diagonal: str
     sorts: tuple[str, ...] = ("event", "task", "resident")
 
 
 TABLE = [
     Promise(poison_is_given_up_alone, 2, "go:event"),
-    Promise(cut_off_handler_stops_before_another_begins, 2, ""),
+    Promise(cut_off_handler_stops_before_another_begins, 2, "python-threads:event node:task go:resident"),
     Promise(paused_handler_knows_at_once_of_its_loss, 2, "python:event node:event go:event rust:resident"),
     Promise(deploys_cost_nothing, 60, "python-threads:event node:task go:resident rust:event"),
     Promise(draining_handler_is_told_and_may_finish, 60, "python-children:task kotlin:event node:resident"),
     # Events have no time limit.
     Promise(time_limit_counts_the_handlers_time, 60, "", ("task", "resident")),
-    Promise(steps_share_round_trips, 60, ""),
+    Promise(time_limit_begins_after_the_wait_for_a_place, 60, "python-children:task go:task", ("task",)),
+    Promise(steps_share_round_trips, 60, "python:event node:task"),
     Promise(
         text_stays_text_in_the_log, 60, "python:task python-children:resident node:task go:task kotlin:task"
     ),
@@ -147,7 +173,7 @@ def cells() -> Iterator[object]:
         for host, sort in product(HOSTS, promise.sorts):
             cell = f"{host}:{sort}"
             applies = cell != "python-children:event"  # only workers have child processes
-            if applies and (os.environ.get("PONOS_FULL") == "1" or cell in promise.diagonal.split()):
+            if applies and (IS_FULL or cell in promise.diagonal.split()):
                 yield pytest.param(promise, host, sort, id=f"{promise.play.__name__}-{cell}")
 
 

@@ -3,12 +3,11 @@
 import re
 import subprocess
 import sys
-from pathlib import Path
 
 import ponos.sync
 import pytest
+from ponos_testing.paths import ROOT
 
-ROOT = Path(__file__).parents[2]
 SOURCES = ["core/src", "core/crates", "bindings-core/src", "bindings-node/ts", "tools/packaging"]
 SUFFIXES = {".rs", ".lua", ".sql", ".ts", ".py"}
 # The text of the operating system.

@@ -6,14 +6,14 @@ import signal
 import socket
 import subprocess
 import sys
-import time
 import urllib.request
-from contextlib import ExitStack
-from pathlib import Path
 
 import pytest
+from ponos_testing.paths import ROOT
+from ponos_testing.ports import free_port
+from ponos_testing.programs import search_path
+from ponos_testing.waiting import until_passes
 
-ROOT = Path(__file__).parents[2]
 PORTS = ["6379", "8000", "7667"]
 PATIENCE = 600
 # Here the reader leaves SQLite.
@@ -22,13 +22,7 @@ STOP_ALL = "Stop the web app, the worker and the dashboard with Ctrl-C."
 
 @pytest.fixture
 def ports():
-    """While a socket is bound, the system gives its port to no other process. A server can still listen there."""
-    with ExitStack() as stack:
-        reservations = {port: stack.enter_context(socket.socket()) for port in PORTS}
-        for reservation in reservations.values():
-            reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-            reservation.bind(("127.0.0.1", 0))
-        yield {port: str(reservation.getsockname()[1]) for port, reservation in reservations.items()}
+    return {port: str(free_port()) for port in PORTS}
 
 
 def page_in(language, ports):
@@ -43,18 +37,6 @@ def page_in(language, ports):
     return re.sub("|".join(PORTS), lambda port: ports[port[0]], page)
 
 
-def until(attempt):
-    """Repeats it until no assertion fails and no connection is refused."""
-    deadline = time.monotonic() + PATIENCE
-    while True:
-        try:
-            return attempt()
-        except (AssertionError, OSError):
-            if time.monotonic() > deadline:
-                raise
-            time.sleep(0.3)
-
-
 class Reader:
     """Does what the blocks of the page say."""
 
@@ -62,8 +44,12 @@ class Reader:
         self.folder = folder
         self.preparation = ""
         self.terminals = {}
-        constraints = str(ROOT / "tools/requirements.txt")
-        self.environment = os.environ | {"PONOS": str(ROOT), "PIP_CONSTRAINT": constraints}
+        constraints = " ".join(file.as_uri() for file in ROOT.glob("tools/requirements/*.txt"))
+        self.environment = os.environ | {
+            "PONOS": str(ROOT),
+            "PIP_CONSTRAINT": constraints,
+            "PATH": search_path(),
+        }
 
     def run(self, command, wanted=""):
         """In the wanted output, an ellipsis stands for any text, and the width of a space does not count."""
@@ -91,7 +77,7 @@ class Reader:
         script = ["bash", "-ec", f"{self.preparation}exec {command}"]
         self.terminals[terminal] = subprocess.Popen(script, cwd=self.folder, env=self.environment)
         if port := re.search(r"--port (\d+)", command):
-            until(lambda: socket.create_connection(("127.0.0.1", int(port[1]))).close())
+            until_passes(lambda: socket.create_connection(("127.0.0.1", int(port[1]))).close(), PATIENCE)
 
     def save(self, text):
         adds, name = re.match(r"(?:#|//) (Add to )?(\S+)\n", text).groups()
@@ -106,7 +92,7 @@ class Reader:
         elif "export PONOS_URL" in text:
             self.preparation += text
         elif text.startswith(("curl", "ponos")) and wanted:
-            until(lambda: self.run(text, wanted))
+            until_passes(lambda: self.run(text, wanted), PATIENCE)
         else:
             self.run(text, wanted)
 
@@ -141,7 +127,9 @@ def test_each_step_does_what_the_page_says(language, ports, tmp_path, request):
     reader.read(on_sqlite)
     assert reader.busy_terminals() == ["2", "3", "4"]
     dashboard = re.search(r"Open <(.*?)>", page)[1]
-    assert b"Ponos" in until(lambda: urllib.request.urlopen(dashboard, timeout=PATIENCE).read())
+    assert b"Ponos" in until_passes(
+        lambda: urllib.request.urlopen(dashboard, timeout=PATIENCE).read(), PATIENCE
+    )
 
     for terminal in reader.busy_terminals():
         reader.stop(terminal)

@@ -11,9 +11,11 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from conftest import redis_server
-from prometheus import ALERTS, PONOS, Prometheus
-from servers import Server, free_port
+from ponos_testing.paths import PONOS_COMMAND
+from ponos_testing.ports import free_port
+from ponos_testing.prometheus import ALERTS, Prometheus
+from ponos_testing.redis import Redis
+from ponos_testing.server import Server
 
 # The start of the doctor's first line behind the severity, the alert that has to fire, and those that may follow from it.
 INCIDENTS = {
@@ -56,7 +58,7 @@ def shortened(rules):
 class Drill:
     def __init__(self, folder, stack):
         self.urls, ports = {}, {}
-        shared, doomed = (stack.enter_context(redis_server(folder)) for _ in range(2))
+        shared, doomed = (stack.enter_context(Redis(folder)) for _ in range(2))
         for name in [*INCIDENTS, *HEALTHY]:
             ports[name] = free_port()
             if "ring" in name.split("_"):
@@ -73,7 +75,7 @@ class Drill:
         self.deadline = time.monotonic() + DEADLINE
 
     def doctor(self, name):
-        line = [PONOS, "doctor", "--patience", f"{PATIENCE}s", "--url", self.urls[name]]
+        line = [PONOS_COMMAND, "doctor", "--patience", f"{PATIENCE}s", "--url", self.urls[name]]
         return subprocess.run(line, capture_output=True, text=True, check=False)
 
     def fired(self, name):

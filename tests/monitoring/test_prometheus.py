@@ -8,8 +8,13 @@ from contextlib import ExitStack
 import ponos
 import ponos.sync
 import pytest
-from prometheus import ALERTS, PONOS, ROOT, Prometheus, get
-from servers import Server, free_port, run
+from ponos_testing.paths import PONOS_COMMAND, ROOT
+from ponos_testing.ports import free_port
+from ponos_testing.processes import run
+from ponos_testing.programs import find_program
+from ponos_testing.prometheus import ALERTS, Prometheus
+from ponos_testing.server import Server
+from ponos_testing.web import request
 
 GRAFANA = ROOT / "examples/monitoring/grafana.json"
 MANUAL = (ROOT / "docs/monitoring.md").read_text()
@@ -45,13 +50,15 @@ def prometheus(redis, tmp_path):
         stack.enter_context(ponos.sync.join_ring("ring://127.0.0.1:0")).serve_metrics(str(ports["ring"]))
         for job, words in [("ponos", "metrics --tenants --listen"), ("worker", "worker tasks:app --metrics")]:
             stack.enter_context(
-                Server(tmp_path, ports[job], [PONOS, *words.split(), str(ports[job]), "--url", redis.url])
+                Server(
+                    tmp_path, ports[job], [PONOS_COMMAND, *words.split(), str(ports[job]), "--url", redis.url]
+                )
             )
         yield stack.enter_context(Prometheus(tmp_path, ports))
 
 
 def test_promtool_accepts_the_alerts_and_the_manual_has_each():
-    run("promtool", "check", "rules", ALERTS)
+    run(find_program("promtool"), "check", "rules", ALERTS)
     assert set(re.findall(r"alert: (\w+)", ALERTS.read_text())) == set(
         re.findall(r"`(Ponos[A-Z]\w+)`", MANUAL)
     )
@@ -60,7 +67,7 @@ def test_promtool_accepts_the_alerts_and_the_manual_has_each():
 def test_an_incident_raises_alerts_and_the_commands_of_the_manual_cure_it(prometheus, redis, tmp_path):
     prometheus.until("sum(up) == 4")
     for port in prometheus.ports.values():
-        run("promtool", "check", "metrics", input=get(f"http://127.0.0.1:{port}/metrics"))
+        run(find_program("promtool"), "check", "metrics", input=request(f"http://127.0.0.1:{port}/metrics"))
     for name in set(re.findall(r"\bponos_\w+", ALERTS.read_text())):
         prometheus.until(name)
     for panel in json.loads(GRAFANA.read_text())["panels"]:
@@ -75,9 +82,12 @@ def test_an_incident_raises_alerts_and_the_commands_of_the_manual_cure_it(promet
     (tmp_path / "mended").touch()
     steps = MANUAL.partition("## From an alert to the cure")[2].split("```")[1]
     for line in re.findall(r"(?m)^ponos (.*)", steps):
-        run(PONOS, *shlex.split(line, comments=True), "--url", redis.url)
+        run(PONOS_COMMAND, *shlex.split(line, comments=True), "--url", redis.url)
     prometheus.until('absent(ALERTS{alertname="PonosDeadTasks"}) and on () up{job="ponos"} == 1')
-    assert json.loads(run(PONOS, "task", "mails", "order-7", "--json", "--url", redis.url))["state"] == "done"
+    assert (
+        json.loads(run(PONOS_COMMAND, "task", "mails", "order-7", "--json", "--url", redis.url))["state"]
+        == "done"
+    )
 
     redis.kill()
     prometheus.until('count(count by (job) (ALERTS{alertname="PonosDisconnected"})) == 3')

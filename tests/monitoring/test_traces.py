@@ -1,7 +1,6 @@
 """One trace through three languages, read from the exporters of their SDKs."""
 
 import json
-import os
 import shutil
 import subprocess
 from pathlib import Path
@@ -13,6 +12,7 @@ from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from ponos import otel
+from ponos_testing.paths import INSTALLED
 
 HERE = Path(__file__).parent
 
@@ -20,7 +20,7 @@ HERE = Path(__file__).parent
 def node_project(folder, program="handler.mjs"):
     """The installed package beside the SDK. The tests of the package itself run without that."""
     modules = folder / "node_modules"
-    shutil.copytree(Path(os.environ["PONOS_INSTALLED"]) / "node/node_modules/@ponos", modules / "@ponos")
+    shutil.copytree(INSTALLED / "node/node_modules/@ponos", modules / "@ponos")
     (modules / "@opentelemetry").symlink_to(HERE.parents[1] / "bindings-node/node_modules/@opentelemetry")
     return shutil.copy(HERE / program, folder)
 

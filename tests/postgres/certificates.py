@@ -4,7 +4,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from postgres_server import NOBODY
+from ponos_testing.postgres import NOBODY
 
 
 def issue(folder: Path, name: str, authority: str | None = None) -> None:

@@ -1,7 +1,6 @@
 """One server for all tests that do it no harm, a schema for each, and servers and processes that end with their test."""
 
 import os
-import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
 from pathlib import Path
@@ -9,12 +8,11 @@ from pathlib import Path
 import ponos.sync
 import pytest
 
-sys.path.append(str(Path(__file__).parents[1] / "services"))
-pytest.register_assert_rewrite("database", "ledger", "processes")
+pytest.register_assert_rewrite("database", "ledger", "ponos_testing.processes")
 
 from database import Database
-from postgres_server import Postgres
-from processes import Process, starter
+from ponos_testing.postgres import Postgres
+from ponos_testing.processes import Process, starter
 
 
 @pytest.fixture(scope="session")

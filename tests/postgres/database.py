@@ -11,8 +11,8 @@ from urllib.parse import quote, urlencode
 
 import ponos.sync
 import psycopg
-from postgres_server import Postgres, Service
-from processes import until
+from ponos_testing.postgres import Postgres, Service
+from ponos_testing.waiting import until
 
 NUMBERS = itertools.count()
 

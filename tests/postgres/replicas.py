@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from database import Database
-from processes import until
+from ponos_testing.waiting import until
 
 
 def standby_of(primary: Database, own_db: Callable[..., Database], *, is_synchronous: bool) -> Database:

@@ -7,8 +7,9 @@ import time
 import ponos.sync
 import pytest
 from ledger import Ledger
-from postgres_server import PgBouncer
-from processes import HUNG, IS_FULL, until
+from ponos_testing.postgres import PgBouncer
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import HANG_SECONDS, until
 
 WAYS = [(signal.SIGKILL, False), (signal.SIGSTOP, True), (signal.SIGKILL, True), (signal.SIGSTOP, False)]
 
@@ -31,7 +32,7 @@ def test_others_go_on_without_the_applier(db, start, endings, how, is_pooled):
         assert counts.incr("n").value == number + 1
         taken = time.monotonic() - began
         print(f"a write has taken {taken:.2f} s")
-        assert taken <= (1 if IS_FULL else HUNG)
+        assert taken <= (1 if IS_FULL else HANG_SECONDS)
         process.end()
 
 

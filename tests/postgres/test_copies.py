@@ -5,13 +5,14 @@ from pathlib import Path
 
 import ponos.sync
 from observed import metric
-from postgres_server import programs, run
-from processes import HUNG, until
+from ponos_testing.postgres import run
+from ponos_testing.programs import postgres_bin
+from ponos_testing.waiting import HANG_SECONDS, until
 
 
 def dump(db):
     file = db.server.folder / f"{db.schema}.dump"
-    run(programs() / "pg_dump", "--format=custom", "--schema", db.schema, "--file", file, db.server.url)
+    run(postgres_bin() / "pg_dump", "--format=custom", "--schema", db.schema, "--file", file, db.server.url)
     return file
 
 
@@ -25,13 +26,13 @@ def test_a_dump_has_the_waiting_requests_and_they_run_once_on_another_server(db,
     assert db.value("SELECT count(*) FROM ponos.requests") == 2
     restored = own_db()
     restored.schema = db.schema
-    run(programs() / "pg_restore", "--exit-on-error", "--dbname", restored.server.url, dump(db))
+    run(postgres_bin() / "pg_restore", "--exit-on-error", "--dbname", restored.server.url, dump(db))
     ids.append(restored.value("SELECT ponos.enqueue('jobs', 'echo', 'x')"))
     with ponos.sync.open(restored.url(migrate="false")) as client:
         pool = client.pool("jobs")
         with pool.work({"echo": lambda job: job.payload}):
             ids.append(restored.value("SELECT ponos.enqueue('jobs', 'echo', 'x')"))
-            assert [pool.task(id).result(timeout=HUNG) for id in ids] == [b"x"] * 5
+            assert [pool.task(id).result(timeout=HANG_SECONDS) for id in ids] == [b"x"] * 5
         assert pool.info().kinds[0].started_total == 5
 
 
@@ -40,7 +41,7 @@ def test_a_restore_under_a_running_client_is_reported_and_its_copies_follow(db, 
     notes.set("kept", b"")
     file = dump(db)
     notes.set("lost", b"")
-    run(programs() / "pg_restore", "--clean", "--single-transaction", "--dbname", db.server.url, file)
+    run(postgres_bin() / "pg_restore", "--clean", "--single-transaction", "--dbname", db.server.url, file)
     until(lambda: list(notes) == ["kept"], "the restored state")
     assert metric(client.metrics(), "losses_total") >= 1
     notes.set("new", b"")

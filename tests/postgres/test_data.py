@@ -5,7 +5,8 @@ import random
 import ponos.sync
 import psycopg
 import pytest
-from processes import HUNG, IS_FULL
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import HANG_SECONDS
 
 #: Short enough for the name of a role.
 HOSTILE = r"""');DROP TABLE canary;--";DROP TABLE canary;--$$ $1 %s \ {a,}"""
@@ -54,7 +55,11 @@ def test_large_values_pass_between_clients(db):
             assert copy["key"] == value
             statement = pool.enqueue_statement("size", value)
             by_sql = pool.task(db.value("SELECT ponos.submit(%s)", statement.parameter))
-            assert by_sql.result(timeout=HUNG) == pool.enqueue("size", value).result(timeout=HUNG) == b"1"
+            assert (
+                by_sql.result(timeout=HANG_SECONDS)
+                == pool.enqueue("size", value).result(timeout=HANG_SECONDS)
+                == b"1"
+            )
 
 
 def test_hostile_text_stays_text(db, client, endings):
@@ -72,7 +77,7 @@ def test_hostile_text_stays_text(db, client, endings):
     by_sql = "SELECT ponos.enqueue('jobs', %s, %s::text, key => %s, tenant => %s, task_id => %s, headers => jsonb_build_object(%s::text, %s::text))"
     ids = [statement.task_id, db.value(by_sql, *[text] * 7), pool.enqueue(text, text, **options).id]
     with pool.work({text: lambda job: job.payload + job.key + job.tenant + job.header(text)}):
-        assert [pool.task(id).result(timeout=HUNG) for id in ids] == [text * 4] * 3
+        assert [pool.task(id).result(timeout=HANG_SECONDS) for id in ids] == [text * 4] * 3
     db.connection.execute(psycopg.sql.SQL("CREATE ROLE {}").format(psycopg.sql.Identifier(text)))
     db.rows("SELECT ponos.grant_to(%s, 'reader')", text)
     assert db.value("SELECT has_schema_privilege(%s, %s, 'USAGE')", text, db.schema)

@@ -8,8 +8,9 @@ from pathlib import Path
 import ponos.sync
 import pytest
 from observed import finding, metric
-from postgres_server import PgBouncer, Service
-from processes import HUNG, IS_FULL, until
+from ponos_testing.postgres import PgBouncer, Service
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import HANG_SECONDS, until
 from replicas import standby_of, wait_until_level
 
 ECHO = {"echo": lambda job: job.payload}
@@ -17,10 +18,10 @@ ECHO = {"echo": lambda job: job.payload}
 
 def assert_work_goes_on(pool, what):
     began = time.monotonic()
-    assert pool.enqueue("echo", b"x").result(timeout=HUNG) == b"x"
+    assert pool.enqueue("echo", b"x").result(timeout=HANG_SECONDS) == b"x"
     taken = time.monotonic() - began
     print(f"work goes on {taken:.2f} s after {what}")
-    assert taken <= (2 if IS_FULL else HUNG)
+    assert taken <= (2 if IS_FULL else HANG_SECONDS)
 
 
 def test_of_several_hosts_the_primary_is_used_and_a_standby_alone_is_refused(own_db, endings):
@@ -92,7 +93,7 @@ def test_an_outage_that_is_longer_than_the_lease_starts_a_handler_again(own_db):
             db.server.kill()
             until(lambda: "stopped" in runs, "the end of the lease")
             db.server.start()
-            assert task.result(timeout=HUNG) == b"3"
+            assert task.result(timeout=HANG_SECONDS) == b"3"
 
 
 @pytest.mark.parametrize("is_pooled", [False, True] if IS_FULL else [True])

@@ -10,8 +10,9 @@ import ponos.sync
 import pytest
 from languages import LANGUAGES, service
 from ledger import Ledger
-from postgres_server import PgBouncer
-from processes import IS_FULL, until
+from ponos_testing.postgres import PgBouncer
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import until
 from replicas import standby_of
 
 ROUNDS = int(os.environ.get("PONOS_FAULT_ROUNDS", "4" if IS_FULL else "1"))

@@ -6,8 +6,9 @@ import ponos.sync
 import psycopg
 import pytest
 from observed import finding
-from postgres_server import Service
-from processes import HUNG, ponos_command, until
+from ponos_testing.postgres import Service
+from ponos_testing.processes import ponos_command
+from ponos_testing.waiting import HANG_SECONDS, until
 
 pytestmark = pytest.mark.usefixtures("home")
 
@@ -167,7 +168,7 @@ def test_a_client_has_a_fixed_number_of_connections(db, has_listen_url, connecti
         async with stream.sink("group") as sink, pool.work({"echo": lambda job: job.payload}):
             await stream.publish("topic", b"")
             await (await anext(sink)).ack()
-            await (await pool.enqueue("echo", b"")).result(timeout=HUNG)
+            await (await pool.enqueue("echo", b"")).result(timeout=HANG_SECONDS)
             await pool.info()
             return tuple(db.sessions())
 

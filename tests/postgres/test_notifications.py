@@ -11,8 +11,9 @@ import ponos.sync
 import psycopg
 import pytest
 from observed import finding
-from postgres_server import PgBouncer
-from processes import HUNG, IS_FULL, until
+from ponos_testing.postgres import PgBouncer
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import HANG_SECONDS, until
 
 #: A server lets one transaction at a time hold this lock, from just before its commit until that has ended.
 NOTIFY_LOCKS = "SELECT pid FROM pg_locks WHERE locktype = 'object' AND classid = 'pg_database'::regclass"
@@ -29,7 +30,7 @@ def heard_by(db, listener):
     """The texts of all notifications up to now."""
     db.rows(f"NOTIFY ponos_{db.schema}, 'the end'")
     texts = []
-    for notification in listener.notifies(timeout=HUNG):
+    for notification in listener.notifies(timeout=HANG_SECONDS):
         if notification.payload == "the end":
             return texts
         texts.append(notification.payload)
@@ -98,7 +99,7 @@ def test_the_users_writes_and_notifications_do_not_wait_for_a_commit_of_ponos(ow
             )
             assert set(db.rows(NOTIFY_LOCKS)) & set(db.rows(WAITING_FOR_REPLICA)) == set()
             with db.transaction() as connection:
-                connection.execute(f"SET LOCAL lock_timeout = '{HUNG // 3}s'")
+                connection.execute(f"SET LOCAL lock_timeout = '{HANG_SECONDS // 3}s'")
                 connection.execute("SET LOCAL synchronous_commit = local")
                 connection.execute("INSERT INTO orders VALUES (1)")
                 add_requests(db, connection)
@@ -123,7 +124,7 @@ def do_some_of_everything(url):
         one.map("notes").set("key", b"value")
         until(lambda: copy.get("key") == b"value", "the change")
         with other.pool("jobs").work({"echo": lambda job: job.payload}):
-            assert one.pool("jobs").enqueue("echo", b"x").result(timeout=HUNG) == b"x"
+            assert one.pool("jobs").enqueue("echo", b"x").result(timeout=HANG_SECONDS) == b"x"
         return finding(one, "notifications")
 
 
@@ -191,9 +192,9 @@ def test_a_listener_that_falls_silent_delays_no_task_for_good(db):
             with client.pool("jobs").work({"echo": lambda job: job.payload}):
                 for _ in range(3):
                     began = time.monotonic()
-                    assert writer.pool("jobs").enqueue("echo", b"x").result(timeout=HUNG) == b"x"
+                    assert writer.pool("jobs").enqueue("echo", b"x").result(timeout=HANG_SECONDS) == b"x"
                     print(f"a task has taken {time.monotonic() - began:.2f} s")
-                    assert time.monotonic() - began < (2 if IS_FULL else HUNG)
+                    assert time.monotonic() - began < (2 if IS_FULL else HANG_SECONDS)
         finally:
             os.kill(listener, signal.SIGCONT)
 

@@ -6,7 +6,7 @@ import ponos.sync
 import psycopg
 import pytest
 from observed import finding, metric
-from processes import HUNG, until
+from ponos_testing.waiting import HANG_SECONDS, until
 
 ECHO = {"echo": lambda job: job.payload}
 
@@ -43,20 +43,20 @@ def test_tasks_with_one_key_run_in_the_order_of_their_requests_also_beside_those
     db.apply_requests()
     last = pool.enqueue("note", b"21", key="k")
     with pool.work({"note": lambda job: started.append(int(job.payload)) or b""}, concurrency=8):
-        last.result(timeout=HUNG)
+        last.result(timeout=HANG_SECONDS)
     assert started == list(range(22))
 
 
 def test_delay_and_expiry_count_from_the_call(db, pool):
     delayed = pool.task(enqueue(db, "delay => '1 hour'")).info()
-    assert (delayed.state, delayed.due) == ("delayed", pytest.approx(time.time() + 3600, abs=HUNG))
+    assert (delayed.state, delayed.due) == ("delayed", pytest.approx(time.time() + 3600, abs=HANG_SECONDS))
     assert pool.task(enqueue(db, "delay => '999 years'")).info().state == "delayed"
     expired = pool.task(enqueue(db, "expires => '0'"))
     twin = pool.enqueue("echo", b"x", expires=0.001)
     in_time = pool.task(enqueue(db, "expires => '1 hour'"))
     db.rows("SELECT pg_sleep(0.01)")
     with pool.work(ECHO):
-        assert in_time.result(timeout=HUNG) == b"x"
+        assert in_time.result(timeout=HANG_SECONDS) == b"x"
         until(lambda: expired.info().ended and twin.info().ended, "their end")
     assert (expired.info().starts, expired.info().state, expired.info().error) == (
         0,
@@ -93,7 +93,7 @@ def test_a_full_pool_loses_no_task_that_was_committed(db, pool):
     pool.limit_tenant("small", waiting=1)
     tasks = [enqueue(db, "tenant => 'small'") for _ in range(3)]
     with pool.work(ECHO):
-        assert [pool.task(task).result(timeout=HUNG) for task in tasks] == [b"x"] * 3
+        assert [pool.task(task).result(timeout=HANG_SECONDS) for task in tasks] == [b"x"] * 3
 
 
 def test_ids_that_sql_makes_are_distinct_and_sort_by_time(db, pool):
@@ -133,9 +133,9 @@ def test_a_request_that_commits_late_is_taken_and_one_that_rolls_back_is_not(db,
             first = db.value(add, "late", on=late)
             db.value(add, "undone", on=undone)
             for _ in range(3):
-                assert pool.task(enqueue(db)).result(timeout=HUNG) == b"x"
+                assert pool.task(enqueue(db)).result(timeout=HANG_SECONDS) == b"x"
             raise psycopg.Rollback
-        assert pool.task(first).result(timeout=HUNG) == b"late"
+        assert pool.task(first).result(timeout=HANG_SECONDS) == b"late"
     assert pool.info().kinds[0].enqueued_total == 4
 
 
@@ -192,7 +192,7 @@ def test_a_signal_reaches_its_task(db, client):
     with pool.work({"order": lambda job: job.wait("approval")}):
         until(lambda: task.checkpoints(), "the wait")
         db.rows("""SELECT ponos.signal('jobs', %s, 'approval', '{"by": "ann"}', scope => 'shop')""", task.id)
-        assert task.result(timeout=HUNG) == {"by": "ann"}
+        assert task.result(timeout=HANG_SECONDS) == {"by": "ann"}
 
 
 WRONG_CALLS = {
@@ -282,7 +282,7 @@ def test_a_task_whose_pool_was_destroyed_meanwhile_is_refused_and_can_be_retried
     assert db.rows("SELECT id, state, error FROM ponos.tasks") == [(task, "refused", reason)]
     with ponos.sync.open(db.url()) as other, other.pool("jobs").work(ECHO):
         assert [db.value("SELECT ponos.retry_refused(%s)", id) for _ in range(2)] == [True, False]
-        assert other.pool("jobs").task(task).result(timeout=HUNG) == b"x"
+        assert other.pool("jobs").task(task).result(timeout=HANG_SECONDS) == b"x"
 
 
 LOOKS = {

@@ -7,7 +7,8 @@ import ponos.sync
 import psycopg
 import pytest
 from observed import metric
-from processes import HUNG, ponos_command
+from ponos_testing.processes import ponos_command
+from ponos_testing.waiting import HANG_SECONDS
 
 REQUESTS = [
     "SELECT ponos.enqueue('jobs', 'echo', 'x')",
@@ -105,7 +106,7 @@ def test_a_worker_runs_the_task_of_a_producer(db, login_of):
     with ponos.sync.open(db.url(login=login_of("worker"))) as client:
         pool = client.pool("jobs")
         with pool.work({"echo": lambda job: job.payload}):
-            assert pool.task(task).result(timeout=HUNG) == b"x"
+            assert pool.task(task).result(timeout=HANG_SECONDS) == b"x"
     with pytest.raises(ponos.InvalidError, match="grant_to"):
         ponos.sync.open(db.url(login=producer))
 
@@ -132,7 +133,7 @@ def test_a_reader_serves_the_dashboard_and_the_metrics(db, login_of):
     def read(path):
         # The dashboard's pages send this header.
         request = urllib.request.Request(f"{address.rstrip('/')}/api/{path}", headers={"x-ponos": "1"})
-        with without_proxy.open(request, timeout=HUNG) as answer:
+        with without_proxy.open(request, timeout=HANG_SECONDS) as answer:
             return json.dumps(json.load(answer))
 
     with ponos.sync.open(db.url(login=login_of("reader"))) as client:

@@ -5,12 +5,13 @@ from concurrent.futures import ThreadPoolExecutor
 
 import ponos.sync
 import pytest
-from processes import HUNG, ponos_command, until
+from ponos_testing.processes import ponos_command
+from ponos_testing.waiting import HANG_SECONDS, until
 
 
 def assert_works(url):
     with ponos.sync.open(url) as client, client.pool("jobs").work({"echo": lambda job: job.payload}):
-        assert client.pool("jobs").enqueue("echo", b"x").result(timeout=HUNG) == b"x"
+        assert client.pool("jobs").enqueue("echo", b"x").result(timeout=HANG_SECONDS) == b"x"
 
 
 def script(db):
@@ -83,10 +84,10 @@ def test_the_printed_sql_and_a_new_client_wait_for_no_lock_beside_running_work(d
             task = db.value("SELECT ponos.enqueue('jobs', 'echo', 'x')", on=user)
             db.rows(lock, on=user)
             with db.connect() as connection:
-                connection.execute(f"SET lock_timeout = '{HUNG // 3}s'")
+                connection.execute(f"SET lock_timeout = '{HANG_SECONDS // 3}s'")
                 run_script(connection, text)
             assert_works(db.url())
-        assert pool.task(task).result(timeout=HUNG) == b"x"
+        assert pool.task(task).result(timeout=HANG_SECONDS) == b"x"
 
 
 @pytest.mark.parametrize("table", ["orders", "format"])
@@ -136,7 +137,7 @@ def test_clients_work_where_transactions_are_serializable_by_default(db):
     def count():
         with ponos.sync.open(url) as client:
             counts = client.map("counts")
-            ready.wait(HUNG)
+            ready.wait(HANG_SECONDS)
             return [counts.incr("n").value for _ in range(30)]
 
     with ThreadPoolExecutor() as threads:
@@ -152,5 +153,5 @@ def test_ponos_aborts_no_serializable_transaction_of_the_user(db, client):
             tasks = [
                 db.value("SELECT ponos.enqueue('jobs', 'echo', 'x')", on=each) for each in (one, other, one)
             ]
-            pool.enqueue("echo", b"x").result(timeout=HUNG)
-        assert [pool.task(task).result(timeout=HUNG) for task in tasks] == [b"x"] * 3
+            pool.enqueue("echo", b"x").result(timeout=HANG_SECONDS)
+        assert [pool.task(task).result(timeout=HANG_SECONDS) for task in tasks] == [b"x"] * 3

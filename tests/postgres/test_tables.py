@@ -4,7 +4,8 @@ import time
 
 import ponos.sync
 import pytest
-from processes import HUNG, IS_FULL, until
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import HANG_SECONDS, until
 
 ECHO = {"echo": lambda job: job.payload}
 #: The most rows that a search of a table may read on average. One that walks over dead or foreign rows reads ever more.
@@ -18,7 +19,7 @@ def run_one_by_one(db, count):
         with worker.pool("jobs").work(ECHO):
             for _ in range(count):
                 db.rows("SELECT ponos.enqueue('jobs', 'echo', 'x')")
-                assert pool.enqueue("echo", b"x").result(timeout=HUNG) == b"x"
+                assert pool.enqueue("echo", b"x").result(timeout=HANG_SECONDS) == b"x"
 
 
 def wasteful(after, before=None):
@@ -54,7 +55,7 @@ def test_plans_that_were_made_for_empty_tables_suit_full_ones(db):
         with pool.work(ECHO):
             # A session keeps a plan after five runs.
             for _ in range(8):
-                pool.task(db.value(enqueue, on=user)).result(timeout=HUNG)
+                pool.task(db.value(enqueue, on=user)).result(timeout=HANG_SECONDS)
             # They stand for the rows of other objects, and are far cheaper to make.
             db.rows(
                 "INSERT INTO ponos.rows SELECT 1000000, 1, int8send(n), NULL, '' FROM generate_series(1, %s::bigint) n",
@@ -70,7 +71,7 @@ def test_plans_that_were_made_for_empty_tables_suit_full_ones(db):
             )
             db.wait_for_requests()
             for _ in range(20):
-                pool.task(db.value(enqueue, on=user)).result(timeout=HUNG)
+                pool.task(db.value(enqueue, on=user)).result(timeout=HANG_SECONDS)
     reads = db.reads()
     print(reads)
     assert reads["rows"][1] < rows

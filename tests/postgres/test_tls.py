@@ -10,8 +10,8 @@ import psycopg
 import pytest
 from certificates import give_to_server, issue
 from database import Database
-from postgres_server import Postgres, own_folder
-from processes import until
+from ponos_testing.postgres import Postgres, own_folder
+from ponos_testing.waiting import until
 
 pytestmark = pytest.mark.usefixtures("home")
 

@@ -3,11 +3,11 @@
 import re
 import threading
 from collections import Counter
-from pathlib import Path
 
 import ponos.sync
 import pytest
-from processes import HUNG, until
+from ponos_testing.paths import ROOT
+from ponos_testing.waiting import HANG_SECONDS, until
 
 STATES = ["queued", "delayed", "running", "waiting", "retrying", "parked", "done", "dead", "cancelled"]
 NAMES = ["plain", "ü'\"\\%.:;~ 😀", "~" * 200]
@@ -21,7 +21,7 @@ def filled(client):
     handlers = {
         "echo": lambda job: b"result",
         "fail": lambda job: 1 / 0,
-        "hang": lambda job: release.wait(HUNG) and b"",
+        "hang": lambda job: release.wait(HANG_SECONDS) and b"",
         "wait": lambda job: job.wait("approval"),
     }
     with pool.work(handlers, concurrency=16):
@@ -160,7 +160,7 @@ def test_counting_reads_no_task(db, client):
 
 
 def test_the_statements_of_the_guide_run(db, client):
-    guide = (Path(__file__).parents[2] / "docs/postgres.md").read_text()
+    guide = (ROOT / "docs/postgres.md").read_text()
     grant, counts, dead = "".join(re.findall(r"(?s)```sql\n(.*?)```", guide)).splitlines()
     role, login = db.add_role("web")
     client.pool("mails").enqueue("send", b"ann")

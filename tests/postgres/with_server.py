@@ -3,7 +3,7 @@
 import subprocess
 import sys
 
-from postgres_server import Postgres
+from ponos_testing.postgres import Postgres
 
 with Postgres() as server:
     status = subprocess.call([*sys.argv[1:], server.url])

@@ -5,12 +5,12 @@ import contextlib
 import itertools
 import json
 import sys
-import time
 from dataclasses import dataclass
 from pathlib import Path
 
 import ponos
-from servers import free_port
+from ponos_testing.ports import free_port
+from ponos_testing.waiting import until_async
 
 
 @dataclass(frozen=True)
@@ -31,14 +31,6 @@ REAL_TIME = Plan(most_pods=10, parameters="", healed=10, call_timeout=1)
 PATIENT = Plan(
     most_pods=6, parameters="&partitions=32&leave_timeout=3m&join_timeout=3m", healed=180, call_timeout=5
 )
-
-
-async def until(what, holds, within=180):
-    began = time.monotonic()
-    while not await holds():
-        assert time.monotonic() < began + within, what
-        await asyncio.sleep(0.1)
-    return time.monotonic() - began
 
 
 class Pod:
@@ -100,7 +92,7 @@ class Deployment:
             statuses = [await pod.status() for pod in self.pods]
             return all(status["ready"] and status["members"] == len(self.pods) for status in statuses)
 
-        await until(f"{len(self.pods)} pods are ready", is_ready)
+        await until_async(is_ready, f"{len(self.pods)} pods are ready")
 
 
 class Client:
@@ -138,7 +130,7 @@ class Client:
                     return False
             return True
 
-        print(f"{step}: calls work after {await until(step, works, deployment.plan.healed):.1f} s")
+        print(f"{step}: calls work after {await until_async(works, step, deployment.plan.healed):.1f} s")
         await deployment.ready()
         written = set(self.written)
         missing = written - {entry.key async for entry in self.store}
@@ -148,7 +140,7 @@ class Client:
             return bool(self.reported) and partitions <= self.reported
 
         if loses:
-            await until(f"{step}: the loss is reported", is_reported, deployment.plan.healed)
+            await until_async(is_reported, f"{step}: the loss is reported", deployment.plan.healed)
         await asyncio.sleep(0.5)  # a false report would come with the next tick
         if not loses:
             assert (missing, self.reported) == (set(), set()), step
@@ -172,7 +164,7 @@ async def live_through_deployments(server, plan: Plan = REAL_TIME):
             await pods.end(pods.pods[:2], Pod.kill)
             await pods.start(2)
             await client.heals("two of three are replaced", pods, loses=True)
-            await until("there are keys to hand over", client.has_written)
+            await until_async(client.has_written, "there are keys to hand over")
             await pods.start(plan.most_pods - 3)
             await client.heals(f"3 to {plan.most_pods}", pods)
             await pods.end(pods.pods[:-2], Pod.stop)
@@ -195,7 +187,7 @@ async def register_again_after_an_outage(server, wipe, plan: Plan = REAL_TIME):
         async def have_noticed() -> bool:
             return all([(await pod.status())["problems"] for pod in pods.pods])
 
-        await until("all have noticed the outage", have_noticed, plan.healed / 2)
+        await until_async(have_noticed, "all have noticed the outage", plan.healed / 2)
         for pod in pods.pods:
             status = await pod.status()
             assert status["ready"] and str(server.port) in status["problems"][0]
@@ -204,6 +196,6 @@ async def register_again_after_an_outage(server, wipe, plan: Plan = REAL_TIME):
         async def are_registered():
             return not any([(await pod.status())["problems"] for pod in pods.pods])
 
-        await until("all have registered", are_registered, plan.healed / 2)
+        await until_async(are_registered, "all have registered", plan.healed / 2)
         await pods.start()
         await pods.ready()

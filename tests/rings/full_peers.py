@@ -6,8 +6,9 @@ import re
 import time
 
 import ponos
-from deployment import Deployment, Pod, until
-from servers import MANIFEST, Etcd, Kubernetes
+from deployment import Deployment, Pod
+from ponos_testing.registries import MANIFEST, Etcd, Kubernetes
+from ponos_testing.waiting import until_async
 
 KEYS = 2_000_000
 BATCH = 1_000
@@ -84,7 +85,7 @@ async def roll(pods, query):
             async def is_serving(pod: Pod = new):
                 return (await pod.status())["serving"]
 
-            await until("the new pod is ready", is_serving)
+            await until_async(is_serving, "the new pod is ready")
             await asyncio.sleep(READY_FOR)
             leaves.create_task(terminate(pods, old))
 

@@ -6,7 +6,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 import ponos
-from deployment import Pod, until
+from deployment import Pod
+from ponos_testing.waiting import until_async
 
 #: After these seconds, peers know each other's pods: each looks for its own once a second, and tells it once a second.
 #: The end of a container is then also after the start of its process by the whole seconds of Kubernetes.
@@ -155,7 +156,7 @@ async def settle(*pods):
         statuses = [await pod.ring.status() for pod in pods]
         return all(status.ready and len(status.members) == len(pods) for status in statuses)
 
-    await until(f"{len(pods)} members in the ring {pods[0].app}", is_settled)
+    await until_async(is_settled, f"{len(pods)} members in the ring {pods[0].app}")
 
 
 async def problem(ring, text):
@@ -166,7 +167,7 @@ async def problem(ring, text):
         found.extend(problem for problem in (await ring.status()).problems if text in problem)
         return found
 
-    await until(f"a problem with {text}", is_named)
+    await until_async(is_named, f"a problem with {text}")
     return found[0]
 
 

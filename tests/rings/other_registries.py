@@ -11,9 +11,11 @@ import threading
 
 import ponos
 import pytest
-from deployment import Deployment, Pod, live_through_deployments, register_again_after_an_outage, until
+from deployment import Deployment, Pod, live_through_deployments, register_again_after_an_outage
 from lifecycle import STATES, outcomes
-from servers import Consul, Etcd, Kubernetes, ZooKeeper, certificate, free_port
+from ponos_testing.ports import free_port
+from ponos_testing.registries import Consul, Etcd, Kubernetes, ZooKeeper, certificate
+from ponos_testing.waiting import until_async
 
 
 @pytest.fixture
@@ -39,7 +41,7 @@ async def has_problem(pod, text, expected=True):
     async def has():
         return (text in " ".join((await pod.status())["problems"])) == expected
 
-    await until(f"the problem {text!r}", has)
+    await until_async(has, f"the problem {text!r}")
 
 
 def test_a_ring_on_kubernetes_lives_through_deployments(cluster):
@@ -93,7 +95,7 @@ def test_only_the_end_of_a_pod_removes_its_member(cluster):
             async def is_alone():
                 return (await watcher.status())["members"] == 1
 
-            await until("both are replaced", is_alone, 10)
+            await until_async(is_alone, "both are replaced", 10)
 
     asyncio.run(main())
 
@@ -114,7 +116,7 @@ def test_a_member_has_ended_if_another_pod_has_its_name_and_address(cluster):
             async def is_removed():
                 return (await others[0].status())["members"] == 2
 
-            await until("the old member is removed", is_removed, 10)
+            await until_async(is_removed, "the old member is removed", 10)
 
     asyncio.run(main())
 
@@ -178,7 +180,7 @@ def test_a_watch_whose_version_is_too_old_is_followed_by_a_new_list():
             )
 
         joining = asyncio.create_task(join())
-        await until("three lists", has_listed_thrice)
+        await until_async(has_listed_thrice, "three lists")
         joining.cancel()
 
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Api) as server, contextlib.ExitStack() as stack:

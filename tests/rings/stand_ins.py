@@ -8,7 +8,7 @@ import time
 import urllib.parse
 import uuid
 
-from servers import Kubelet
+from ponos_testing.registries import Kubelet
 
 
 def merge(target, patch):

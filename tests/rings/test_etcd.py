@@ -1,17 +1,17 @@
 """A ring that finds its peers in a real etcd."""
 
 import asyncio
-import os
 import shutil
 
 import ponos
 import pytest
 from deployment import PATIENT, REAL_TIME, Plan, live_through_deployments, register_again_after_an_outage
-from servers import Etcd, free_port, run
+from ponos_testing.ports import free_port
+from ponos_testing.processes import run
+from ponos_testing.registries import Etcd
+from ponos_testing.tiers import IS_FULL
 
-ONLY_FULL = pytest.mark.skipif(
-    os.environ.get("PONOS_FULL") != "1", reason="bounds in real time, for PONOS_FULL=1"
-)
+ONLY_FULL = pytest.mark.skipif(not IS_FULL, reason="bounds in real time, for PONOS_FULL=1")
 PLANS = [pytest.param(PATIENT, id="patient"), pytest.param(REAL_TIME, id="real_time", marks=ONLY_FULL)]
 
 

@@ -2,11 +2,10 @@
 
 import asyncio
 import re
-from pathlib import Path
 
 import ponos
 import pytest
-from deployment import Pod, until
+from deployment import Pod
 from lifecycle import (
     INTRODUCED,
     LOOPING,
@@ -19,10 +18,12 @@ from lifecycle import (
     start,
     terminated,
 )
-from servers import MANIFEST
+from ponos_testing.paths import ROOT
+from ponos_testing.registries import MANIFEST
+from ponos_testing.waiting import until_async
 from stand_ins import ApiServer
 
-SIDECAR = Path(__file__).parents[2] / "examples" / "sidecar" / "kubernetes.yaml"
+SIDECAR = ROOT / "examples" / "sidecar" / "kubernetes.yaml"
 
 
 @pytest.fixture
@@ -106,7 +107,7 @@ def test_a_watch_goes_on_from_its_bookmark_and_obeys_retry_after(cluster):
             cluster.end_watches()
             return len(cluster.requests) > count
 
-        await until("a request", has_come)
+        await until_async(has_come, "a request")
         return cluster.requests[count]
 
     async def main():

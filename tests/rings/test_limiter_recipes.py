@@ -8,13 +8,11 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from http.client import HTTPConnection
-from pathlib import Path
 
 import ponos.sync
-from servers import free_port
-
-ROOT = Path(__file__).parents[2]
-INSTALLED = Path(os.environ["PONOS_INSTALLED"])
+from ponos_testing.paths import INSTALLED, ROOT
+from ponos_testing.ports import free_port
+from ponos_testing.waiting import until
 
 
 def build(folder):
@@ -35,13 +33,12 @@ def build(folder):
 @contextlib.contextmanager
 def serving(command, folder, ring):
     """Runs a server, and yields its port when it listens."""
-    port, deadline = free_port(), time.monotonic() + 60
+    port = free_port()
     env = os.environ | {"RING": f"ring://{ring.address}/shop", "PORT": str(port), "UVICORN_PORT": str(port)}
     with subprocess.Popen(command, cwd=folder, env=env) as server:
         try:
-            while not listens(port):
-                assert server.poll() is None and time.monotonic() < deadline, f"{command} does not start"
-                time.sleep(0.05)
+            until(lambda: listens(port) or server.poll() is not None, f"the start of {command}")
+            assert server.poll() is None, f"{command} has ended"
             yield port
         finally:
             server.kill()

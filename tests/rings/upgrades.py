@@ -6,7 +6,7 @@ import os
 import ponos
 import pytest
 from deployment import Deployment, Pod
-from servers import certificate
+from ponos_testing.registries import certificate
 
 
 @pytest.mark.parametrize("commit", ["2aa90445", "65827566"], ids=["0.1.0", "0.2.0"])

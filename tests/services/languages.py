@@ -7,10 +7,10 @@ import sys
 from functools import cache
 from pathlib import Path
 
-from processes import Command
+from ponos_testing.paths import INSTALLED
+from ponos_testing.processes import Command
 
 HERE = Path(__file__).parent
-INSTALLED = Path(os.environ["PONOS_INSTALLED"])
 LANGUAGES = ["python", "node", "go"]
 
 

@@ -16,7 +16,8 @@ from collections.abc import Callable
 
 import ponos.sync
 from languages import service
-from processes import Process, until
+from ponos_testing.processes import Process
+from ponos_testing.waiting import until
 
 
 class Ledger:

@@ -12,6 +12,7 @@ import redis
 from django.conf import settings
 from django.contrib.sessions.backends.cache import SessionStore
 from django.core.cache import BaseCache, caches
+from ponos_testing.programs import find_program
 
 
 def check_redis_py(client: redis.Redis, number: int) -> None:
@@ -74,7 +75,7 @@ def libraries(port: str) -> Iterator[int]:
 def tools(port: str) -> Iterator[int]:
     def run(program: str, line: str) -> str:
         ran = subprocess.run(
-            [program, "-h", "127.0.0.1", "-p", port, *line.split()],
+            [find_program(program), "-h", "127.0.0.1", "-p", port, *line.split()],
             capture_output=True,
             text=True,
             check=False,

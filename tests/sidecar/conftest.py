@@ -1,12 +1,10 @@
 """Sidecars that the tests share."""
 
-import sys
-from pathlib import Path
-
 import pytest
+from ponos_testing.interpreter import add_libraries
 from sidecars import LIBRARIES, Sidecar, start_ring
 
-sys.path += [str(Path(__file__).parents[1] / "rings"), str(LIBRARIES)]
+add_libraries(LIBRARIES)
 
 
 @pytest.fixture(scope="session")

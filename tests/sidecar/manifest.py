@@ -1,7 +1,7 @@
 """The example manifest, as a kubelet would run it on loopback."""
 
 import yaml
-from sidecars import ROOT
+from ponos_testing.paths import ROOT
 
 PATH = ROOT / "examples" / "sidecar" / "kubernetes.yaml"
 POD = list(yaml.safe_load_all(PATH.read_text()))[-1]["spec"]["template"]

@@ -5,7 +5,8 @@ import copy
 from types import SimpleNamespace
 
 import manifest
-from servers import Etcd, Kubernetes, free_port
+from ponos_testing.ports import free_port
+from ponos_testing.registries import Etcd, Kubernetes
 from sidecars import Sidecar
 
 

@@ -4,26 +4,17 @@ import contextlib
 import json
 import os
 import subprocess
-import sys
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from http.client import HTTPConnection, HTTPResponse
-from pathlib import Path
 from typing import Any, Self
 
+from ponos_testing.paths import PONOS_COMMAND, VENV
+from ponos_testing.waiting import until
 from wire import Connection
 
-ROOT = Path(__file__).parents[2]
-LIBRARIES = ROOT / ".venv" / "sidecar"
-COMMAND = os.environ.get("PONOS_COMMAND", str(Path(sys.executable).with_name("ponos")))
+LIBRARIES = VENV / "sidecar"
+COMMAND = os.environ.get("PONOS_COMMAND", PONOS_COMMAND)
 ALONE = "ring://127.0.0.1:0/shop?partitions=16"
-
-
-def until(what: str, holds: Callable[[], object]) -> None:
-    late = time.monotonic() + 90
-    while not holds():
-        assert time.monotonic() < late, f"waited in vain for {what}"
-        time.sleep(0.02)
 
 
 def serve(url: str, *options: str, command: str = COMMAND) -> list[str]:
@@ -82,7 +73,7 @@ class Sidecar:
         return sorted(member["state"] for member in self.status()["members"])
 
     def settle(self, members: int) -> None:
-        until(f"{members} members", lambda: self.states() == ["live"] * members and self.status()["ready"])
+        until(lambda: self.states() == ["live"] * members and self.status()["ready"], f"{members} members")
 
 
 @contextlib.contextmanager

@@ -5,7 +5,7 @@ import random
 import time
 
 import pytest
-from servers import Server, free_port
+from ponos_testing.redis import running_redis
 from wire import Connection, Error, encode
 
 SEED, PIPELINES = int(os.environ.get("PONOS_SEED", "1")), int(os.environ.get("PONOS_PIPELINES", "60"))
@@ -41,10 +41,9 @@ SUBSCRIPTIONS = "SUBSCRIBE channel channel|PSUBSCRIBE glob|UNSUBSCRIBE channel|P
 
 
 @pytest.fixture
-def redis(tmp_path):
-    port, program = free_port(), os.environ.get("PONOS_REDIS_SERVER", "redis-server")
-    with Server(tmp_path, port, [program, "--bind", "127.0.0.1", "--port", str(port), "--save", ""]):
-        yield port
+def redis():
+    with running_redis() as server:
+        yield server.port
 
 
 def draw(chance, forms, words=WORDS):

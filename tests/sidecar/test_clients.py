@@ -10,7 +10,9 @@ import sys
 from pathlib import Path
 
 import clients
-from sidecars import LIBRARIES, running, start_ring, until
+from ponos_testing.paths import SUPPORT
+from ponos_testing.waiting import until
+from sidecars import LIBRARIES, running, start_ring
 
 HERE = Path(__file__).parent
 
@@ -31,7 +33,8 @@ def test_clients_see_no_error_while_a_peer_is_killed(tmp_path):
         start_ring(["--non-atomic-multi"], [], []) as (sidecar, other, victim),
         contextlib.ExitStack() as stack,
     ):
-        variables, processes = os.environ | {"PYTHONPATH": str(LIBRARIES)}, {}
+        variables = os.environ | {"PYTHONPATH": f"{LIBRARIES}{os.pathsep}{SUPPORT}"}
+        processes = {}
         for name, words in programs.items():
             output = stack.enter_context((tmp_path / name).open("w"))
             processes[name] = stack.enter_context(
@@ -42,11 +45,11 @@ def test_clients_see_no_error_while_a_peer_is_killed(tmp_path):
             assert processes[name].poll() is None, f"{name} has failed"
             return (tmp_path / name).read_text().count("\n")
 
-        until("a round of each", lambda: all(rounds(name) for name in programs))
+        until(lambda: all(rounds(name) for name in programs), "a round of each")
         victim.process.kill()
-        until("the suspicion", lambda: "silent" in sidecar.states())
+        until(lambda: "silent" in sidecar.states(), "the suspicion")
         wanted = {name: rounds(name) + 2 for name in programs}
-        until("two more rounds", lambda: all(rounds(name) >= wanted[name] for name in programs))
+        until(lambda: all(rounds(name) >= wanted[name] for name in programs), "two more rounds")
         assert int(other.connect().call("GET", "go:count")) >= wanted["go"]
         assert b'gaps_total{port="resp"} 0' in sidecar.probe("/metrics").read(), (
             "the victim has published nothing"

@@ -6,7 +6,8 @@ import signal
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from sidecars import Sidecar, start_ring, until
+from ponos_testing.waiting import until
+from sidecars import Sidecar, start_ring
 
 
 def test_pipelined_commands_keep_their_order_for_each_key(sidecar):
@@ -21,7 +22,7 @@ def test_pipelined_commands_keep_their_order_for_each_key(sidecar):
 def test_a_changed_time_to_live_ends_the_key_or_saves_it(ring, sidecar):
     client = sidecar.connect()
     client.script("MULTI; SET saved 1 PX 50; PERSIST saved; EXEC; SET ends 1; PEXPIRE ends 100")
-    until("the expiry", lambda: client.call("GET", "ends") is None)
+    until(lambda: client.call("GET", "ends") is None, "the expiry")
     assert ring[1].connect().script("KEYS *; TTL saved") == [[b"saved"], -1]
     far = 2**63 - 1
     assert client.script(f"PEXPIREAT saved {far}; INCR saved; PEXPIRETIME saved") == [1, 2, far]
@@ -103,7 +104,7 @@ def test_an_unknown_outcome_is_an_error_that_clients_do_not_retry():
 
     with start_ring(["--copies=1"], ["--copies=1"], timeout="1s") as (sidecar, other):
         sets = [["SET", key, 1] for key in range(30)]
-        until("the store's owners", lambda: set(sidecar.connect().pipeline(sets)) == {"OK"})
+        until(lambda: set(sidecar.connect().pipeline(sets)) == {"OK"}, "the store's owners")
         sidecar.settle(2)
         replies = []
 
@@ -115,7 +116,7 @@ def test_an_unknown_outcome_is_an_error_that_clients_do_not_retry():
                 other.process.send_signal(signal.SIGCONT)
             return set(replies) != {"OK"}
 
-        until("keys of the other peer", misses_an_owner)
+        until(misses_an_owner, "keys of the other peer")
         assert {reply.split()[0] for reply in replies} == {"OK", "UNCERTAIN"}
         key = next(key for key, reply in enumerate(replies) if reply != "OK")
         assert sidecar.connect().call("GET", key).startswith("TRYAGAIN")

@@ -3,7 +3,8 @@
 import subprocess
 
 import pytest
-from sidecars import ALONE, Sidecar, serve, until
+from ponos_testing.waiting import until
+from sidecars import ALONE, Sidecar, serve
 from wire import Connection, encode
 
 
@@ -106,5 +107,5 @@ def test_connections_are_bounded():
         callers = [Connection(sidecar.ports["http"]) for _ in range(3)]
         assert b"--max-connections" in callers[2].input.read()
         clients[0].close()
-        until("a free place", lambda: b'connections{port="resp"} 1' in sidecar.probe("/metrics").read())
+        until(lambda: b'connections{port="resp"} 1' in sidecar.probe("/metrics").read(), "a free place")
         assert sidecar.connect().call("PING") == "PONG"

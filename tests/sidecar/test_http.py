@@ -3,7 +3,8 @@
 import json
 
 import pytest
-from sidecars import start_ring, until
+from ponos_testing.waiting import until
+from sidecars import start_ring
 
 
 def event(stream):
@@ -35,7 +36,7 @@ def test_keys_count_and_expire(sidecar):
     assert [json.load(sidecar.http("POST", "stores/default/n?incr=5&ttl=1h")) for _ in range(2)] == [5, 10]
     assert sidecar.connect().call("TTL", "n") == pytest.approx(3600, abs=100)
     assert sidecar.http("PUT", "stores/default/n?ttl=50ms", b"1").status == 204
-    until("the expiry", lambda: sidecar.http("GET", "stores/default/n").status == 404)
+    until(lambda: sidecar.http("GET", "stores/default/n").status == 404, "the expiry")
 
 
 def test_a_refusal_is_a_429_with_the_time_to_wait(ring):
@@ -63,7 +64,7 @@ def test_topics_are_server_sent_events_and_channels(ring):
         assert ring[1].connect().call("PUBLISH", "orders.paid", b"\xff") == 1
         assert event(stream) == ("message", {"topic": "orders.new", "payload": "\n\nevent: gap"})
         assert event(stream) == ("message", {"topic": "orders.paid", "payload": {"base64": "/w=="}})
-    until("the unsubscribe", lambda: ring[1].connect().call("PUBLISH", "orders.new", 1) == 0)
+    until(lambda: ring[1].connect().call("PUBLISH", "orders.new", 1) == 0, "the unsubscribe")
     with ring[0].http("GET", "topics/jobs?group=a"), ring[1].http("GET", "topics/jobs?group=a"):
         assert json.load(ring[2].http("POST", "topics/jobs", b"1"))["subscribers"] == 1
 

@@ -7,10 +7,13 @@ import subprocess
 
 import manifest
 import pytest
-from servers import free_port
-from sidecars import ALONE, COMMAND, ROOT, Sidecar, request, running, serve, start_ring, until
+from ponos_testing.paths import INSTALLED
+from ponos_testing.ports import free_port
+from ponos_testing.programs import find_program
+from ponos_testing.waiting import until
+from sidecars import ALONE, COMMAND, Sidecar, request, running, serve, start_ring
 
-NPM = f"{os.environ.get('PONOS_INSTALLED', ROOT / 'target/installed')}/node/node_modules/.bin/ponos"
+NPM = f"{INSTALLED}/node/node_modules/.bin/ponos"
 
 
 def probes(port):
@@ -22,7 +25,7 @@ def test_a_peer_that_waits_for_its_ring_is_only_live(tmp_path):
     port, peers = free_port(), tmp_path / "peers"
     peers.touch()
     with running(serve(f"{ALONE}&peers=file:{peers}&min_members=2", f"--probes={port}")) as process:
-        until("the port", lambda: probes(port))
+        until(lambda: probes(port), "the port")
         assert probes(port) == [200, 503, 503]
         process.terminate()
         assert process.wait(60) == 0
@@ -31,13 +34,13 @@ def test_a_peer_that_waits_for_its_ring_is_only_live(tmp_path):
 def test_readiness_outlasts_changes_of_the_ring_and_ends_with_sigterm():
     with Sidecar(ALONE, "--leave-delay=10m") as sidecar:
         port = sidecar.ports["probes"]
-        until("readiness", lambda: probes(port) == [200, 200, 200])
+        until(lambda: probes(port) == [200, 200, 200], "readiness")
         with Sidecar(sidecar.beside):
-            until("the join", lambda: sidecar.states() == ["live"] * 2)
-        until("a ring that is not ready", lambda: not sidecar.status()["ready"])
+            until(lambda: sidecar.states() == ["live"] * 2, "the join")
+        until(lambda: not sidecar.status()["ready"], "a ring that is not ready")
         assert probes(port) == [200, 200, 200]
         sidecar.process.terminate()
-        until("the end of readiness", lambda: probes(port) == [200, 200, 503])
+        until(lambda: probes(port) == [200, 200, 503], "the end of readiness")
         assert sidecar.connect().call("PING") == "PONG"
         sidecar.process.send_signal(signal.SIGINT)
         assert sidecar.process.wait(60) == 1
@@ -54,8 +57,9 @@ def test_sigterm_hands_the_only_copies_over_while_calls_go_on(command):
         assert client.pipeline([["INCR", key] for key in range(50)]) == sums
         # The hand-over cannot end before the other peer goes on.
         stays.process.send_signal(signal.SIGSTOP)
+        os.waitpid(stays.process.pid, os.WUNTRACED)
         leaves.process.terminate()
-        until("the leave", lambda: leaves.probe("/readyz").read() == b"leaving the ring\n")
+        until(lambda: leaves.probe("/readyz").read() == b"leaving the ring\n", "the leave")
         assert leaves.connect().call("PING") == "PONG"
         stays.process.send_signal(signal.SIGCONT)
         with contextlib.suppress(EOFError):
@@ -71,7 +75,7 @@ def test_promtool_accepts_the_metrics():
     with Sidecar(ALONE, "--threads=2") as sidecar:
         sidecar.connect().script("SET a 1; GET b")
         text = sidecar.probe("/metrics").read().decode()
-    subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=True)
+    subprocess.run([find_program("promtool"), "check", "metrics"], input=text, text=True, check=True)
     expected = {"ponos_ring_keys 1", "ponos_calls_total 2", 'ponos_sidecar_requests_total{port="resp"} 2'}
     assert expected <= set(text.splitlines())
 
@@ -85,4 +89,4 @@ def test_the_arguments_and_probes_of_the_manifest_work():
             manifest.CONTAINER[f"{kind}Probe"]["httpGet"]["path"]
             for kind in ("startup", "liveness", "readiness")
         ]
-        until("the probes", lambda: all(sidecar.probe(path).status == 200 for path in paths))
+        until(lambda: all(sidecar.probe(path).status == 200 for path in paths), "the probes")

@@ -4,7 +4,8 @@ import json
 import subprocess
 import sys
 
-from sidecars import ALONE, COMMAND, Sidecar, start_ring, until
+from ponos_testing.waiting import until
+from sidecars import ALONE, COMMAND, Sidecar, start_ring
 from test_http import event
 
 
@@ -26,7 +27,7 @@ def test_refused_commands_are_counted_by_name_and_logged_once(capfd):
 def test_sidecars_whose_options_differ_say_so():
     with start_ring([], ["--copies=1"]) as sidecars:
         for sidecar in sidecars:
-            until("the difference", lambda own=sidecar: "--copies" in " ".join(own.status()["problems"]))
+            until(lambda own=sidecar: "--copies" in " ".join(own.status()["problems"]), "the difference")
         words = [COMMAND, "ring", "status", "--url", f"ring://{sidecars[0].addresses['peer']}/shop"]
         assert "--copies" in subprocess.run(words, capture_output=True, text=True, check=False).stdout
 

@@ -8,13 +8,12 @@ from pathlib import Path
 
 import pytest
 
-SERVICES = str(Path(__file__).parents[1] / "services")
-sys.path.append(SERVICES)
-pytest.register_assert_rewrite("disk", "ledger", "processes")
+pytest.register_assert_rewrite("disk", "ledger", "ponos_testing.processes")
 
 from disk import Disk, url_of
 from launch import HERE
-from processes import Process, starter
+from ponos_testing.paths import SUPPORT
+from ponos_testing.processes import Process, starter
 
 
 @pytest.fixture
@@ -33,8 +32,8 @@ def url(file: Path) -> str:
 
 @pytest.fixture(scope="session")
 def disk_library(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    if sys.platform != "linux":
-        pytest.skip("disk.c needs Linux")
+    if sys.platform != "linux" or not Path("/proc/self/fd").exists():
+        pytest.skip("disk.c needs Linux and its /proc")
     library = tmp_path_factory.mktemp("disk") / "disk.so"
     subprocess.run(["cc", "-shared", "-fPIC", "-Wall", "-o", library, HERE / "disk.c"], check=True)
     return library
@@ -47,7 +46,6 @@ def disk(file: Path, tmp_path: Path, disk_library: Path) -> Disk:
 
 @pytest.fixture
 def start(file: Path, tmp_path: Path) -> Iterator[Callable[..., Process]]:
-    # The programs of this folder import from there too.
-    imports = {"PYTHONPATH": SERVICES}
+    imports = {"PYTHONPATH": str(SUPPORT)}
     with starter(tmp_path) as start:
         yield lambda command, on=None: start(command, imports | (on.environment if on else {}))

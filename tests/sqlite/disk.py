@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-from processes import Process
+from ponos_testing.processes import Process
 
 
 class Disk:
@@ -34,8 +34,11 @@ class Disk:
 
     def stop_in_flush(self, process: Process) -> bool:
         """Lets a process run into its next flush, and stops it there, while it holds the file. False if it ends first."""
+        # A running process may stop as soon as the file exists, and SIGCONT would undo that very stop.
+        was_stopped = process.is_stopped()
         (self.folder / f"stop-{process.pid}").touch()
-        process.child.send_signal(signal.SIGCONT)
+        if was_stopped:
+            process.child.send_signal(signal.SIGCONT)
         return process.wait_until_stopped()
 
 

@@ -3,7 +3,7 @@
 import sys
 from pathlib import Path
 
-from processes import Command
+from ponos_testing.processes import Command
 
 HERE = Path(__file__).parent
 

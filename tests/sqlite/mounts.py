@@ -14,7 +14,7 @@ from pathlib import Path
 
 import ponos.sync
 from disk import url_of
-from processes import until
+from ponos_testing.waiting import until
 
 NOT_PERMITTED = 77
 

@@ -1,14 +1,15 @@
 """The file, its log and the memory of a process do not grow with the work that has passed, or that waits."""
 
 import bisect
-import sys
 import time
+from pathlib import Path
 
 import ponos.sync
 import pytest
 from disk import url_of
 from launch import program
-from processes import HUNG, IS_FULL
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import HANG_SECONDS
 
 MIB = 1 << 20
 
@@ -32,7 +33,7 @@ def test_the_file_and_its_log_stay_bounded_under_steady_work(file):
                     values.set(f"key {key}", payload[:25_000])
                 stream.publish("t", payload)
                 next(sink).ack()
-                pool.enqueue("echo", payload).result(timeout=HUNG)
+                pool.enqueue("echo", payload).result(timeout=HANG_SECONDS)
                 sizes.append((file.stat().st_size, log_size(file)))
                 times.append(time.monotonic())
     print([(size // MIB, log // MIB) for size, log in sizes[:: rounds // 20]])
@@ -63,7 +64,7 @@ def test_the_log_stays_bounded_while_reads_of_another_program_overlap(start, fil
 BACKLOGS = [(50_000, 10, 80), *([(100, 500, 400)] if IS_FULL else [])]
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="it reads /proc")
+@pytest.mark.skipif(not Path("/proc/self/status").exists(), reason="it reads /proc")
 @pytest.mark.parametrize("backlog", BACKLOGS, ids=str)
 def test_memory_does_not_grow_with_a_backlog(start, file, backlog):
     url = url_of(file, "sync=normal")

@@ -6,7 +6,8 @@ import ponos.sync
 import pytest
 from disk import assert_sound, url_of
 from launch import program
-from processes import ponos_command, until
+from ponos_testing.processes import ponos_command
+from ponos_testing.waiting import until
 
 
 def counts_in(file):

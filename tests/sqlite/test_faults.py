@@ -9,7 +9,7 @@ import ponos.sync
 from disk import assert_sound
 from languages import LANGUAGES
 from ledger import Ledger
-from processes import IS_FULL
+from ponos_testing.tiers import IS_FULL
 
 ROUNDS = int(os.environ.get("PONOS_FAULT_ROUNDS", "12" if IS_FULL else "1"))
 SEED = int(os.environ.get("PONOS_SEED", "1"))

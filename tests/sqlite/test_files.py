@@ -6,7 +6,7 @@ from pathlib import Path
 import ponos.sync
 import pytest
 from disk import assert_sound, sql, url_of
-from processes import ponos_command
+from ponos_testing.processes import ponos_command
 
 PAGE = 4096
 

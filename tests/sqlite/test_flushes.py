@@ -8,7 +8,7 @@ import ponos.sync
 from disk import assert_sound, url_of
 from launch import program
 from ledger import Ledger
-from processes import until
+from ponos_testing.waiting import until
 
 
 def keys_after_a_power_cut(start, disk, query):

@@ -8,7 +8,7 @@ import sys
 import pytest
 from launch import HERE
 from mounts import NOT_PERMITTED
-from processes import HUNG
+from ponos_testing.waiting import HANG_SECONDS
 
 UNSHARE = ["unshare", "--user", "--map-root-user", "--mount"]
 
@@ -20,7 +20,7 @@ def found_by(start, file):
 
     def found_by(name):
         process = start([*UNSHARE, sys.executable, HERE / "mounts.py", name, file.parent])
-        if process.child.wait(2 * HUNG) == NOT_PERMITTED:
+        if process.child.wait(2 * HANG_SECONDS) == NOT_PERMITTED:
             pytest.skip("this user may not mount it")
         return json.loads(process.wait_for("found")[0])
 

@@ -6,7 +6,8 @@ import urllib.request
 import ponos.sync
 import pytest
 from disk import url_of
-from processes import HUNG, ponos_command
+from ponos_testing.processes import ponos_command
+from ponos_testing.waiting import HANG_SECONDS
 
 
 @pytest.fixture
@@ -30,7 +31,7 @@ def test_why_names_the_pause_that_the_command_has_set(client, url):
         ended = ponos_command("why", "mails", "welcome", "--url", url)
         assert "paused" in ended.stdout, ended.stderr
         assert ponos_command("resume", "mails", "--url", url).returncode == 0
-        assert pool.task("t.welcome").result(timeout=HUNG) == "ann"
+        assert pool.task("t.welcome").result(timeout=HANG_SECONDS) == "ann"
 
 
 @pytest.mark.parametrize(("sync", "said"), [("full", "is flushed"), ("normal", "a power cut loses")])
@@ -47,7 +48,7 @@ def test_the_dashboard_shows_the_tasks_of_a_file(client):
     def read(path):
         # The dashboard's pages send this header.
         request = urllib.request.Request(f"{address.rstrip('/')}/api/{path}", headers={"x-ponos": "1"})
-        with without_proxy.open(request, timeout=HUNG) as answer:
+        with without_proxy.open(request, timeout=HANG_SECONDS) as answer:
             return json.load(answer)
 
     assert "no_worker" in json.dumps(read("overview"))

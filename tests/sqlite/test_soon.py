@@ -7,7 +7,8 @@ import ponos.sync
 import pytest
 from disk import url_of
 from launch import program
-from processes import HUNG, IS_FULL
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import HANG_SECONDS
 
 pytestmark = pytest.mark.skipif(not IS_FULL, reason="bounds in real time, for PONOS_FULL=1")
 
@@ -20,8 +21,8 @@ def test_an_idle_process_answers_within_milliseconds(start, file, sort):
         pool = client.pool("jobs")
         stream = client.stream("events")
         calls = {
-            "task": lambda: pool.enqueue("echo", b"").result(timeout=HUNG),
-            "request": lambda: stream.request("t", b"", timeout=HUNG),
+            "task": lambda: pool.enqueue("echo", b"").result(timeout=HANG_SECONDS),
+            "request": lambda: stream.request("t", b"", timeout=HANG_SECONDS),
         }
         times = []
         for _ in range(20):

@@ -9,7 +9,7 @@ import ponos.sync
 import pytest
 from disk import url_of
 from launch import program
-from processes import HUNG
+from ponos_testing.waiting import HANG_SECONDS
 
 LEASE = 2.0
 
@@ -36,7 +36,7 @@ def test_busy_writers_starve_neither_a_light_one_nor_a_heartbeat(start, disk, ur
 
             async with pool.work({"measure": measure}):
                 task = await pool.enqueue("measure", None, retries=0)
-                return await task.result(timeout=HUNG), await task.info()
+                return await task.result(timeout=HANG_SECONDS), await task.info()
 
     writers = [start(program("count", url), disk) for _ in range(4)]
     for writer in writers:

@@ -1,21 +1,16 @@
 """One server for all tests, and a database for each, so that the schema has its usual name."""
 
-import sys
 from collections.abc import Iterator
 from contextlib import closing
-from pathlib import Path
 
 import pytest
+from ponos_testing.interpreter import add_libraries
+from ponos_testing.paths import VENV
 
-HERE = Path(__file__).parent
-sys.path += [
-    str(HERE.parent),
-    str(HERE.parents[1] / "frameworks"),
-    str(HERE.parents[2] / ".venv/transactions"),
-]
+add_libraries(VENV / "transactions")
 pytest.register_assert_rewrite("shop", "story")
 
-from postgres_server import Postgres
+from ponos_testing.postgres import Postgres
 from shop import Shop
 
 

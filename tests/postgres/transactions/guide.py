@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from pages import blocks
-from programs import HANG
+from ponos_testing.pages import blocks
+from ponos_testing.waiting import HANG_SECONDS
 from shop import Shop
 
 
@@ -17,6 +17,8 @@ def check_invoices(shop: Shop, count: int) -> None:
     """There are this many orders, and a task has run for each."""
     shop.work(invoice=lambda job: job.payload["order"])
     shop.wait_until_applied()
-    results = [shop.pool.task(id).result(timeout=HANG) for id in shop.sql("SELECT id FROM ponos.tasks")]
+    results = [
+        shop.pool.task(id).result(timeout=HANG_SECONDS) for id in shop.sql("SELECT id FROM ponos.tasks")
+    ]
     assert sorted(results) == shop.sql("SELECT id FROM orders ORDER BY id")
     assert len(results) == count

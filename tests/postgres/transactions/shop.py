@@ -1,17 +1,17 @@
 """A database with tables of its own, and the pool and the stream that Ponos has in it."""
 
 import itertools
-import os
 from contextlib import ExitStack
 from typing import Any
 
 import ponos.sync
 import psycopg
 import pytest
-from postgres_server import Postgres
-from programs import HANG, until
+from ponos_testing.postgres import Postgres
+from ponos_testing.tiers import IS_FULL
+from ponos_testing.waiting import HANG_SECONDS, until
 
-only_in_full = pytest.mark.skipif(os.environ.get("PONOS_FULL") != "1", reason="needs PONOS_FULL=1")
+only_in_full = pytest.mark.skipif(not IS_FULL, reason="needs PONOS_FULL=1")
 
 _numbers = itertools.count()
 
@@ -27,7 +27,7 @@ class Shop:
         self._connection = self.connect()
         self.sql("CREATE TABLE orders (id serial PRIMARY KEY, item text)")
         self.sql("CREATE TABLE payments (order_id integer)")
-        self.client = self.endings.enter_context(ponos.sync.open(f"{self.url}?timeout={HANG}s"))
+        self.client = self.endings.enter_context(ponos.sync.open(f"{self.url}?timeout={HANG_SECONDS}s"))
         self.pool = self.client.pool("shop", codec=ponos.json)
         self.stream = self.client.stream("orders", codec=ponos.json)
 
@@ -38,7 +38,7 @@ class Shop:
 
     def connect(self) -> psycopg.Connection[Any]:
         """A connection with autocommit. Waiting for a lock fails, so that a test does not hang."""
-        connection = psycopg.connect(self.url, autocommit=True, options=f"-c lock_timeout={HANG}s")
+        connection = psycopg.connect(self.url, autocommit=True, options=f"-c lock_timeout={HANG_SECONDS}s")
         self.endings.callback(connection.close)
         return connection
 
@@ -48,7 +48,7 @@ class Shop:
         return [row[0] for row in cursor] if cursor.description else []
 
     def app(self, **options: Any) -> ponos.App[Any]:
-        app = ponos.App(f"{self.url}?timeout={HANG}s", "shop", **options)
+        app = ponos.App(f"{self.url}?timeout={HANG_SECONDS}s", "shop", **options)
         self.endings.callback(app.close_sync)
         return app
 

@@ -14,7 +14,7 @@ from collections.abc import Callable
 from typing import Any
 
 import ponos.sync
-from programs import HANG
+from ponos_testing.waiting import HANG_SECONDS
 from shop import Shop
 
 TRACE = "0af7651916cd43dd8448eb211c80319c"
@@ -64,7 +64,7 @@ def check(shop: Shop, produce: Callable[[Callable[[], None]], None]) -> None:
     assert {bytes(event.headers["traceparent"]).decode()[3:35] for event in events.values()} == {TRACE}
     cart.signal("end", True)
     signals = {item: {"item": item} for item in KEPT} | dict.fromkeys(DROPPED)
-    assert cart.result(timeout=HANG) == signals
+    assert cart.result(timeout=HANG_SECONDS) == signals
 
 
 def _place_quickly(shop: Shop) -> None:
@@ -86,7 +86,7 @@ def _place_quickly(shop: Shop) -> None:
 def _results_of(shop: Shop, kind: str) -> list[Any]:
     shop.wait_until_applied()
     ids = shop.sql("SELECT id FROM ponos.tasks WHERE kind = %s", kind)
-    return [shop.pool.task(id).result(timeout=HANG) for id in ids]
+    return [shop.pool.task(id).result(timeout=HANG_SECONDS) for id in ids]
 
 
 def _items_of(shop: Shop, kind: str) -> list[str]:

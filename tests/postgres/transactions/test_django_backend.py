@@ -11,7 +11,8 @@ import pytest
 from django.core.exceptions import ImproperlyConfigured
 from django.db import DatabaseError, connection, connections, transaction
 from django.utils import timezone
-from programs import running, until
+from ponos_testing.processes import running
+from ponos_testing.waiting import until
 from shop import Shop
 
 pytestmark = pytest.mark.usefixtures("django_db")

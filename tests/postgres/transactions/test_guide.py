@@ -13,8 +13,8 @@ import guide
 import ponos.sync
 import psycopg
 import pytest
-from pages import block
-from programs import HANG, until
+from ponos_testing.pages import block
+from ponos_testing.waiting import HANG_SECONDS, until
 from shop import Shop
 
 
@@ -44,7 +44,7 @@ def test_a_payment_is_published_and_wakes_its_task(shop: Shop, load: Any) -> Non
     shipping = shop.pool.enqueue("ship", None)
     until(lambda: shipping.info().state == "waiting")
     load("paying").record_payment(shop.connect(), 7, shop.stream, shipping)
-    assert shipping.result(timeout=HANG) is True
+    assert shipping.result(timeout=HANG_SECONDS) is True
     shop.wait_until_applied()
     assert [event.value for event in shop.events()] == [{"order": 7}]
 
@@ -63,7 +63,7 @@ def test_a_handler_that_runs_twice_changes_its_table_once(shop: Shop, load: Any)
     async def work() -> None:
         async with app.work():
             task = await charge.options(retry_after=0.01).enqueue(7)
-            await task.result(timeout=HANG)
+            await task.result(timeout=HANG_SECONDS)
 
     asyncio.run(work())
     assert attempts == [(1, [7]), (2, [7])]
@@ -92,7 +92,7 @@ def test_a_task_is_found_from_its_commit_on(shop: Shop) -> None:
     with connection.transaction():
         task = shop.app().task(add).enqueue_in(connection, 1)
         with pytest.raises(ponos.NotFoundError):
-            task.result(timeout=HANG)
+            task.result(timeout=HANG_SECONDS)
     assert (task.info().state, task.is_new) == ("queued", False)
 
 
@@ -112,7 +112,7 @@ def test_no_committed_task_is_dropped(shop: Shop) -> None:
         assert info.state == "dead"
         assert reason in info.error
 
-    debounced = [submit(unique="latest", debounce=HANG) for _ in range(2)]
+    debounced = [submit(unique="latest", debounce=HANG_SECONDS) for _ in range(2)]
     assert debounced[0].info().state == "delayed"
     with pytest.raises(ponos.NotFoundError):
         debounced[1].info()

@@ -10,8 +10,8 @@ from pathlib import Path
 import guide
 import pytest
 import story
-from pages import ROOT
-from programs import HANG
+from ponos_testing.paths import ROOT
+from ponos_testing.waiting import HANG_SECONDS
 from shop import Shop, only_in_full
 
 HERE = Path(__file__).parent
@@ -32,7 +32,7 @@ def check_story(shop: Shop, command: Command) -> None:
             try:
                 assert process.stdout.readline() == "paused\n"
                 pause()
-                process.communicate(timeout=HANG)
+                process.communicate(timeout=HANG_SECONDS)
                 assert process.returncode == 0
             finally:
                 process.kill()
@@ -41,7 +41,7 @@ def check_story(shop: Shop, command: Command) -> None:
 
 
 def check_recipe(shop: Shop, command: Command) -> None:
-    subprocess.run(command, env=environment(shop), check=True, timeout=HANG)
+    subprocess.run(command, env=environment(shop), check=True, timeout=HANG_SECONDS)
     guide.check_invoices(shop, 1)
 
 

@@ -15,7 +15,7 @@ import pytest
 import story
 from opentelemetry import context, propagate
 from ponos import otel
-from programs import HANG
+from ponos_testing.waiting import HANG_SECONDS
 from shop import Shop
 from sqlalchemy import NullPool, create_engine, text
 from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
@@ -125,7 +125,7 @@ def test_a_driver_that_blocks(shop: Shop, invoice: Any, connect: Any, request: p
     def produce(pause: Callable[[], None]) -> None:
         with driver.transaction():
             task = place("committed")
-        assert task.result(timeout=HANG).day == DAY
+        assert task.result(timeout=HANG_SECONDS).day == DAY
         with suppress(Undo), driver.transaction():
             place("rolled back")
             raise Undo
@@ -183,7 +183,7 @@ def test_an_async_driver(shop: Shop, app: ponos.App[Any], invoice: Any, connect:
         async with connect(shop.url) as driver:
             async with driver.transaction():
                 task = await place(driver, "committed")
-            assert (await task.result(timeout=HANG)).day == DAY
+            assert (await task.result(timeout=HANG_SECONDS)).day == DAY
             with suppress(Undo):
                 async with driver.transaction():
                     await place(driver, "rolled back")

@@ -3,7 +3,7 @@
 import os
 from typing import Any
 
-from pages import block
+from ponos_testing.pages import block
 
 SECRET_KEY = "for tests"
 USE_TZ = True

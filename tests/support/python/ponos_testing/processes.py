@@ -4,27 +4,14 @@ import itertools
 import os
 import signal
 import subprocess
-import sys
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
-from typing import TypeVar
 
-IS_FULL = os.environ.get("PONOS_FULL") == "1"
-#: After this many seconds without the expected outcome, a test counts as hung.
-HUNG = 300 if IS_FULL else 90
+from .paths import PONOS_COMMAND
+from .waiting import HANG_SECONDS, until
 
-Command = list[str | Path]
-T = TypeVar("T")
-
-
-def until(condition: Callable[[], T], what: str) -> T:
-    deadline = time.monotonic() + HUNG
-    while not (outcome := condition()):
-        assert time.monotonic() < deadline, f"waited in vain for {what}"
-        time.sleep(0.02)
-    return outcome
+Command = Sequence[str | Path]
 
 
 class Process:
@@ -41,6 +28,8 @@ class Process:
                 start_new_session=True,
             )
         self.pid = self.child.pid
+        assert self.child.stdin is not None
+        self._input = self.child.stdin
 
     def said(self, word: str) -> list[str]:
         """The rest of each whole line that begins with this word."""
@@ -60,21 +49,27 @@ class Process:
     def wait_for_more(self, word: str, count: int) -> list[str]:
         return self.wait_for(word, len(self.said(word)) + count)
 
+    def is_stopped(self) -> bool:
+        change = self._stop_or_exit()
+        return change is not None and change.si_code == os.CLD_STOPPED
+
     def wait_until_stopped(self) -> bool:
         """False if it ends instead."""
-        changes = os.WSTOPPED | os.WEXITED | os.WNOHANG | os.WNOWAIT
-        change = until(lambda: os.waitid(os.P_PID, self.pid, changes), "the process to stop")
+        change = until(self._stop_or_exit, "the process to stop")
         return change.si_code == os.CLD_STOPPED
+
+    def _stop_or_exit(self) -> "os.waitid_result | None":
+        return os.waitid(os.P_PID, self.pid, os.WSTOPPED | os.WEXITED | os.WNOHANG | os.WNOWAIT)
 
     def tell(self) -> None:
         """Lets a program go on that waits for a line."""
-        self.child.stdin.write(b"\n")
-        self.child.stdin.flush()
+        self._input.write(b"\n")
+        self._input.flush()
 
     def finish(self) -> None:
         """Ends its input, and expects it to end well."""
-        self.child.stdin.close()
-        assert self.child.wait(HUNG) == 0
+        self._input.close()
+        assert self.child.wait(HANG_SECONDS) == 0
 
     def kill(self) -> None:
         assert self.child.poll() is None, "it had ended by itself"
@@ -86,7 +81,7 @@ class Process:
         with suppress(ProcessLookupError):
             os.killpg(self.pid, signal.SIGKILL)
         self.child.wait()
-        self.child.stdin.close()
+        self._input.close()
 
 
 @contextmanager
@@ -103,6 +98,21 @@ def starter(folder: Path) -> Iterator[Callable[..., Process]]:
         yield start
 
 
+@contextmanager
+def running(command: Command, folder: Path, **variables: str) -> Iterator[subprocess.Popen[bytes]]:
+    """The process of a command. It is killed at the end; pytest shows its output if the test fails."""
+    with subprocess.Popen(command, cwd=folder, env=os.environ | variables) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def run(*command: str | Path, input: str | None = None, cwd: Path | None = None) -> str:
+    """The output of a command that has to succeed."""
+    return subprocess.run(command, check=True, capture_output=True, text=True, input=input, cwd=cwd).stdout
+
+
 def ponos_command(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
-    command = [Path(sys.executable).with_name("ponos"), *arguments]
-    return subprocess.run(command, check=False, capture_output=True, text=True, timeout=HUNG)
+    command = [PONOS_COMMAND, *arguments]
+    return subprocess.run(command, check=False, capture_output=True, text=True, timeout=HANG_SECONDS)

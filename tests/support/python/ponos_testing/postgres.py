@@ -1,18 +1,25 @@
 """Postgres, its standbys and PgBouncer, each on a free loopback port and ended by its pid."""
 
+from __future__ import annotations
+
 import atexit
 import os
 import re
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
-import time
 from functools import cache
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-PATIENCE = 60
+from .ports import free_port
+from .programs import find_program, postgres_bin
+from .waiting import until
+
+if TYPE_CHECKING:
+    from typing import Self
+
 # Postgres refuses to run as root.
 NOBODY = 65534 if os.geteuid() == 0 else None
 # The superuser needs no password, and all other users do.
@@ -20,16 +27,6 @@ ACCESS = """local all all trust
 host all,replication ponos 127.0.0.1/32 trust
 host all all 127.0.0.1/32 scram-sha-256
 """
-
-
-def programs() -> Path:
-    """The folder of the server's programs: PONOS_POSTGRES_BIN, or the newest of Debian's."""
-    return Path(os.environ.get("PONOS_POSTGRES_BIN") or max(Path("/usr/lib/postgresql").glob("*/bin")))
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
 
 
 def run(*command: str | Path) -> str:
@@ -53,7 +50,7 @@ def empty_data() -> Path:
     folder = own_folder()
     atexit.register(shutil.rmtree, folder)
     options = ["--username=ponos", "--encoding=UTF8", "--locale=C", "--no-sync", "--auth=trust"]
-    run(programs() / "initdb", *options, "--wal-segsize=1", folder / "data")
+    run(postgres_bin() / "initdb", *options, "--wal-segsize=1", folder / "data")
     (folder / "data/pg_hba.conf").write_text(ACCESS)
     return folder / "data"
 
@@ -66,12 +63,12 @@ class Service:
     def __init__(self) -> None:
         self.port = free_port()
         self.folder = own_folder()
-        self.process: subprocess.Popen | None = None
+        self.process: subprocess.Popen[bytes] | None = None
 
-    def __enter__(self):
+    def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_) -> None:
+    def __exit__(self, *_: object) -> None:
         self.kill()
         shutil.rmtree(self.folder, ignore_errors=True)
 
@@ -85,11 +82,15 @@ class Service:
     def launch(self, *command: str | Path) -> None:
         with (self.folder / "log").open("w") as log:
             self.process = subprocess.Popen(command, user=NOBODY, group=NOBODY, cwd="/", stderr=log)
-        deadline = time.monotonic() + PATIENCE
-        while self.ready not in self.log():
-            assert self.process.poll() is None, self.log()
-            assert time.monotonic() < deadline, self.log()
-            time.sleep(0.01)
+        try:
+            until(self._has_started, lambda: f"the start of {command[0]}:\n{self.log()}")
+        except BaseException:
+            self.kill()
+            raise
+
+    def _has_started(self) -> bool:
+        assert self.process and self.process.poll() is None, self.log()
+        return self.ready in self.log()
 
     def kill(self, how: int = signal.SIGQUIT) -> None:
         """Ends it at once. Postgres then ends its sessions too, and writes no checkpoint."""
@@ -104,7 +105,7 @@ class Postgres(Service):
 
     ready = "ready to accept"
 
-    def __init__(self, *settings: str, primary: "Postgres | None" = None) -> None:
+    def __init__(self, *settings: str, primary: Postgres | None = None) -> None:
         super().__init__()
         self.data = self.folder / "data"
         self.settings = [
@@ -116,27 +117,25 @@ class Postgres(Service):
         ]
         if primary:
             options = ["--write-recovery-conf", "--checkpoint=fast", "--no-sync", "--dbname", primary.url]
-            run(programs() / "pg_basebackup", *options, "--pgdata", self.data)
+            run(postgres_bin() / "pg_basebackup", *options, "--pgdata", self.data)
         else:
             run("cp", "-Rp", empty_data(), self.data)
         self.start()
 
     def start(self) -> None:
-        place = ["-D", self.data, "-k", self.folder, "-h", "127.0.0.1", "-p", str(self.port)]
-        self.launch(programs() / "postgres", *place, *(f"--{setting}" for setting in self.settings))
+        place = ["-D", str(self.data), "-k", str(self.folder), "-h", "127.0.0.1", "-p", str(self.port)]
+        self.launch(postgres_bin() / "postgres", *place, *(f"--{setting}" for setting in self.settings))
 
     def sql(self, text: str, url: str | None = None) -> str:
         """Runs SQL with psql, and returns its rows with bars between their columns."""
         options = ["--no-psqlrc", "--quiet", "--no-align", "--tuples-only", "--command", text]
-        return run(programs() / "psql", *options, url or self.url)
+        return run(postgres_bin() / "psql", *options, url or self.url)
 
     def change(self, setting: str, value: str) -> None:
         """Changes a setting that is not one of the constructor. Sessions take it before their next statement."""
         self.sql(f"ALTER SYSTEM SET {setting} = '{value}'")
         self.sql("SELECT pg_reload_conf()")
-        deadline = time.monotonic() + PATIENCE
-        while self.sql(f"SHOW {setting}") != value:
-            assert time.monotonic() < deadline, self.log()
+        until(lambda: self.sql(f"SHOW {setting}") == value, lambda: f"{setting}={value}:\n{self.log()}")
 
     def promote(self) -> None:
         assert self.sql("SELECT pg_promote()") == "t", self.log()
@@ -157,12 +156,13 @@ class PgBouncer(Service):
             f"pool_mode = transaction\ndefault_pool_size = {size}\nserver_login_retry = 0.1\n"
             + "".join(f"{setting}\n" for setting in settings)
         )
-        self.launch(shutil.which("pgbouncer") or "/usr/sbin/pgbouncer", self.folder / "pgbouncer.ini")
+        self.launch(find_program("pgbouncer"), self.folder / "pgbouncer.ini")
 
     def move_to(self, server: Postgres) -> None:
         """Sends all later transactions to another server."""
         file = self.folder / "pgbouncer.ini"
         file.write_text(re.sub(r" port=\d+", f" port={server.port}", file.read_text()))
+        assert self.process, "it has been killed"
         self.process.send_signal(signal.SIGHUP)
 
     def kill(self, how: int = signal.SIGKILL) -> None:

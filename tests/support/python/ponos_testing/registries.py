@@ -1,39 +1,39 @@
 """Real registries on loopback. `make test-full` installs all but etcd into PONOS_SERVERS."""
 
-import contextlib
+from __future__ import annotations
+
 import json
 import os
-import re
-import socket
 import ssl
-import subprocess
-import time
 import urllib.request
+from collections.abc import Callable
 from pathlib import Path
+from typing import TYPE_CHECKING, Any, Protocol
 
-GUIDE = Path(__file__).parents[2] / "docs" / "kubernetes.md"
-MANIFEST = re.search(r"```yaml\n(.*?)```", GUIDE.read_text(), re.DOTALL)[1]
-RESERVATIONS: list[socket.socket] = []
+from .pages import blocks
+from .ports import free_port
+from .processes import run
+from .programs import find_program
+from .server import Server
+
+if TYPE_CHECKING:
+    from typing import Self
+
+MANIFEST = blocks("docs/kubernetes.md", "yaml")[0]
+
+Json = dict[str, Any]
 
 
-def free_port() -> int:
-    """A port that the system gives to nobody else while this process runs. A server can still listen there."""
-    reservation = socket.socket()
-    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    reservation.bind(("127.0.0.1", 0))
-    RESERVATIONS.append(reservation)
-    return reservation.getsockname()[1]
+class Pod(Protocol):
+    name: str
+    port: int
 
 
-def installed(path):
+def installed(path: str) -> str:
     return f"{os.environ['PONOS_SERVERS']}/{path}"
 
 
-def run(*words, **options):
-    return subprocess.run(words, check=True, capture_output=True, text=True, **options).stdout
-
-
-def certificate(folder, name, authority="ca", field="O"):
+def certificate(folder: Path, name: str, authority: str = "ca", field: str = "O") -> tuple[Path, Path, Path]:
     """Signs a certificate for 127.0.0.1, and makes its authority if there is none. Returns the three files."""
     ca, cert, key = folder / f"{authority}.pem", folder / f"{name}.pem", folder / f"{name}.key"
     new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
@@ -51,51 +51,23 @@ def certificate(folder, name, authority="ca", field="O"):
     return ca, cert, key
 
 
-class Server:
-    """A process that listens at a port. It is killed at the end of `with`."""
+class Registry(Server):
+    """A server by which the peers of a ring find each other."""
 
-    def __init__(self, folder, port, command):
-        self.folder, self.port, self.command = folder, port, command
-
-    def is_ready(self):
-        socket.create_connection(("127.0.0.1", self.port)).close()
-        return True
-
-    def start(self):
-        with open(self.folder / f"{self.port}.log", "ab") as log:
-            self.process = subprocess.Popen(self.command, cwd=self.folder, stdout=log, stderr=log)
-        late = time.monotonic() + 120
-        while self.process.poll() is None and time.monotonic() < late:
-            with contextlib.suppress(OSError, subprocess.CalledProcessError):
-                if self.is_ready():
-                    return self
-            time.sleep(0.1)
-        self.kill()
-        raise AssertionError((self.folder / f"{self.port}.log").read_text()[-2000:])
-
-    def kill(self, *_):
-        self.process.kill()
-        self.process.wait()
-
-    def __enter__(self):
-        return self.start()
-
-    __exit__ = kill
-
-    def created(self, pod):
+    def created(self, pod: Pod) -> None:
         """What the platform does when a process has started, and when it has ended."""
 
-    def deleted(self, pod):
+    def deleted(self, pod: Pod) -> None:
         pass
 
 
-class Etcd(Server):
-    def __init__(self, folder, tls=False, user=None):
+class Etcd(Registry):
+    def __init__(self, folder: Path, tls: bool = False, user: str | None = None) -> None:
         """With `user`, its certificate has that common name, and it asks clients for theirs."""
         port, peer = free_port(), f"http://127.0.0.1:{free_port()}"
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{port}"
         command = [
-            "etcd",
+            find_program("etcd"),
             "--data-dir=etcd",
             f"--listen-peer-urls={peer}",
             f"--initial-advertise-peer-urls={peer}",
@@ -111,18 +83,20 @@ class Etcd(Server):
             self.flags += [f"--cacert={ca}", f"--cert={cert}", f"--key={key}"]
         super().__init__(folder, port, command)
 
-    def control(self, *words):
-        return run("etcdctl", "--dial-timeout=60s", "--command-timeout=60s", *self.flags, *words)
+    def control(self, *words: str) -> str:
+        return run(
+            find_program("etcdctl"), "--dial-timeout=60s", "--command-timeout=60s", *self.flags, *words
+        )
 
-    def is_ready(self):
+    def is_ready(self) -> bool:
         return super().is_ready() and self.control("endpoint", "health") is not None
 
-    def entries(self):
+    def entries(self) -> list[str]:
         return self.control("get", "--prefix", "--keys-only", "/ponos/").split()
 
 
-class ZooKeeper(Server):
-    def __init__(self, folder, tls=False):
+class ZooKeeper(Registry):
+    def __init__(self, folder: Path, tls: bool = False) -> None:
         port = free_port()
         way = "secureClientPort" if tls else "clientPort"
         settings = [
@@ -143,14 +117,14 @@ class ZooKeeper(Server):
         main = "org.apache.zookeeper.server.ZooKeeperServerMain"
         super().__init__(folder, port, ["java", "-Xmx128m", "-cp", installed("zookeeper/*"), main, "zoo.cfg"])
 
-    def control(self, *commands):
+    def control(self, *commands: str) -> None:
         shell = ["java", "-cp", installed("zookeeper/*"), "org.apache.zookeeper.ZooKeeperMain"]
         for command in commands:
             run(*shell, "-server", f"127.0.0.1:{self.port}", *command.split())
 
 
-class Consul(Server):
-    def __init__(self, folder):
+class Consul(Registry):
+    def __init__(self, folder: Path) -> None:
         port, self.dns = free_port(), free_port()
         ports = f"http={port} dns={self.dns} serf_lan={free_port()} server={free_port()} serf_wan=-1 grpc=-1"
         command = [
@@ -164,7 +138,7 @@ class Consul(Server):
         super().__init__(folder, port, [*command, "-hcl", f"disable_update_check=true ports{{{ports}}}"])
         self.query = f"peers=srv:ring.service.consul@127.0.0.1:{self.dns}&min_members=2"
 
-    def created(self, pod):
+    def created(self, pod: Pod) -> None:
         service = json.dumps(
             {"ID": pod.name, "Name": "ring", "Address": "127.0.0.1", "Port": pod.port}
         ).encode()
@@ -175,7 +149,9 @@ class Consul(Server):
 class Kubelet:
     """The work of controllers and kubelets, for a server that has `call`."""
 
-    def created(self, pod, app="shop", spec=None):
+    call: Callable[..., Any]
+
+    def created(self, pod: Pod, app: str = "shop", spec: Callable[[Json], Json] | None = None) -> None:
         """The pod never becomes ready."""
         container = {"name": "shop", "image": "shop", "ports": [{"name": "ring", "containerPort": pod.port}]}
         metadata = {"name": pod.name, "labels": {"app": app}}
@@ -183,24 +159,24 @@ class Kubelet:
         self.call("POST", "", {"metadata": metadata, "spec": containers})
         self.set_status(pod, phase="Running", podIP="127.0.0.1", podIPs=[{"ip": "127.0.0.1"}])
 
-    def set_status(self, pod, **status):
+    def set_status(self, pod: Pod, **status: object) -> None:
         self.call("PATCH", f"/{pod.name}/status", {"status": status})
 
-    def set_metadata(self, pod, **metadata):
+    def set_metadata(self, pod: Pod, **metadata: object) -> None:
         self.call("PATCH", f"/{pod.name}", {"metadata": metadata})
 
-    def deleted(self, pod):
+    def deleted(self, pod: Pod) -> None:
         self.call("DELETE", f"/{pod.name}")
 
-    def terminating(self, pod):
+    def terminating(self, pod: Pod) -> None:
         self.set_metadata(pod, finalizers=["shop.example/hold"])
         self.deleted(pod)
 
 
-class Kubernetes(Kubelet, Server):
+class Kubernetes(Kubelet, Registry):
     """An API server with the manifest of the guide."""
 
-    def __init__(self, folder, etcd):
+    def __init__(self, folder: Path, etcd: Etcd) -> None:
         port = free_port()
         self.url, (self.ca, cert, key) = f"https://127.0.0.1:{port}", certificate(folder, "api")
         (folder / "tokens.csv").write_text("admin,admin,1,system:masters\n")
@@ -215,14 +191,14 @@ class Kubernetes(Kubelet, Server):
         self.access = f"registry={self.url}&registry_ca={self.ca}&registry_token={self.token}"
         self.query = f"peers=k8s:app=shop&{self.access}"
 
-    def control(self, *words, **options):
+    def control(self, *words: str | Path, input: str | None = None) -> str:
         flags = [f"--server={self.url}", f"--certificate-authority={self.ca}", "--token=admin"]
-        return run(installed("conda/bin/kubectl"), *flags, f"--cache-dir={self.folder}", *words, **options)
+        return run(installed("conda/bin/kubectl"), *flags, f"--cache-dir={self.folder}", *words, input=input)
 
-    def is_ready(self):
-        return self.call("GET", "/api/v1/namespaces/default")
+    def is_ready(self) -> bool:
+        return bool(self.call("GET", "/api/v1/namespaces/default"))
 
-    def __enter__(self):
+    def __enter__(self) -> Self:
         self.start()
         try:
             self.control("apply", "--filename=-", input=MANIFEST)
@@ -232,12 +208,12 @@ class Kubernetes(Kubelet, Server):
             raise
         return self
 
-    def call(self, method, path, body=None):
+    def call(self, method: str, path: str, body: Json | None = None) -> Any:
         kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
         headers = {"Authorization": "Bearer admin", "Content-Type": kind}
         path = path if path.startswith("/api") else f"/api/v1/namespaces/default/pods{path}"
         request = urllib.request.Request(
-            self.url + path, body and json.dumps(body).encode(), headers, method=method
+            self.url + path, json.dumps(body).encode() if body else None, headers, method=method
         )
         with urllib.request.urlopen(request, context=ssl.create_default_context(cafile=self.ca)) as answer:
             return json.load(answer)
