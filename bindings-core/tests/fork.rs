@@ -62,6 +62,7 @@ fn fork_and_play() -> Option<i32> {
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn a_child_waits_for_no_lock_of_its_parents_threads() {
     static OVER: AtomicBool = AtomicBool::new(false);
     if ponos_test_support::ran_in_own_process() {

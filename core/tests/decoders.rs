@@ -63,6 +63,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "make ci: it is slow"]
     fn any_text_is_a_url_or_a_clear_error(text in prop_oneof![like_a_url(), any::<String>()]) {
         match Settings::parse(&text) {
             Ok(settings) => {
@@ -78,6 +79,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "make ci: it is slow"]
     fn a_password_is_never_told(password in "[a-zA-Z0-9]{8}#?[!-~]{0,8}", rest in like_a_url()) {
         // However the rest is mistyped, the first eight letters are nowhere in what is printed.
         let canary = &password[..8];

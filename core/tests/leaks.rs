@@ -11,16 +11,16 @@ use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 use ponos::{ErrorKind, Ponos, Result};
-use ponos_test_support::{Proxy, RedisServer, give_back, ran_in_own_process, until};
+use ponos_test_support::{Proxy, RedisServer, give_back, ran_in_own_process, skipped_without_proc, until};
 
 /// Open file descriptors, and resident memory in KiB.
 fn usage() -> (usize, usize) {
-    let files = std::fs::read_dir("/proc/self/fd").map_or(0, Iterator::count);
+    let files = std::fs::read_dir("/proc/self/fd").unwrap().count();
     // Without the pages of the program's own code, which the kernel maps as it likes.
-    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let status = std::fs::read_to_string("/proc/self/status").unwrap();
     let anonymous = status.lines().find_map(|line| line.strip_prefix("RssAnon:"));
     let kibibytes = anonymous.and_then(|size| size.split_whitespace().next()?.parse().ok());
-    (files, kibibytes.unwrap_or(0))
+    (files, kibibytes.unwrap())
 }
 
 fn tasks() -> usize {
@@ -64,16 +64,18 @@ async fn stays_flat(url: &str, times: usize) -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it measures leaks"]
 async fn ten_thousand_clients_in_memory_leave_nothing() -> Result<()> {
-    if ran_in_own_process() {
+    if skipped_without_proc() || ran_in_own_process() {
         return Ok(());
     }
     stays_flat("memory://leaks", 10_000).await
 }
 
 #[tokio::test]
+#[ignore = "make ci: it measures leaks"]
 async fn a_thousand_clients_of_a_server_leave_nothing() -> Result<()> {
-    if ran_in_own_process() {
+    if skipped_without_proc() || ran_in_own_process() {
         return Ok(());
     }
     let server = RedisServer::start();
@@ -84,6 +86,7 @@ async fn a_thousand_clients_of_a_server_leave_nothing() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it measures leaks"]
 async fn clients_that_are_dropped_unclosed_leave_nothing() -> Result<()> {
     if ran_in_own_process() {
         return Ok(());
@@ -103,8 +106,9 @@ async fn clients_that_are_dropped_unclosed_leave_nothing() -> Result<()> {
 
 /// A hundred thousand writes are given up at their first wait: nothing is kept of them, and the map works.
 #[tokio::test]
+#[ignore = "make ci: it measures leaks"]
 async fn cancelled_calls_leave_nothing() -> Result<()> {
-    if ran_in_own_process() {
+    if skipped_without_proc() || ran_in_own_process() {
         return Ok(());
     }
     let server = RedisServer::start();
@@ -140,6 +144,7 @@ async fn cancelled_calls_leave_nothing() -> Result<()> {
 
 /// A network that lets nothing pass makes attempts to connect time out: none of their connections stays.
 #[tokio::test]
+#[ignore = "make ci: it measures leaks"]
 async fn attempts_to_connect_that_are_given_up_leave_nothing() -> Result<()> {
     if ran_in_own_process() {
         return Ok(());
@@ -176,10 +181,11 @@ async fn attempts_to_connect_that_are_given_up_leave_nothing() -> Result<()> {
 
 /// The upper figures of docs/benchmarks.md, at the size where a map takes the most for each entry.
 #[tokio::test]
+#[ignore = "make ci: it measures leaks"]
 async fn an_entry_takes_no_more_memory_than_documented() -> Result<()> {
     const KEYS: usize = 50_000;
     const KEY_AND_VALUE: usize = 28;
-    if ran_in_own_process() {
+    if skipped_without_proc() || ran_in_own_process() {
         return Ok(());
     }
     let server = RedisServer::start();

@@ -32,7 +32,7 @@ impl Report {
 
     /// Says what is not run, and why.
     pub fn skip(&mut self, what: &str, why: &str) {
-        println!("skipped {what}: {why}");
+        println!("SKIPPED {what}: {why}");
         self.skipped += 1;
     }
 

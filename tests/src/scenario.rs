@@ -41,6 +41,12 @@ impl Scenario {
         self.steps.iter().any(|step| step.operation == "client.advance" && step.error.is_none())
     }
 
+    /// Whether it kills or stops a driver or a server.
+    #[must_use]
+    pub fn disturbs_processes(&self) -> bool {
+        self.steps.iter().any(|step| step.server.is_some() || step.operation == "kill")
+    }
+
     /// Whether it makes sense on an engine.
     #[must_use]
     pub fn is_for(&self, engine: &str) -> bool {

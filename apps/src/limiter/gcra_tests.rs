@@ -138,6 +138,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "make ci: it is slow"]
     fn peers_with_leases_never_exceed_the_total_and_reach_most_of_it(
         (count, burst) in (100..2_000_u64, 30..500_u64),
         calls in prop::collection::vec((0..3_usize, 1..4_u64, 0..1_000_u64), 1_000),

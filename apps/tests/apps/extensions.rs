@@ -28,6 +28,7 @@ fn count(state: &mut KeyState, payload: &Bytes) -> Result<String, &'static str> 
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn exact_commands_count_once_while_their_runner_is_killed() -> Result<()> {
     let peers = ring(3).await;
     peers.iter().try_for_each(|peer| peer.store("s")?.define("count", Mode::Exact, count))?;

@@ -37,6 +37,7 @@ async fn next(subscription: &Subscription) -> Result<u64, Option<u64>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn no_message_is_missed_right_after_subscribing_in_ten_thousand_tries() -> Result<()> {
     let peers = ring(2).await;
     let (here, there) = (open(&peers[0]).await, open(&peers[1]).await);
@@ -72,6 +73,7 @@ async fn a_new_member_or_client_knows_all_filters_before_it_publishes() -> Resul
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_subscriber_that_does_not_read_gets_an_exact_gap_and_holds_nobody_up() -> Result<()> {
     let peers = ring(2).await;
     let slow = subscribe(&peers[1], ">", None, Some(10 * 1_129)).await;
@@ -89,6 +91,7 @@ async fn a_subscriber_that_does_not_read_gets_an_exact_gap_and_holds_nobody_up()
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_lost_last_message_arrives_and_an_outage_or_a_dead_publisher_is_a_gap() -> Result<()> {
     let first = ring(1).await.remove(0);
     let (second, proxy) = behind_proxy(&first).await;
@@ -121,6 +124,7 @@ async fn a_lost_last_message_arrives_and_an_outage_or_a_dead_publisher_is_a_gap(
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn nothing_goes_to_a_peer_without_interest_and_a_dead_subscriber_fails_no_publish() -> Result<()> {
     let peers = ring(2).await;
     let (third, proxy) = behind_proxy(&peers[0]).await;
@@ -139,6 +143,7 @@ async fn nothing_goes_to_a_peer_without_interest_and_a_dead_subscriber_fails_no_
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_rolling_restart_with_other_settings_loses_nothing_for_a_subscriber_that_stays() -> Result<()> {
     let mut peers = ring(3).await;
     let (subscription, mut sent) = (subscribe(&peers[0], "t", None, None).await, 0);

@@ -199,6 +199,7 @@ async fn all_obstacles_of_a_task_are_named_and_a_schedule_says_which_run_blocks_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn each_group_that_gives_events_up_is_named_with_their_number() -> Result<()> {
     let site = Site::start().await;
     let orders = site.client.stream("orders").await?;
@@ -237,6 +238,7 @@ async fn each_group_that_gives_events_up_is_named_with_their_number() -> Result<
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn a_ring_that_does_not_answer_is_a_problem_and_no_long_silence() {
     // Nothing answers on this socket, and no other test can take its port.
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();

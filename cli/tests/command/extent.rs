@@ -45,6 +45,7 @@ async fn a_seek_says_how_many_events_it_drops_or_repeats() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn each_command_that_has_done_nothing_says_so() -> Result<()> {
     let (site, _) = after_an_outage().await;
     site.client.stream("orders").await?.sink("billing").await?.close().await?;

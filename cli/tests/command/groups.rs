@@ -12,6 +12,7 @@ use serde_json::json;
 use crate::support::{Site, column};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_poisoned_event_is_found_given_up_and_sent_to_its_group_again() -> Result<()> {
     let site = Site::start().await;
     let orders = site.client.scope("shop").stream("orders").await?;

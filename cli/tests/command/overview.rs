@@ -70,6 +70,7 @@ async fn a_user_who_may_only_read_sees_everything_and_changes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn there_is_no_default_server_and_one_that_is_down_has_its_own_exit_code() {
     let unnamed = run("", "ls");
     assert!(unnamed.code == 2 && unnamed.err.contains("PONOS_URL"), "{unnamed:?}");

@@ -44,6 +44,7 @@ async fn is_readable(server: &RedisServer, finding: &str, cause: &str, repair: &
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn after_a_failed_save() -> Result<()> {
     let disk = Folder::new("disk");
     let server = RedisServer::with(&["--dir", &disk.path(""), "--save", "3600 1"]);
@@ -58,6 +59,7 @@ async fn after_a_failed_save() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn below_min_replicas_to_write() -> Result<()> {
     let server = RedisServer::start();
     fill(&server.url()).await?;
@@ -67,6 +69,7 @@ async fn below_min_replicas_to_write() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn out_of_memory() -> Result<()> {
     let server = RedisServer::start();
     fill(&server.url()).await?;
@@ -75,6 +78,7 @@ async fn out_of_memory() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn while_a_shard_is_down_it_is_named_and_the_others_are_exported() -> Result<()> {
     let mut cluster = Cluster::start(0, STEADY);
     let client = Ponos::open(&cluster.url()).await?;

@@ -9,6 +9,7 @@ use crate::mails::{mails, named, reaches, worker};
 use crate::support::{Site, column};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn each_cause_of_a_wait_is_named_and_removing_it_lets_the_task_run() {
     let (site, pool) = mails().await;
     let cause = |what: &str| site.json(&format!("why mails {what}"))["cause"].take();

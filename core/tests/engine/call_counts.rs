@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use ponos::ring::Ring;
 use ponos::{Ponos, Result};
-use ponos_test_support::{RedisServer, until};
+use ponos_test_support::{RedisServer, patient, until};
 use tokio::runtime::{Builder, Runtime};
 
 const VALUE: &[u8] = &[b'v'; 100];
@@ -56,7 +56,7 @@ fn assert_at_most(allocations: u64, most: u64) {
 fn a_set_is_one_script_of_four_commands() -> Result<()> {
     let runtime = runtime();
     let server = RedisServer::start();
-    let client = runtime.block_on(Ponos::open(&server.url()))?;
+    let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
     let map = runtime.block_on(client.map("m"))?;
     let set = async || map.set("key", VALUE).await;
     assert_eq!(commands(&runtime, &server, &set), "evalsha hmget hset publish xadd");
@@ -68,7 +68,7 @@ fn a_set_is_one_script_of_four_commands() -> Result<()> {
 fn a_publish_is_one_script_of_four_commands() -> Result<()> {
     let runtime = runtime();
     let server = RedisServer::start();
-    let client = runtime.block_on(Ponos::open(&server.url()))?;
+    let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
     let stream = runtime.block_on(client.stream("s"))?;
     let publish = async || stream.publish("topic", VALUE).await;
     assert_eq!(commands(&runtime, &server, &publish), "evalsha hget hset publish xadd");
@@ -80,7 +80,7 @@ fn a_publish_is_one_script_of_four_commands() -> Result<()> {
 fn an_enqueue_is_one_script_on_its_fast_path() -> Result<()> {
     let runtime = runtime();
     let server = RedisServer::start();
-    let client = runtime.block_on(Ponos::open(&server.url()))?;
+    let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
     let pool = runtime.block_on(client.pool("p"))?;
     let enqueue = async || pool.enqueue("kind", VALUE).await;
     let wanted = "evalsha exists hget hget hmget hmget hmget hset hset zadd zrangebylex";
@@ -90,6 +90,7 @@ fn an_enqueue_is_one_script_on_its_fast_path() -> Result<()> {
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn a_set_in_a_ring_allocates_little_on_its_three_peers() -> Result<()> {
     let runtime = runtime();
     let first = runtime.block_on(Ring::join("ring://127.0.0.1:0/counts"))?;

@@ -6,7 +6,7 @@ use ponos::engine::redis::Redis;
 use ponos::engine::{Engine, testkit};
 use ponos::pool::{Handlers, Job};
 use ponos::{OpenOptions, Settings};
-use ponos_test_support::{Cluster, PostgresServer, RedisServer, STEADY, Sentinels, SqliteFile};
+use ponos_test_support::{Cluster, PostgresServer, RedisServer, STEADY, Sentinels, SqliteFile, patient};
 
 #[tokio::test]
 async fn the_memory_engine_conforms() {
@@ -24,6 +24,7 @@ async fn the_sqlite_engine_conforms() -> ponos::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it needs Postgres"]
 async fn the_postgres_engine_conforms() -> ponos::Result<()> {
     let server = PostgresServer::start();
     let (settings, deployment) = Settings::with_deployment(&server.url(), &OpenOptions::default())?;
@@ -31,7 +32,7 @@ async fn the_postgres_engine_conforms() -> ponos::Result<()> {
     let engine = ponos::engine::postgres::open(&database, &settings).await?;
     testkit::run(&engine, "applier").await;
     // A client with a worker has the turn, so the commands and answers of the first one go through the inbox.
-    let other = ponos::Ponos::open(&server.url()).await?;
+    let other = ponos::Ponos::open(&patient(&server.url())).await?;
     let handlers = Handlers::new().on("nothing", async |_: Job| Ok::<_, ponos::Error>(""));
     let _worker = other.pool("turn").await?.work(handlers).await?;
     testkit::run(&engine, "sender").await;
@@ -52,12 +53,14 @@ async fn the_redis_engine_conforms() -> ponos::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn it_conforms_behind_sentinels_with_confirmed_writes() -> ponos::Result<()> {
     let sentinels = Sentinels::start(STEADY);
     conforms(&format!("{}?confirm=replica", sentinels.url())).await
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn it_conforms_on_a_cluster() -> ponos::Result<()> {
     let cluster = Cluster::start(0, STEADY);
     conforms(&cluster.url()).await

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use ponos::stream::{Message, PublishOptions, ReaderOptions, Start, StreamOptions};
 use ponos::{Bytes, Ponos, Result};
-use ponos_test_support::{Proxy, RedisServer, Spent, real_time_bound, soon, until};
+use ponos_test_support::{Proxy, RedisServer, Spent, soon, until};
 
 /// The commands that the server has run since it was asked last, those of scripts as well.
 fn ran(server: &RedisServer) -> BTreeSet<String> {
@@ -70,6 +70,7 @@ async fn what_is_cleared_or_destroyed_is_freed_in_the_background() -> Result<()>
 
 /// A server disconnects subscribers whose output buffer is full, so a large change is only announced to them.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn what_is_large_is_announced_and_cuts_off_no_listener() -> Result<()> {
     let server = RedisServer::with(&["--client-output-buffer-limit", "pubsub 1mb 0 0", "--logfile", "log"]);
     let (writer, hearer) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
@@ -143,6 +144,7 @@ async fn many_items_are_added_to_a_large_set_at_once() -> Result<()> {
 
 /// A page of large events may take longer than a call over a slow line: then the next one is smaller, until one arrives.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_slow_line_carries_large_events_a_few_at_a_time() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -163,7 +165,8 @@ async fn a_slow_line_carries_large_events_a_few_at_a_time() -> Result<()> {
 
 /// Compared with a call that makes a string of each item, so that the speed of the machine does not count.
 #[tokio::test]
-async fn one_item_is_removed_sooner_than_many() -> Result<()> {
+#[ignore = "make ci: it measures time"]
+async fn removing_one_item_costs_less_than_removing_many() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let map = client.map("m").await?;
@@ -179,7 +182,7 @@ async fn one_item_is_removed_sooner_than_many() -> Result<()> {
         }
     }
     let [one, many] = least.map(Duration::from_secs_f64);
-    real_time_bound(one, many / 2);
+    assert!(one <= many / 2, "one item took {one:?} of processor time, and many took {many:?}");
     Ok(())
 }
 

@@ -75,6 +75,7 @@ async fn a_reader_that_is_behind_waits_for_the_server_and_keeps_nobody_from_runn
 
 /// The answer to a step comes after the deadline: the event is settled and the program does not know. The key goes on.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_key_goes_on_when_the_answer_to_its_acknowledgement_was_too_late() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;

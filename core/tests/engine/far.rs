@@ -36,6 +36,7 @@ async fn joined<T: Send + 'static>(thread: thread::JoinHandle<T>) -> T {
 
 /// Long and short answers, alone and beside others, with changes of another node in between: each caller gets its own.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it is slow"]
 async fn each_caller_gets_its_own_answer() -> Result<()> {
     static BLOCKED: AtomicU64 = AtomicU64::new(0);
     let count = |wait: &mut (dyn FnMut() + Send)| {
@@ -75,6 +76,7 @@ async fn each_caller_gets_its_own_answer() -> Result<()> {
 
 /// A batch leaves on the thread that reads an answer, and the next one on the caller's.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it is slow"]
 async fn writes_that_one_thread_begins_without_waiting_keep_their_order() -> Result<()> {
     let server = RedisServer::start();
     let (_client, map) = map(&server.url(), |wait| wait()).await?;
@@ -125,6 +127,7 @@ async fn changes_of_others_are_heard_beside_a_lone_caller() -> Result<()> {
 
 /// Cut connections and a server that stops answering end a call as they would without it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it measures real time"]
 async fn faults_end_the_call_of_who_reads_soon() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;

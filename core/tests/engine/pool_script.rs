@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use ponos::model::pool::command::{Command, Notice, Reply};
 use ponos::model::pool::machine;
@@ -107,26 +108,38 @@ fn setting(name: &str, default: u64) -> u64 {
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn the_script_of_pools_replies_and_stores_as_the_machine_does() {
-    compare(Traffic::step);
+    compare(Traffic::step, seeds());
+}
+
+/// Plain `cargo test` runs only this one. Its seed is beyond those of the others.
+#[test]
+fn the_script_agrees_with_the_machine_on_one_seed() {
+    compare(Traffic::step, 1_000..1_001);
+    compare(Traffic::plain_step, 1_000..1_001);
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn the_fast_path_of_the_script_replies_and_stores_as_the_machine_does() {
-    let [adds, syncs, lines] = compare(Traffic::plain_step);
+    let [adds, syncs, lines] = compare(Traffic::plain_step, seeds());
     assert!(
         adds > 100 && syncs > 100 && lines > 15,
         "of 1,000 steps, only {adds} adds, {syncs} syncs and {lines} log lines took the fast path"
     );
 }
 
+fn seeds() -> Range<u64> {
+    setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 12)
+}
+
 /// Returns how many adds, syncs and writes of log lines of a seed took the fast path, on average.
-fn compare(next_step: fn(&mut Traffic) -> Vec<Command>) -> [u64; 3] {
+fn compare(next_step: fn(&mut Traffic) -> Vec<Command>, seeds: Range<u64>) -> [u64; 3] {
     let server = RedisServer::start();
     let mut script = Script::load(&server);
     // To read the whole store is slow. After a failure, compare it at each step to find the first difference.
     let interval = setting("PONOS_COMPARE_EVERY", 100);
-    let seeds = setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 12);
     let mut fast = [0; 3];
     for seed in seeds.clone() {
         let _ = server.command(&["FLUSHALL"]);

@@ -5,14 +5,14 @@ use ponos::StepBuilder;
 use ponos::pool::{BatchOptions, Handlers, Job, TaskOptions};
 use ponos::stream::{Message, PublishOptions, SinkOptions, Start, WhenBehind};
 use ponos::{DeleteOptions, Error, ErrorKind, MapOptions, Ponos, Result, SetOptions, StreamOptions};
-use ponos_test_support::{RedisServer, soon};
+use ponos_test_support::{RedisServer, patient, soon};
 
 /// Runs a test on every engine.
 async fn everywhere(test: impl AsyncFn(Ponos) -> Result<()>) -> Result<()> {
     let server = RedisServer::start();
     let file = ponos_test_support::SqliteFile::new();
     for url in ["memory://refusals".to_owned(), file.url(), server.url()] {
-        test(Ponos::open(&url).await?).await?;
+        test(Ponos::open(&patient(&url)).await?).await?;
     }
     Ok(())
 }
@@ -174,7 +174,7 @@ async fn a_step_says_what_is_wrong_with_its_only_part() -> Result<()> {
 #[tokio::test]
 async fn a_step_that_meets_a_foreign_key_does_nothing() -> Result<()> {
     let server = RedisServer::start();
-    let scope = Ponos::open(&server.url()).await?.scope("s");
+    let scope = Ponos::open(&patient(&server.url())).await?.scope("s");
     let (first, second) = (scope.map("a").await?, scope.map("b").await?);
     assert_eq!(server.command(&["SET", "ponos:{s}:m:b:log", "foreign"]), "+OK\r\n");
     let step = StepBuilder::new().map(first.txn().set("k", "v")).map(second.txn().set("k", "v"));

@@ -25,7 +25,7 @@ use ponos::model::op_id::OpId;
 use ponos::model::stream::group::{self, Answer, Taking};
 use ponos::model::stream::record::{self, EventId};
 use ponos::model::stream::settings::Start;
-use ponos_test_support::RedisServer;
+use ponos_test_support::{RedisServer, patient};
 
 const OPERATIONS: usize = 100_000;
 const BATCH: usize = 128;
@@ -35,6 +35,7 @@ const SHORT: u64 = 6;
 const LONG: u64 = 3_600_000;
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn the_scripts_decide_as_eval_does() -> Result<()> {
     let seed = std::env::var("PONOS_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(0x5eed);
     println!("PONOS_SEED={seed}");
@@ -113,7 +114,7 @@ async fn a_write_that_knows_of_more_than_there_is_begins_a_generation() -> Resul
 #[tokio::test]
 async fn nobody_takes_events_that_the_server_has_lost() -> Result<()> {
     let server = RedisServer::start();
-    let stream = ponos::Ponos::open(&server.url()).await?.stream("s").await?;
+    let stream = ponos::Ponos::open(&patient(&server.url())).await?.stream("s").await?;
     stream.publish("t", "1").await?;
     let last = stream.publish("t", "2").await?;
     let lost = EventId { generation: last.generation + 1, ..last };

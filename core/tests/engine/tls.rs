@@ -21,7 +21,7 @@ fn secured(authority: &Authority, clients_show_certificates: &str) -> (RedisServ
 
 /// The same with the certificate that lies there.
 fn speaking_tls(authority: &Authority, clients_show_certificates: &str) -> (RedisServer, u16) {
-    assert!(RedisServer::speaks_tls(), "this redis-server is built without TLS: use the one of `make setup`");
+    assert!(RedisServer::speaks_tls(), "this redis-server is built without TLS: name another one in PONOS_REDIS_SERVER");
     let port = free_port();
     let server = RedisServer::with(&[
         "--tls-port",
@@ -160,6 +160,7 @@ async fn a_url_that_mixes_up_tls_and_plain_is_told_so() {
 
 /// Certificates are replaced under a client that lives: it reads the files for each connection.
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn new_certificates_need_no_new_client() -> Result<()> {
     let authority = Authority::new("rotated");
     let (mut server, port) = secured(&authority, "yes");
@@ -236,6 +237,7 @@ async fn a_private_key_in_the_place_of_a_path_is_not_printed() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn certificates_and_keys_are_read_as_people_save_them() -> Result<()> {
     let authority = Authority::new("forms");
     let (_server, port) = secured(&authority, "yes");

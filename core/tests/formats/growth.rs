@@ -2,14 +2,14 @@
 
 use ponos::pool::{Handlers, Job};
 use ponos::{Error, ErrorKind, Item, MapOptions, Ponos, Result};
-use ponos_test_support::{Log, soon};
+use ponos_test_support::{Log, patient, soon};
 
 use super::{digest, has_warned, lua, read, server, text};
 
 #[tokio::test]
 async fn the_head_and_the_changes_of_a_map_can_grow() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    Ponos::open(&server.url()).await?.map("m").await?.set("a", "1").await?;
+    Ponos::open(&patient(&server.url())).await?.map("m").await?.set("a", "1").await?;
     lua(
         &server,
         r"append('ponos:{m}:m:m:h', '', '\255' .. field(1, 'kept'))
@@ -17,7 +17,7 @@ async fn the_head_and_the_changes_of_a_map_can_grow() -> Result<()> {
           return name, value:sub(1, 28) .. framed(value:sub(33) .. field(1, 'new'))
         end)",
     );
-    let map = Ponos::open(&server.url()).await?.map("m").await?;
+    let map = Ponos::open(&patient(&server.url())).await?.map("m").await?;
     map.set("b", "2").await?;
     map.incr("a", 1).await?;
     assert_eq!([map.get("a"), map.get("b")], [Some("2".into()), Some("2".into())]);
@@ -48,7 +48,7 @@ async fn a_map_keeps_the_name_of_its_codec_for_the_clients_that_know_only_that()
 #[tokio::test]
 async fn the_head_the_batches_and_the_groups_of_a_stream_can_grow() -> Result<()> {
     let server = server();
-    let client = Ponos::open(&server.url()).await?;
+    let client = Ponos::open(&patient(&server.url())).await?;
     let stream = client.stream("s").await?;
     stream.sink("g").await?.close().await?;
     stream.publish("t", "1").await?;
@@ -60,7 +60,7 @@ async fn the_head_the_batches_and_the_groups_of_a_stream_can_grow() -> Result<()
         append('ponos:{s}:g:1:s:g', 'l0', field(1, 'new'))
         append('ponos:{s}:g:1:s:g', 'o', 'colour blue\n')",
     );
-    let client = Ponos::open(&server.url()).await?;
+    let client = Ponos::open(&patient(&server.url())).await?;
     let stream = client.stream("s").await?;
     stream.publish("t", "2").await?;
     assert_eq!(read(&stream, 2).await?, ["1", "2"]);
@@ -78,7 +78,7 @@ async fn the_head_the_batches_and_the_groups_of_a_stream_can_grow() -> Result<()
 #[tokio::test]
 async fn the_records_of_a_pool_can_grow() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    let id = Ponos::open(&server.url()).await?.pool("p").await?.enqueue("k", "x").await?.id();
+    let id = Ponos::open(&patient(&server.url())).await?.pool("p").await?.enqueue("k", "x").await?.id();
     lua(
         &server,
         "each_record('^[HCjr]', function(key, name) append(key, name, 'kept') end)
@@ -86,7 +86,7 @@ async fn the_records_of_a_pool_can_grow() -> Result<()> {
         redis.call('ZADD', 'ponos:{p}:w:p:i', 0, 'Znew')",
     );
     let before = digest(&server, "*");
-    let pool = Ponos::open(&server.url()).await?.pool("p").await?;
+    let pool = Ponos::open(&patient(&server.url())).await?.pool("p").await?;
     assert_eq!(digest(&server, "*"), before, "opening writes nothing");
     let _worker =
         pool.work(Handlers::new().on("k", async |job: Job| Ok::<_, Error>(text(job.payload())))).await?;

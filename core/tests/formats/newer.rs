@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ponos::pool::{Handlers, Job};
 use ponos::{Error, ErrorKind, Item, Ponos, Result, Status};
-use ponos_test_support::{Log, soon, until};
+use ponos_test_support::{Log, patient, soon, until};
 
 use super::{digest, has_warned, keys, lua, server};
 
@@ -24,7 +24,8 @@ fn assert_refused_above<T: std::fmt::Debug>(format: u8, result: Result<T>) {
 #[tokio::test]
 async fn a_newer_map() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    let (running, late) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
+    let (running, late) =
+        (Ponos::open(&patient(&server.url())).await?, Ponos::open(&patient(&server.url())).await?);
     let map = running.map("m").await?;
     map.set("k", "v").await?;
     lua(&server, r"append('ponos:{m}:m:m:h', '', '\255' .. field(1, 'other') .. field(128, '3'))");
@@ -45,7 +46,8 @@ async fn a_newer_map() -> Result<()> {
 #[tokio::test]
 async fn a_newer_stream() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    let (running, late) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
+    let (running, late) =
+        (Ponos::open(&patient(&server.url())).await?, Ponos::open(&patient(&server.url())).await?);
     let (stream, healthy) = (running.stream("s").await?, running.stream("healthy").await?);
     let (sink, idle, other) = (stream.sink("g").await?, stream.sink("idle").await?, healthy.sink("g").await?);
     let id = stream.publish("t", "x").await?;
@@ -81,9 +83,11 @@ async fn a_newer_stream() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_newer_pool() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    let (running, late) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
+    let (running, late) =
+        (Ponos::open(&patient(&server.url())).await?, Ponos::open(&patient(&server.url())).await?);
     let pool = running.pool("p").await?;
     let task = pool.enqueue("later", "x").await?;
     let _worker = pool.work(Handlers::new().on("k", async |_: Job| Ok::<_, Error>(()))).await?;

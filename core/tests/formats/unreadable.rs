@@ -5,14 +5,14 @@ use std::time::Duration;
 use ponos::pool::{Handlers, Job, PoolOptions, Resident, ScheduleOptions, TaskOptions, When};
 use ponos::stream::{Message, Order, SinkOptions, Start};
 use ponos::{Error, ErrorKind, Item, Ponos, Result, Sink};
-use ponos_test_support::{Log, soon, until};
+use ponos_test_support::{Log, patient, soon, until};
 
 use super::{digest, has_warned, keys, lua, read, server, text};
 
 #[tokio::test]
 async fn entries_of_a_map() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    let writer = Ponos::open(&server.url()).await?.map("m").await?;
+    let writer = Ponos::open(&patient(&server.url())).await?.map("m").await?;
     writer.set("good", "1").await?;
     // Segments of a list make the scripts look at the segments of each entry.
     for _ in 0..3 {
@@ -24,7 +24,7 @@ async fn entries_of_a_map() -> Result<()> {
         redis.call('HSET', 'ponos:{m}:m:m:h', 'short', 'x', 'shape', numbers .. '\9new', 'long', numbers .. '\129\255\255\255\255')
         redis.call('DEL', 'ponos:{m}:m:m:log')",
     );
-    let map = Ponos::open(&server.url()).await?.map("m").await?;
+    let map = Ponos::open(&patient(&server.url())).await?.map("m").await?;
     assert_eq!((map.len(), map.get("good")), (2, Some("1".into())));
     for key in ["short", "shape", "long"] {
         assert!(has_warned(&log, &["map=\"m\"", &format!("key=\"{key}\"")]), "{:?}", log.lines());
@@ -38,7 +38,7 @@ async fn entries_of_a_map() -> Result<()> {
 #[tokio::test]
 async fn changes_in_the_log_of_a_map() -> Result<()> {
     let server = server();
-    let follower = Ponos::open(&server.url()).await?.map("m").await?;
+    let follower = Ponos::open(&patient(&server.url())).await?.map("m").await?;
     follower.set("a", "1").await?;
     // Adds a key with a change that is in the log and is not published.
     let add = |key: &str, change: &str| {
@@ -56,12 +56,12 @@ async fn changes_in_the_log_of_a_map() -> Result<()> {
         lua(&server, &script);
     };
     add("b", "put .. field(200, '')");
-    assert_eq!(Ponos::open(&server.url()).await?.map("m").await?.len(), 2);
+    assert_eq!(Ponos::open(&patient(&server.url())).await?.map("m").await?.len(), 2);
     until("the last change arrives", async || Ok::<_, Error>(follower.len() == 2)).await?;
     add("c", "put");
     add("d", "'damaged'");
     add("e", "put");
-    assert_eq!(Ponos::open(&server.url()).await?.map("m").await?.len(), 5);
+    assert_eq!(Ponos::open(&patient(&server.url())).await?.map("m").await?.len(), 5);
     until("the changes around it arrive", async || Ok(follower.len() == 5)).await
 }
 
@@ -84,7 +84,7 @@ async fn consume(sink: &Sink, count: usize) -> Result<(Vec<String>, u64)> {
 #[tokio::test]
 async fn events_of_a_stream() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    let stream = Ponos::open(&server.url()).await?.stream("s").await?;
+    let stream = Ponos::open(&patient(&server.url())).await?.stream("s").await?;
     let mut ids = Vec::new();
     for batch in [&["1", "2", "3"][..], &["4", "5"], &["6"], &["7"]] {
         let published =
@@ -115,7 +115,7 @@ async fn events_of_a_stream() -> Result<()> {
 #[tokio::test]
 async fn groups_of_a_stream() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    let stream = Ponos::open(&server.url()).await?.stream("s").await?;
+    let stream = Ponos::open(&patient(&server.url())).await?.stream("s").await?;
     stream.sink("torn").await?.close().await?;
     let (good, _mistyped) = (stream.sink("good").await?, stream.sink("mistyped").await?);
     lua(
@@ -144,7 +144,8 @@ async fn whole_objects() -> Result<()> {
         ["redis.call('HSET', key, '', 'x', 'g', 'x')", "redis.call('DEL', key) redis.call('SET', key, 'x')"]
     {
         let (server, log) = (server(), Log::capture());
-        let (client, other) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
+        let (client, other) =
+            (Ponos::open(&patient(&server.url())).await?, Ponos::open(&patient(&server.url())).await?);
         let (_open, healthy) = (client.stream("x").await?, client.stream("healthy").await?);
         let _sink = healthy.sink("g").await?;
         let keys_of_heads = "'ponos:{x}:m:x:h', 'ponos:{x}:s:x:i', 'ponos:{x}:w:x:b'";
@@ -172,7 +173,8 @@ async fn whole_objects() -> Result<()> {
 #[tokio::test]
 async fn tasks_and_schedules_of_a_pool() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    let pool = Ponos::open(&server.url()).await?.pool_with("p", PoolOptions::default().slots(1)).await?;
+    let pool =
+        Ponos::open(&patient(&server.url())).await?.pool_with("p", PoolOptions::default().slots(1)).await?;
     let add = async |id: &str| pool.enqueue_with("k", "x", TaskOptions::default().id(id)).await;
     let (torn, newer, good) = (add("torn").await?, add("newer").await?, add("good").await?);
     let year = When::Every(Duration::from_secs(365 * 86_400));
@@ -202,7 +204,8 @@ async fn tasks_and_schedules_of_a_pool() -> Result<()> {
 #[tokio::test]
 async fn a_resident_does_not_start_without_its_inbox() -> Result<()> {
     let (server, log) = (server(), Log::capture());
-    let pool = Ponos::open(&server.url()).await?.pool_with("p", PoolOptions::default().slots(1)).await?;
+    let pool =
+        Ponos::open(&patient(&server.url())).await?.pool_with("p", PoolOptions::default().slots(1)).await?;
     let resident = pool.dispatch("r", "key", "").await?;
     pool.notify("key", "message").await?;
     lua(&server, "each_record('^q.*tx$', function(key, name) redis.call('HSET', key, name, '?') end)");

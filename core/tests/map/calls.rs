@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use ponos::{Bytes, ErrorKind, Event, From, Json, Ponos, SetOptions, Text, WatchOptions};
-use ponos_test_support::RedisServer;
+use ponos_test_support::{RedisServer, patient};
 
 /// On every engine.
 #[tokio::test]
@@ -49,7 +49,8 @@ async fn share(url: &str) -> ponos::Result<()> {
 #[tokio::test]
 async fn a_map_opened_again_hears_on_when_the_old_handle_goes() -> ponos::Result<()> {
     let server = RedisServer::start();
-    let (one, two) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
+    let (one, two) =
+        (Ponos::open(&patient(&server.url())).await?, Ponos::open(&patient(&server.url())).await?);
     let writer = two.map("m").await?;
     let old = one.map("m").await?;
     writer.set("k", "1").await?;
@@ -88,6 +89,7 @@ async fn a_key_expires_and_is_told() -> ponos::Result<()> {
 
 /// An event never comes before a read on the same handle shows its change.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it is slow"]
 async fn an_event_comes_after_its_change_is_shown() -> ponos::Result<()> {
     let client = Ponos::open("memory://order").await?;
     let map = client.map("m").await?;

@@ -89,6 +89,7 @@ impl Drop for Flag {
 /// Subscriptions die again and again while eight writers write: every replica ends equal to the server, every
 /// watcher sees each change once and in order.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it is slow"]
 async fn killed_subscriptions_lose_nothing() -> Result<()> {
     const WRITES: u64 = 50_000;
     let server = RedisServer::start();
@@ -143,6 +144,7 @@ async fn killed_subscriptions_lose_nothing() -> Result<()> {
 
 /// An answer is lost after the write was applied: the write is not applied again.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_lost_answer_does_not_count_twice() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -182,6 +184,7 @@ async fn a_new_connection_ends_the_one_before_at_the_server() -> Result<()> {
 
 /// The server is killed and comes back empty: told as a new generation, and writes go on.
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_server_that_comes_back_empty_is_noticed() -> Result<()> {
     let mut server = RedisServer::start();
     let (_client, map) = map(&server.url()).await?;
@@ -215,6 +218,7 @@ async fn a_server_that_comes_back_empty_is_noticed() -> Result<()> {
 /// The server dies with a write under way and comes back empty: nobody can say whether the write was applied, and that
 /// is what the error says. No deadline has passed.
 #[tokio::test]
+#[ignore = "make ci: it stops a process"]
 async fn a_write_that_the_engine_has_forgotten_is_told_as_such() -> Result<()> {
     let mut server = RedisServer::start();
     let (_client, map) = map(&format!("{}?timeout=60s", server.url())).await?;
@@ -338,6 +342,7 @@ fn restore(server: &RedisServer, keys: &[&str]) {
 
 /// The log is trimmed past a replica that was away: it is loaded again, with the difference.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_log_trimmed_past_a_sleeper_means_a_resync() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -366,6 +371,7 @@ async fn a_log_trimmed_past_a_sleeper_means_a_resync() -> Result<()> {
 
 /// A short absence is caught up change by change.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_short_absence_is_caught_up_one_by_one() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -451,6 +457,7 @@ async fn garbage_on_the_channel_is_not_believed() -> Result<()> {
 
 /// A paused server answers nothing: calls end with their deadline, the map says it is stale, and recovers.
 #[tokio::test]
+#[ignore = "make ci: it stops a process"]
 async fn a_paused_server_is_noticed() -> Result<()> {
     let server = RedisServer::start();
     let (_client, map) = map(&format!("{}?timeout=300ms&connect_timeout=1s", server.url())).await?;
@@ -509,6 +516,7 @@ async fn eviction_is_refused_and_connections_are_few() -> Result<()> {
 
 /// A replica joins while others write at full speed: what it loads is what is there.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it is slow"]
 async fn joining_under_load_gives_the_truth() -> Result<()> {
     let server = RedisServer::start();
     let (_client, writer) = map(&server.url()).await?;

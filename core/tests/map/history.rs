@@ -22,6 +22,7 @@ async fn insist(map: &Map, key: &str, value: &str) {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_write_is_shown_when_it_returns_also_by_a_server_with_older_data() -> Result<()> {
     let mut server = SavedServer::start("shown");
     let (one, two) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
@@ -47,6 +48,7 @@ async fn a_write_is_shown_when_it_returns_also_by_a_server_with_older_data() -> 
 
 /// The server has done a write and has answered, but the message that shows it never comes, because the server is set back.
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_write_that_a_restore_has_undone_before_it_was_shown_is_not_said_to_be_done() -> Result<()> {
     let mut server = SavedServer::start("unshown");
     let url = format!("{}?timeout=20s", server.url());
@@ -80,6 +82,7 @@ async fn a_write_that_a_restore_has_undone_before_it_was_shown_is_not_said_to_be
 
 /// A write is under way when the server is replaced by its older self, and answers are lost after that.
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn what_is_not_known_after_a_restore_is_said_and_not_done_again() -> Result<()> {
     for lost in 0..2 {
         let mut server = SavedServer::start(&format!("once-{lost}"));
@@ -150,6 +153,7 @@ async fn what_a_write_has_found_is_shown_whatever_it_returns() -> Result<()> {
 
 /// The server stops a call between the log and the hash, and the next call has as many changes or more.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_write_that_was_stopped_halfway_takes_the_place_of_no_other() -> Result<()> {
     tokio::try_join!(stop_a_write(1), stop_a_write(20))?;
     Ok(())

@@ -77,6 +77,7 @@ async fn a_batch_is_added_as_a_whole_once_or_not_at_all() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_batch_ends_also_if_a_worker_dies_with_some_of_its_tasks() {
     everywhere(async |url| {
         let (client, other) = (Ponos::open(&url).await?, Ponos::open(&url).await?);

@@ -17,7 +17,7 @@ fn quick_retries() -> TaskOptions {
 #[tokio::test]
 async fn a_function_whose_result_cannot_be_stored_does_not_run_again() {
     everywhere(async |url| {
-        let pool = Ponos::open(&format!("{url}?max_value=100")).await?.pool("p").await?;
+        let pool = Ponos::open(&format!("{url}&max_value=100")).await?.pool("p").await?;
         let effects = Effects::default();
         let order = async |job: Job, effects: Effects| {
             let charge = async { effects.make("charge").await.map(|_| Bytes::from(vec![0; 101])) };
@@ -178,6 +178,7 @@ async fn a_resumed_task_forgets_the_chosen_checkpoints_and_a_new_payload_warns_o
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn the_limit_on_bytes_names_the_largest_checkpoint_and_spares_released_programs() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?;
@@ -207,6 +208,7 @@ async fn the_limit_on_bytes_names_the_largest_checkpoint_and_spares_released_pro
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn the_checkpoint_above_the_limit_is_refused_before_its_function_runs() -> Result<()> {
     let pool = Ponos::open("memory://").await?.pool("p").await?;
     let effects = Effects::default();

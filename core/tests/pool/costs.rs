@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use ponos::pool::{Handlers, Job, Pool, PoolOptions};
 use ponos::{Ponos, Result};
-use ponos_test_support::{RedisServer, Spent, until};
+use ponos_test_support::{RedisServer, Spent, patient, until};
 
 /// Asks for so many tasks, 64 at a time; whoever has asked for one may wait until it is done.
 async fn ask(pool: &Pool, tasks: usize, waits: bool) -> Result<()> {
@@ -43,9 +43,10 @@ fn count(done: &Arc<AtomicUsize>) -> Handlers {
 const TASKS: usize = 64 * 50;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it is slow"]
 async fn a_task_costs_a_few_commands_and_little_memory() -> Result<()> {
     let server = RedisServer::start();
-    let client = Ponos::open(&server.url()).await?;
+    let client = Ponos::open(&patient(&server.url())).await?;
     let pool = client.pool_with("p", PoolOptions::default().slots(64)).await?;
     let (memory, asked) = (server.info("memory", "used_memory"), Spent::now(&server));
     ask(&pool, TASKS, false).await?;

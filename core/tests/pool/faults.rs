@@ -22,9 +22,10 @@ async fn runs(task: &Task) -> Result<()> {
 
 /// A worker that never ends what it begins, in a process of its own: it says what it does as often as it can.
 #[tokio::test]
-#[ignore = "run by others, to be killed"]
-async fn holds() {
-    let client = Ponos::open(&Victim::url()).await.expect("the server is there");
+#[ignore = "a process that other tests start and kill"]
+async fn victim_holds() {
+    let Some(url) = Victim::url() else { return };
+    let client = Ponos::open(&url).await.expect("the server is there");
     let pool = open(&client).await.expect("the pool is there");
     let hold = async |job: Job| -> Result<()> {
         loop {
@@ -36,11 +37,12 @@ async fn holds() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn what_a_killed_worker_had_runs_elsewhere_soon_after_a_lease_and_costs_no_retry() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let pool = open(&client).await?;
-    let victim = Victim::start("pool::faults::holds", &server.url());
+    let victim = Victim::start("pool::faults::victim_holds", &server.url());
     let mut tasks = Vec::new();
     for _ in 0..50 {
         tasks.push(pool.enqueue_with("hold", "", TaskOptions::default().retries(0)).await?);
@@ -65,11 +67,12 @@ async fn what_a_killed_worker_had_runs_elsewhere_soon_after_a_lease_and_costs_no
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_worker_that_was_stopped_for_a_while_writes_nothing_over_what_others_did() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let pool = open(&client).await?;
-    let victim = Victim::start("pool::faults::holds", &server.url());
+    let victim = Victim::start("pool::faults::victim_holds", &server.url());
     let task = pool.enqueue("hold", "").await?;
     until("it says something", async || Ok::<_, Error>(task.info().await?.progress == "old")).await?;
     victim.pause();
@@ -141,6 +144,7 @@ async fn a_worker_that_is_cut_off_stops_before_another_begins() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn lost_connections_lose_no_task_and_cost_none_a_retry() -> Result<()> {
     let server = RedisServer::start();
     let line = Proxy::start(server.port()).await;
@@ -166,6 +170,7 @@ async fn lost_connections_lose_no_task_and_cost_none_a_retry() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn after_a_restart_of_the_server_the_same_handles_work_on() -> Result<()> {
     let mut server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;

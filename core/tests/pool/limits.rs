@@ -91,6 +91,7 @@ async fn at_once(url: &str, most: usize) -> Result<usize> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it is slow"]
 async fn no_more_tasks_run_than_a_limit_allows_whoever_runs_them() {
     for most in [3, 40, 400] {
         everywhere(async |url| {

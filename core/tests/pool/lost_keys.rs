@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use ponos::pool::{Handlers, Job, PoolOptions, TaskOptions};
 use ponos::{Error, Ponos, Result};
-use ponos_test_support::{Log, RedisServer, soon, until};
+use ponos_test_support::{Log, RedisServer, patient, soon, until};
 
 /// Loses a key and adds tasks; checks that this is logged, and that they run.
 async fn goes_on_without(part: &str, logged: &str) -> Result<()> {
     let (server, log) = (RedisServer::start(), Log::capture());
-    let client = Ponos::open(&server.url()).await?;
+    let client = Ponos::open(&patient(&server.url())).await?;
     let pool = client.pool_with("p", PoolOptions::default().slots(64).lease(Duration::from_secs(1))).await?;
     let _worker = pool.work(Handlers::new().on("work", async |_: Job| Ok::<_, Infallible>("done"))).await?;
     soon("the first task", pool.enqueue("work", "").await?.result()).await?;

@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use ponos::pool::{Handlers, Job, Pool, PoolOptions, Resident, TaskOptions, TaskState, Whose, WorkOptions};
 use ponos::{Error, ErrorKind, Ponos, Result};
-use ponos_test_support::{RedisServer, soon, until};
+use ponos_test_support::{RedisServer, patient, soon, until};
 
 async fn everywhere<F: Future<Output = Result<()>>>(story: impl Fn(Ponos) -> F) {
     let server = RedisServer::start();
     let file = ponos_test_support::SqliteFile::new();
     for url in [format!("memory://misuse-{}", server.port()), file.url(), server.url()] {
-        let client = Ponos::open(&url).await.expect("an engine");
+        let client = Ponos::open(&patient(&url)).await.expect("an engine");
         let told = soon("the story", story(client.clone())).await;
         assert!(told.is_ok(), "{url}: {told:?}");
         client.close().await;

@@ -37,14 +37,14 @@ use std::time::Duration;
 
 use ponos::pool::{Handlers, Job, Task, TaskState};
 use ponos::{Bytes, Error, Result};
-use ponos_test_support::{RedisServer, soon, until};
+use ponos_test_support::{RedisServer, patient, soon, until};
 
 /// Runs a story on every engine, with a URL of its own.
 async fn everywhere<F: Future<Output = Result<()>>>(story: impl Fn(String) -> F) {
     let server = RedisServer::start();
     let file = ponos_test_support::SqliteFile::new();
     for url in [format!("memory://{}", server.port()), file.url(), server.url()] {
-        let told = soon("the story", story(url.clone())).await;
+        let told = soon("the story", story(patient(&url))).await;
         assert!(told.is_ok(), "{url}: {told:?}");
     }
 }

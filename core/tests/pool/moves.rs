@@ -78,6 +78,7 @@ async fn joined(url: &str, moves: Moves) -> Result<(bool, String, String)> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_resident_moves_when_its_options_say() {
     everywhere(async |url| {
         let told = |told, now: &str| (told, now.to_owned(), "second".to_owned());

@@ -86,6 +86,7 @@ async fn a_task_runs_and_ends_though_every_message_is_lost() -> Result<()> {
 
 /// The worker has heard of more changes than the server knows of: what is new has numbers that it has seen.
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_task_runs_after_its_server_came_back_with_older_data() -> Result<()> {
     let mut server = SavedServer::start("older-pool");
     let (pool, _worker, told) = at_work(&server, 5 * LEASE).await?;
@@ -103,6 +104,7 @@ async fn a_task_runs_after_its_server_came_back_with_older_data() -> Result<()> 
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn work_goes_on_soon_after_its_server_was_restarted_with_its_data() -> Result<()> {
     let mut server = SavedServer::start("restarted-pool");
     let (pool, _worker, told) = at_work(&server, 5 * LEASE).await?;

@@ -8,6 +8,7 @@ use ponos::pool::{
     TaskOptions, TaskPage, TaskState, When, Whose, WorkOptions,
 };
 use ponos::{ErrorKind, Ponos, Result, WaitCause};
+use ponos_test_support::patient;
 
 use super::{everywhere, sleepers};
 
@@ -63,6 +64,7 @@ async fn inspecting_creates_nothing_and_needs_no_options() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn pages_have_each_match_once_newest_first_and_a_scan_can_stop() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("mails").await?;
@@ -127,6 +129,7 @@ async fn each_field_of_a_filter_finds_its_task() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_bulk_retry_takes_each_task_once_though_it_dies_again_and_a_dry_run_none() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("mails").await?;
@@ -268,6 +271,7 @@ async fn a_worker_shows_its_process_and_load_and_is_drained_alone() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn the_feed_has_each_end_once_in_order() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("mails").await?;
@@ -295,7 +299,7 @@ async fn a_user_who_may_not_count_entries_still_works_and_lists_workers() -> Res
     let server = ponos_test_support::RedisServer::start();
     server.run("ACL SETUSER default -zlexcount");
     let (pool, (handlers, mut started)) =
-        (Ponos::open(&server.url()).await?.pool("mails").await?, sleepers("sleep"));
+        (Ponos::open(&patient(&server.url())).await?.pool("mails").await?, sleepers("sleep"));
     let _running =
         (pool.work(handlers).await?, pool.enqueue("sleep", "3600000").await?, started.recv().await);
     assert_eq!(pool.workers().await?[0].running, 1);

@@ -172,9 +172,10 @@ async fn with_short_lease(url: &str) -> Result<Pool> {
 }
 
 #[tokio::test]
-#[ignore = "run by others, to be killed"]
-async fn dies_of_poison() -> Result<()> {
-    let pool = with_short_lease(&Victim::url()).await?;
+#[ignore = "a process that other tests start and kill"]
+async fn victim_dies_of_poison() -> Result<()> {
+    let Some(url) = Victim::url() else { return Ok(()) };
+    let pool = with_short_lease(&url).await?;
     let poison = async |job: Job| -> Result<()> {
         job.enqueue("died", "", TaskOptions::default()).await?;
         std::process::exit(1)
@@ -184,6 +185,7 @@ async fn dies_of_poison() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_task_that_kills_its_workers_is_the_only_dead_letter() -> Result<()> {
     let server = RedisServer::start();
     let (pool, (handlers, mut died)) = (with_short_lease(&server.url()).await?, sleepers("died"));
@@ -194,10 +196,10 @@ async fn a_task_that_kills_its_workers_is_the_only_dead_letter() -> Result<()> {
         pool.enqueue_many("k", ["200"; 4], BatchOptions::default().task(options.clone())).await?.tasks;
     let poison = pool.enqueue_with("poison", "", options).await?;
     for _ in 0..3 {
-        let _victim = Victim::start("pool::queue::dies_of_poison", &server.url());
+        let _victim = Victim::start("pool::queue::victim_dies_of_poison", &server.url());
         soon("its death", died.recv()).await;
     }
-    let _survivor = Victim::start("pool::queue::dies_of_poison", &server.url());
+    let _survivor = Victim::start("pool::queue::victim_dies_of_poison", &server.url());
     until("a dead letter", async || Ok::<_, Error>(poison.info().await?.state == TaskState::Dead)).await?;
     assert_eq!(poison.info().await?.error.as_deref(), Some("3 workers died under it"));
     for task in sound {
@@ -222,6 +224,7 @@ async fn the_handlers_of_tasks_that_are_claimed_together_are_called_in_order() -
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn results_that_are_too_old_are_deleted_faster_than_a_page_each_second() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?;

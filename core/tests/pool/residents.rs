@@ -102,6 +102,7 @@ async fn a_resident_hears_all_in_order_whoever_runs_it() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_resident_whose_worker_dies_goes_on_with_what_it_kept() {
     everywhere(async |url| {
         let (client, other) = (Ponos::open(&url).await?, Ponos::open(&url).await?);
@@ -173,6 +174,7 @@ async fn a_schedule_makes_one_task_for_each_tick_however_many_workers_there_are(
 
 /// The handler of another language may stop waiting for the next message at any moment, also while the last turn is being stored.
 #[tokio::test]
+#[ignore = "make ci: it stops a process"]
 async fn a_message_comes_once_though_its_reader_stops_waiting() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;

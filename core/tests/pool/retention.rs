@@ -29,6 +29,7 @@ async fn gone(task: &Task) -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_flood_pushes_out_only_its_own_tasks_and_frees_no_id() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool_with("p", PoolOptions::default().slots(1)).await?;

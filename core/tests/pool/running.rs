@@ -9,7 +9,7 @@ use ponos::pool::{
     Worker,
 };
 use ponos::{Error, ErrorKind, Ponos, Result};
-use ponos_test_support::{RedisServer, until};
+use ponos_test_support::{RedisServer, patient, until};
 use tokio::sync::mpsc;
 
 use super::everywhere;
@@ -47,7 +47,7 @@ async fn a_run_that_is_over_adds_no_child() {
 async fn a_worker_that_was_taken_for_dead_adds_no_child() -> Result<()> {
     let server = RedisServer::start();
     let options = PoolOptions::default().lease(Duration::from_secs(300));
-    let pool = Ponos::open(&server.url()).await?.pool_with("p", options).await?;
+    let pool = Ponos::open(&patient(&server.url())).await?.pool_with("p", options).await?;
     let (_worker, mut jobs) = holding(&pool, WorkOptions::default()).await?;
     pool.enqueue("hold", "").await?;
     let job = jobs.recv().await.expect("it runs");
@@ -96,6 +96,7 @@ async fn tenants_start_tasks_by_their_shares() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn others_take_over_from_an_event_loop_that_stays_blocked_and_it_joins_again() {
     everywhere(async |url| {
         let options = PoolOptions::default().slots(1).lease(Duration::from_secs(1));

@@ -46,6 +46,7 @@ async fn sell(pool: &Pool, sold: &Map) -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_task_and_what_it_writes_are_stored_together() -> Result<()> {
     let server = RedisServer::start();
     let file = ponos_test_support::SqliteFile::new();
@@ -144,15 +145,17 @@ async fn a_turn_of_a_resident_and_what_it_writes_are_stored_together() -> Result
 
 /// A worker in a process of its own.
 #[tokio::test]
-#[ignore = "a process of other tests"]
-async fn sells() {
-    let client = Ponos::open(&Victim::url()).await.expect("a client");
+#[ignore = "a process that other tests start and kill"]
+async fn victim_sells() {
+    let Some(url) = Victim::url() else { return };
+    let client = Ponos::open(&url).await.expect("a client");
     let (pool, sold) = open(&client).await.expect("a pool");
     let _worker = pool.work(seller(&sold)).await.expect("a worker");
     std::future::pending::<()>().await;
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn sales_are_exact_though_workers_are_killed_and_lines_are_cut() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -162,7 +165,7 @@ async fn sales_are_exact_though_workers_are_killed_and_lines_are_cut() -> Result
     let _worker = theirs.work(seller(&their_map)).await?;
     let faults = async {
         for _ in 0..6 {
-            let victim = Victim::start("pool::steps::sells", &server.url());
+            let victim = Victim::start("pool::steps::victim_sells", &server.url());
             until("it works", async || Ok::<_, ponos::Error>(pool.workers().await?.len() > 1)).await?;
             tokio::time::sleep(Duration::from_millis(50)).await;
             victim.kill();
@@ -179,6 +182,7 @@ async fn sales_are_exact_though_workers_are_killed_and_lines_are_cut() -> Result
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn sales_are_exact_though_workers_stand_still_for_longer_than_their_lease() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
@@ -189,7 +193,7 @@ async fn sales_are_exact_though_workers_stand_still_for_longer_than_their_lease(
         until(&what, async || Ok::<_, ponos::Error>(pool.workers().await?.len() == count)).await
     };
     for round in 0..3 {
-        let victim = Victim::start("pool::steps::sells", &server.url());
+        let victim = Victim::start("pool::steps::victim_sells", &server.url());
         workers(2).await?;
         let stop = async {
             tokio::time::sleep(Duration::from_millis(10 * round)).await;

@@ -117,9 +117,10 @@ impl Hoard {
 
 /// The worker that is stopped. What it says goes through a map, on a line of its own.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "a process of other tests"]
-async fn lingers() -> Result<()> {
-    let says = Ponos::open(&Victim::url()).await?.map("says").await?;
+#[ignore = "a process that other tests start and kill"]
+async fn victim_lingers() -> Result<()> {
+    let Some(url) = Victim::url() else { return Ok(()) };
+    let says = Ponos::open(&url).await?.map("says").await?;
     let line = says.get("line").unwrap_or_else(|| "memory://nobody".into());
     let shop = Shop::open(&String::from_utf8_lossy(&line)).await?;
     let hoard = Arc::<Hoard>::default();
@@ -217,13 +218,14 @@ async fn consume(shop: Shop) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it kills a process"]
 async fn nothing_counts_that_a_stopped_worker_writes_for_what_it_had() -> Result<()> {
     let server = RedisServer::start();
     let line = Proxy::start(server.port()).await;
     let (says, shop) =
         (Ponos::open(&server.url()).await?.map("says").await?, Shop::open(&server.url()).await?);
     says.set("line", line.url()).await?;
-    let victim = Victim::start("pool::stopped::lingers", &server.url());
+    let victim = Victim::start("pool::stopped::victim_lingers", &server.url());
     let mut tasks = Vec::new();
     for number in 0..EACH {
         let (task, stay) = (format!("task {number}"), format!("stay {number}"));

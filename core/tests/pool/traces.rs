@@ -11,6 +11,7 @@ use opentelemetry_sdk::trace::{SdkTracerProvider, SpanData, SpanExporter};
 use ponos::pool::{BatchOptions, Handlers, Job, TaskOptions};
 use ponos::stream::{Message, PublishOptions};
 use ponos::{Item, Ponos, Result, otel};
+use ponos_test_support::ran_in_own_process;
 
 #[derive(Debug)]
 struct Exporter(std::sync::mpsc::SyncSender<SpanData>);
@@ -25,7 +26,7 @@ impl SpanExporter for Exporter {
 const GIVEN: &str = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 const GIVEN_SPAN: &str = "b7ad6b7169203331";
 
-/// Sets the global provider, which is safe because each test has a process of its own.
+/// Sets the global provider, so each test needs a process of its own.
 fn export() -> Receiver<SpanData> {
     let (sender, exported) = std::sync::mpsc::sync_channel(100);
     global::set_tracer_provider(SdkTracerProvider::builder().with_simple_exporter(Exporter(sender)).build());
@@ -43,6 +44,9 @@ fn links(span: &SpanData) -> Vec<String> {
 
 #[tokio::test]
 async fn each_span_is_the_child_of_the_one_that_has_sent_its_work() -> Result<()> {
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let exported = export();
     let client = Ponos::open("memory://traces").await?;
     let (pool, stream) = (client.pool("mails").await?, client.stream("sent").await?);
@@ -77,6 +81,9 @@ async fn each_span_is_the_child_of_the_one_that_has_sent_its_work() -> Result<()
 
 #[tokio::test]
 async fn tasks_keep_the_context_that_their_caller_gave() -> Result<()> {
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let exported = export();
     let pool = Ponos::open("memory://").await?.pool("mails").await?;
     let add = |options| pool.enqueue_many("send", ["a", "b"], BatchOptions::default().task(options));
@@ -92,6 +99,9 @@ async fn tasks_keep_the_context_that_their_caller_gave() -> Result<()> {
 
 #[tokio::test]
 async fn each_event_of_a_batch_keeps_a_valid_context_or_gets_that_of_the_span() -> Result<()> {
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let exported = export();
     let stream = Ponos::open("memory://").await?.stream("orders").await?;
     let sink = stream.sink("billing").await?;
@@ -120,6 +130,9 @@ async fn each_event_of_a_batch_keeps_a_valid_context_or_gets_that_of_the_span() 
 
 #[tokio::test]
 async fn a_refused_publish_has_the_kind_of_its_error() -> Result<()> {
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let exported = export();
     let stream = Ponos::open("memory://").await?.stream("orders").await?;
     let publish = |options| stream.publish_with("no topic", "", options);
@@ -132,6 +145,9 @@ async fn a_refused_publish_has_the_kind_of_its_error() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_handler_has_an_error_type_unless_its_task_is_suspended() -> Result<()> {
+    if ran_in_own_process() {
+        return Ok(());
+    }
     let exported = export();
     let pool = Ponos::open("memory://").await?.pool("mails").await?;
     let handler = async |job: Job| match job.payload() {

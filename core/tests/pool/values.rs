@@ -60,6 +60,7 @@ async fn follow(job: Job) -> Result<Bytes> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn drawn_values_arrive_as_they_were_given() {
     let seed = std::env::var("PONOS_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(1);
     everywhere(async |url| {

@@ -160,6 +160,7 @@ async fn a_suspended_handler_can_begin_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_time_limit_is_for_one_run_and_a_deadline_for_the_whole_task() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?;

@@ -26,6 +26,7 @@ async fn are_one(peers: &[&Ring]) {
 
 /// The others look for it ever more seldom, and after half a minute it is no member any more.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_first_peer_without_a_list_finds_its_ring_again() {
     const KEYS: usize = 200;
     let [first, second, third] = addresses();
@@ -64,6 +65,7 @@ impl Discovery for Told {
 
 /// As when all pods of a service are replaced: for a while its name still gives their old addresses.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn peers_that_all_have_new_addresses_find_each_other_when_discovery_knows_them() {
     let (old, new): ([String; 3], [String; 3]) = (addresses(), addresses());
     let told = Told(Arc::new(Mutex::new(old.to_vec())));
@@ -85,6 +87,7 @@ async fn peers_that_all_have_new_addresses_find_each_other_when_discovery_knows_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn two_rings_that_began_apart_become_one_and_lose_nothing() {
     let [first, second, third, fourth] = addresses();
     let (told, mut options) = (Told::default(), JoinOptions::default());
@@ -129,6 +132,7 @@ async fn two_rings_that_began_apart_become_one_and_lose_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_ring_that_has_lost_most_members_goes_on_when_it_is_told() {
     let [first, second, third] = addresses();
     let list = format!("&peers={first}");

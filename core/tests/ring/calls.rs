@@ -103,6 +103,7 @@ async fn has_all(store: &Store, acknowledged: &[(String, u64)]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn nothing_acknowledged_is_lost_when_the_peer_that_took_it_dies() {
     let (_, peers) = ring(3, "").await;
     let (end, ends) = tokio::sync::watch::channel(false);
@@ -117,6 +118,7 @@ async fn nothing_acknowledged_is_lost_when_the_peer_that_took_it_dies() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn peers_that_come_and_leave_under_load_lose_nothing_even_with_one_copy() {
     let (mut all, peers) = ring(2, "&copies=1&partitions=32").await;
     let (end, ends) = tokio::sync::watch::channel(false);
@@ -133,6 +135,7 @@ async fn peers_that_come_and_leave_under_load_lose_nothing_even_with_one_copy() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn writes_are_refused_while_a_peer_has_no_memory_for_them() {
     let (_, peers) = ring(3, "&max_memory=1048576").await;
     let (store, value) = (peers[0].store("s").unwrap(), vec![b'v'; 100_000]);
@@ -157,6 +160,7 @@ async fn writes_are_refused_while_a_peer_has_no_memory_for_them() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_peer_leaves_although_it_always_has_calls_in_flight() {
     let (_, peers) = ring(4, "&timeout=60s&leave_timeout=2m").await;
     let writer = |key: usize| {
@@ -182,6 +186,7 @@ async fn a_peer_leaves_although_it_always_has_calls_in_flight() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn all_peers_may_leave_at_the_same_time() {
     for (keys, pause) in [(0, 0), (100, 0), (100, 700)] {
         let (_, peers) = ring(4, "").await;
@@ -222,6 +227,7 @@ async fn a_call_that_too_few_peers_answer_fails_and_says_how_many_did() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn all_peers_know_who_keeps_a_key_and_who_is_silent() {
     let (all, peers) = ring(4, "").await;
     let of = |peer: &Ring, live| peer.store("s").unwrap().owners("k", live).unwrap();
@@ -251,6 +257,7 @@ async fn a_key_lives_as_long_as_it_is_told() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_ring_does_not_take_in_a_peer_of_another_ring_that_has_got_the_address_of_a_member() {
     let (all, peers) = ring(3, "").await;
     peers[0].store("s").unwrap().set("k", "ours").await.unwrap();
@@ -265,6 +272,7 @@ async fn a_ring_does_not_take_in_a_peer_of_another_ring_that_has_got_the_address
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn who_does_not_belong_to_a_ring_is_refused() {
     let (all, peers) = ring(1, "&secret=right").await;
     let own = addresses(1).remove(0);
@@ -280,6 +288,7 @@ async fn who_does_not_belong_to_a_ring_is_refused() {
 
 /// With one thread, the tasks of the earlier peer cannot end before the next join begins.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn an_address_can_be_used_at_once_after_a_cancelled_join_or_a_dropped_peer() {
     let all = addresses(3);
     let cancelled = tokio::time::timeout(Duration::from_millis(100), join(&all[0], &all, "")).await;
@@ -302,6 +311,7 @@ async fn a_closed_peer_says_so() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_peer_that_was_killed_comes_back_at_its_address() {
     let (all, mut peers) = ring(3, "").await;
     peers[1].store("s").unwrap().set("k", "v").await.unwrap();
@@ -327,6 +337,7 @@ async fn a_peer_that_nobody_holds_any_more_ends() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn peers_are_found_by_a_file_a_host_name_and_by_what_a_program_says() {
     let [one, two, three] = <[String; 3]>::try_from(addresses(3)).expect("three");
     let file = std::env::temp_dir().join(format!("ponos-peers-{}", std::process::id()));

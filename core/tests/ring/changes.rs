@@ -86,9 +86,10 @@ async fn a_condition_needs_a_majority() {
 
 /// A peer in a process of its own.
 #[tokio::test]
-#[ignore = "run by others, to be killed"]
-async fn a_peer() {
-    let _ring = Ring::join(&Victim::url()).await.expect("it joins");
+#[ignore = "a process that other tests start and kill"]
+async fn victim_peer() {
+    let Some(url) = Victim::url() else { return };
+    let _ring = Ring::join(&url).await.expect("it joins");
     std::future::pending::<()>().await;
 }
 
@@ -106,9 +107,10 @@ async fn count(store: Store, end: Instant) -> (i64, i64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn a_counter_is_exact_while_a_peer_is_killed() {
     let all: [String; 4] = addresses();
-    let victim = Victim::start("ring::changes::a_peer", &url(&all[3], &all, SHORT));
+    let victim = Victim::start("ring::changes::victim_peer", &url(&all[3], &all, SHORT));
     let peers = join_all(&all[..3], &all, SHORT).await;
     let end = Instant::now() + Duration::from_secs(6);
     let counting: Vec<_> =
@@ -128,6 +130,7 @@ async fn a_counter_is_exact_while_a_peer_is_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_store_lists_its_keys_and_no_others() {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, SHORT).await;

@@ -93,6 +93,7 @@ async fn a_handler_finds_the_key_of_a_store_on_its_own_peer() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn several_answers_are_the_results_of_several_peers() {
     let ring = ring(3, 3).await;
     let peers = users(&ring);
@@ -138,6 +139,7 @@ async fn the_caller_learns_why_there_is_no_result() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_command_is_run_by_another_peer_if_the_first_one_dies() {
     let ring = ring(3, 3).await;
     let peers = users(&ring);

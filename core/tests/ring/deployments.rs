@@ -35,6 +35,7 @@ pub(crate) async fn assert_filled(store: &Store) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn no_peer_is_ready_while_a_dead_member_owns_keys_but_all_serve() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -62,6 +63,7 @@ async fn no_peer_is_ready_while_a_dead_member_owns_keys_but_all_serve() -> Resul
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_leave_does_not_wait_for_a_dead_peer() -> Result<()> {
     let all: [String; 5] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -86,6 +88,7 @@ async fn a_leave_that_nobody_can_take_keys_from_ends_at_its_time_limit() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn short_programs_that_quit_leave_the_ring_as_it_was() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -101,6 +104,7 @@ async fn short_programs_that_quit_leave_the_ring_as_it_was() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_replacement_that_waits_for_lost_peers_can_declare_them_lost() -> Result<()> {
     let all: [String; 5] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -136,6 +140,7 @@ async fn expired_values_make_room_for_new_ones() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_secret_is_changed_in_two_rolling_restarts_and_the_keys_stay() -> Result<()> {
     let all: [String; 2] = addresses();
     let mut peers = join_all(&all, &all, "&secret=old").await;

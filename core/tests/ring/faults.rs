@@ -7,7 +7,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use ponos::ring::{Command, Level, ReadOptions, Ring, RingStatus, Store, WriteOptions};
 use ponos::{ErrorKind, Result};
-use ponos_test_support::{Line, Log, Victim, free_address, real_time_bound, soon};
+use ponos_test_support::{Line, Log, Victim, free_address, real_time_bound, report_skip, soon};
 
 /// Members that are silent for so long are replaced.
 const REMOVED: Duration = Duration::from_secs(30);
@@ -22,10 +22,11 @@ pub(crate) fn url(own: &str, all: &[String], more: &str) -> String {
 
 /// A peer in a process of its own. It reads a counter for as long as it lives, and writes down when and what.
 #[tokio::test]
-#[ignore = "run by others, to be killed"]
-async fn a_peer() {
+#[ignore = "a process that other tests start and kill"]
+async fn victim_peer() {
+    let Some(url) = Victim::url() else { return };
     let ring = loop {
-        match Ring::join(&Victim::url()).await {
+        match Ring::join(&url).await {
             Ok(ring) => break ring,
             // Its network is not there yet.
             Err(error) if error.kind() == ErrorKind::Invalid => tokio::task::yield_now().await,
@@ -120,9 +121,10 @@ async fn load(store: Store, ends: Arc<AtomicBool>) -> Result<(Vec<String>, Durat
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn all_calls_succeed_soon_when_one_of_three_is_killed() {
     let all: [String; 3] = addresses();
-    let victim = Victim::start("ring::faults::a_peer", &url(&all[2], &all, "&copies=2"));
+    let victim = Victim::start("ring::faults::victim_peer", &url(&all[2], &all, "&copies=2"));
     let peers = join_all(&all[..2], &all, "&copies=2").await;
     let ends = Arc::new(AtomicBool::new(false));
     let stores =
@@ -144,11 +146,12 @@ async fn all_calls_succeed_soon_when_one_of_three_is_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn two_peers_may_die_one_after_the_other_with_two_copies() {
     const KEYS: usize = 500;
     let all: [String; 3] = addresses();
     let [first, second] =
-        [1, 2].map(|at| Victim::start("ring::faults::a_peer", &url(&all[at], &all, "&copies=2")));
+        [1, 2].map(|at| Victim::start("ring::faults::victim_peer", &url(&all[at], &all, "&copies=2")));
     let peer = join_all(&all[..1], &all, "&copies=2").await.remove(0);
     let store = peer.store("kept").expect("a name");
     for key in 0..KEYS {
@@ -165,6 +168,7 @@ async fn two_peers_may_die_one_after_the_other_with_two_copies() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn status_and_log_name_a_dead_peer_that_had_the_only_copies_until_it_is_declared_lost() {
     let (all, log): ([String; 3], _) = (addresses(), Log::capture());
     let peers = join_all(&all, &all, "&copies=1").await;
@@ -180,9 +184,10 @@ async fn status_and_log_name_a_dead_peer_that_had_the_only_copies_until_it_is_de
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn a_peer_that_was_stopped_reads_nothing_old() {
     let all: [String; 3] = addresses();
-    let victim = Victim::start("ring::faults::a_peer", &url(&all[2], &all, ""));
+    let victim = Victim::start("ring::faults::victim_peer", &url(&all[2], &all, ""));
     let peers = join_all(&all[..2], &all, "").await;
     let store = peers[0].store("s").expect("a name");
     let (mut written, mut next) = (Vec::new(), 1_u64);
@@ -210,16 +215,17 @@ async fn a_peer_that_was_stopped_reads_nothing_old() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn a_ring_that_was_split_soon_heals_by_itself_and_deleted_keys_stay_deleted() {
     let Some(line) = Line::new() else {
-        println!("skipped: this user may not make networks");
+        report_skip("it needs root, to make a network");
         return;
     };
     // By default it is cut off for just longer than it takes to replace it.
     let split = std::env::var("PONOS_SPLIT").ok().and_then(|seconds| seconds.parse().ok()).unwrap_or(35);
     let all = [(&line.here, 7401), (&line.here, 7402), (&line.there, 7401)];
     let all = all.map(|(host, port)| format!("{host}:{port}"));
-    let _victim = Victim::start_apart(&line, "ring::faults::a_peer", &url(&all[2], &all, "&secret=s"));
+    let _victim = Victim::start_apart(&line, "ring::faults::victim_peer", &url(&all[2], &all, "&secret=s"));
     let peers = join_all(&all[..2], &all, "&secret=s").await;
     let store = peers[0].store("s").expect("a name");
     let everywhere = {
@@ -257,6 +263,7 @@ async fn a_ring_that_was_split_soon_heals_by_itself_and_deleted_keys_stay_delete
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn competing_changes_succeed_while_one_of_three_is_down() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "&lost_after=1h&timeout=30s").await;
@@ -271,9 +278,10 @@ async fn competing_changes_succeed_while_one_of_three_is_down() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn a_frozen_peer_is_not_blamed_on_its_version_or_certificate() -> Result<()> {
     let all: [String; 3] = addresses();
-    let victim = Victim::start("ring::faults::a_peer", &url(&all[2], &all, ""));
+    let victim = Victim::start("ring::faults::victim_peer", &url(&all[2], &all, ""));
     let _peers = join_all(&all[..2], &all, "").await;
     let client = Ring::connect(&format!("ring://{}/test", all[0])).await?;
     until(&client, REMOVED, |status| status.members.iter().all(|member| member.live)).await;

@@ -26,6 +26,7 @@ async fn reported_loss(ring: &Ring) -> Result<Vec<usize>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn with_lost_silent_two_of_three_are_replaced_under_new_addresses() -> Result<()> {
     const SILENT: &str = "&lost=silent&lost_after=5s";
     let (old, new): ([String; 3], [String; 2]) = (addresses(), addresses());
@@ -40,6 +41,7 @@ async fn with_lost_silent_two_of_three_are_replaced_under_new_addresses() -> Res
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn with_one_copy_the_keys_of_a_dead_peer_are_reported_and_take_writes_again() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "&copies=1&lost=silent&lost_after=5s").await;
@@ -55,6 +57,7 @@ async fn with_one_copy_the_keys_of_a_dead_peer_are_reported_and_take_writes_agai
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_peer_that_cannot_be_reached_is_not_admitted_and_is_told_why() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -69,6 +72,7 @@ async fn a_peer_that_cannot_be_reached_is_not_admitted_and_is_told_why() -> Resu
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn no_ring_begins_while_a_listed_process_does_not_answer() {
     let all: [String; 3] = addresses();
     // The system accepts connections for a process that is stopped.
@@ -85,6 +89,7 @@ async fn no_ring_begins_while_a_listed_process_does_not_answer() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn peers_with_certificates_for_their_names_find_each_other_by_dns() -> Result<()> {
     let authority = Authority::new("dns");
     for (host, more) in [("localhost", ""), ("ring.example", "&tls_name=ring.example")] {
@@ -133,6 +138,7 @@ async fn a_client_makes_all_calls_and_moves_nothing() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_client_declares_members_lost_and_outlives_its_ring() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -166,6 +172,7 @@ async fn a_client_declares_members_lost_and_outlives_its_ring() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_client_that_is_older_than_the_survivor_is_not_outbid_by_it() -> Result<()> {
     let all: [String; 3] = addresses();
     let old = join_all(&all[..2], &all[..2], "").await;
@@ -195,7 +202,7 @@ async fn settings_that_differ_from_those_of_the_ring_are_reported() -> Result<()
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "it measures, and takes a minute: `make soak` runs it"]
 #[allow(clippy::print_stdout, reason = "it tells its figures")]
-async fn a_hundred_peers_form_a_ring() -> Result<()> {
+async fn soak_a_hundred_peers_form_a_ring() -> Result<()> {
     let (all, began): ([String; 100], _) = (addresses(), std::time::Instant::now());
     let urls = all.each_ref().map(|own| format!("ring://{own}?join_timeout=2m&peers={}", all.join(",")));
     let peers =

@@ -27,9 +27,9 @@ const KEYS: usize = 200;
 
 /// A peer that gets orders, one in each line, and confirms each with a line.
 #[tokio::test]
-#[ignore = "run by others, to be killed"]
-async fn a_peer() {
-    let given = Victim::url();
+#[ignore = "a process that other tests start and kill"]
+async fn victim_peer() {
+    let Some(given) = Victim::url() else { return };
     let (control, url) = given.split_once(' ').expect("another test starts it");
     let ring = Ring::join(url).await.unwrap();
     let (orders, mut answers) = TcpStream::connect(control).await.unwrap().into_split();
@@ -70,8 +70,10 @@ impl Remote {
     async fn join_at(address: String, seed: &Ring, more: &str) -> Self {
         let control = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("ring://{address}?{PARAMETERS}&peers={}{more}", seed.address());
-        let process =
-            Victim::start("ring::processes::a_peer", &format!("{} {url}", control.local_addr().unwrap()));
+        let process = Victim::start(
+            "ring::processes::victim_peer",
+            &format!("{} {url}", control.local_addr().unwrap()),
+        );
         let control = BufReader::new(soon("the join", control.accept()).await.unwrap().0);
         Self { process, control, address }
     }
@@ -152,6 +154,7 @@ impl Load {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn writes_with_two_acks_survive_the_kill_of_their_coordinator() {
     let (ring, mut coordinator, _other) = three([""; 3]).await;
     // It has more to write, so the kill comes in the middle of a write.
@@ -169,6 +172,7 @@ async fn writes_with_two_acks_survive_the_kill_of_their_coordinator() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn writes_with_one_ack_survive_their_coordinator_once_its_queue_is_sent() {
     let (ring, mut coordinator, _other) = three([""; 3]).await;
     for key in 0..KEYS {
@@ -182,6 +186,7 @@ async fn writes_with_one_ack_survive_their_coordinator_once_its_queue_is_sent() 
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn an_unmet_quorum_is_an_error_with_the_number_of_acks() {
     let (ring, one, other) = three([""; 3]).await;
     drop((one, other));
@@ -193,6 +198,7 @@ async fn an_unmet_quorum_is_an_error_with_the_number_of_acks() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn with_one_copy_every_key_is_readable_while_a_peer_joins_and_leaves() {
     let ring = local("&copies=1").await;
     let load = Load::start(&ring).await;
@@ -205,6 +211,7 @@ async fn with_one_copy_every_key_is_readable_while_a_peer_joins_and_leaves() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_key_expires_at_the_same_time_after_a_transfer() {
     let ring = local("&copies=1").await;
     let mut options = WriteOptions::default();
@@ -218,6 +225,7 @@ async fn a_key_expires_at_the_same_time_after_a_transfer() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_rolling_restart_of_all_peers_under_load_loses_nothing() {
     let (ring, mut one, other) = three(["&copies=2", "", ""]).await;
     fill(&store(&ring), WriteOptions::default()).await;
@@ -252,6 +260,7 @@ async fn event(ring: &Ring, mut after: u64, kind: RingEventKind, address: &str) 
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_sloppy_write_is_kept_as_a_hint_until_its_owners_have_it() {
     let (ring, one, other) = three(["&copies=2", "", ""]).await;
     let (store, mut options) = (store(&ring), with_acks(1));
@@ -270,6 +279,7 @@ async fn a_sloppy_write_is_kept_as_a_hint_until_its_owners_have_it() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_sloppy_write_has_two_acks_while_most_of_its_owners_are_dead() {
     let (ring, one, other) = three([""; 3]).await;
     let mut fourth = Remote::join(&ring, "").await;
@@ -283,6 +293,7 @@ async fn a_sloppy_write_has_two_acks_while_most_of_its_owners_are_dead() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_peer_that_was_paused_reports_its_lag_and_suspects_nobody() {
     let (ring, mut paused, _other) = three([""; 3]).await;
     paused.process.pause();
@@ -293,6 +304,7 @@ async fn a_peer_that_was_paused_reports_its_lag_and_suspects_nobody() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn events_show_a_paused_peer_and_status_shows_the_leave_that_it_holds_up() {
     let ring = local("&copies=1").await;
     let other = Remote::join(&ring, "").await;
@@ -315,6 +327,7 @@ async fn events_show_a_paused_peer_and_status_shows_the_leave_that_it_holds_up()
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_zone_may_fail_and_a_heavier_peer_owns_more() {
     let (ring, light, heavy) =
         three(["&copies=2&zone=a", "&zone=b&id=light", "&zone=b&id=heavy&weight=7"]).await;
@@ -330,6 +343,7 @@ async fn a_zone_may_fail_and_a_heavier_peer_owns_more() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_peer_is_replaced_by_a_newer_one_with_its_id() {
     let (old, one, _other) = three(["&id=a", "", ""]).await;
     fill(&store(&old), WriteOptions::default()).await;
@@ -340,6 +354,7 @@ async fn a_peer_is_replaced_by_a_newer_one_with_its_id() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_peer_with_too_many_calls_in_flight_refuses_more() {
     let (ring, one, other) = three([""; 3]).await;
     drop((one, other));
@@ -353,7 +368,7 @@ async fn a_peer_with_too_many_calls_in_flight_refuses_more() {
 
 #[tokio::test]
 #[ignore = "tombstones are kept for ten minutes: `make soak` runs it"]
-async fn tombstones_are_collected_and_their_keys_stay_deleted() {
+async fn soak_tombstones_are_collected_and_their_keys_stay_deleted() {
     let (ring, _one, _other) = three([""; 3]).await;
     let (store, half) = (store(&ring), KEYS / 2);
     fill(&store, with_acks(3)).await;

@@ -60,6 +60,7 @@ async fn a_peer_does_not_count_itself_twice_under_another_name() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_join_that_is_refused_says_why() -> Result<()> {
     let first = Ring::join("ring://127.0.0.1:0/shop?secret=right").await?;
     let refusal = async |name: &str, secret: &str| {
@@ -83,6 +84,7 @@ async fn a_peer_that_other_machines_can_reach_needs_a_secret() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn a_running_peer_takes_a_renewed_certificate_from_its_files() -> Result<()> {
     let authority = Authority::new("renewal");
     let join = async |name: &str, more: String| {

@@ -52,6 +52,7 @@ async fn a_read_with_the_version_of_a_write_sees_it_on_a_peer_that_lacks_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn large_values_soon_move_over_a_slow_line_once_and_hold_up_no_heartbeat() {
     const VALUES: usize = 48;
     let first = Ring::join(FIRST).await.unwrap();
@@ -70,6 +71,7 @@ async fn large_values_soon_move_over_a_slow_line_once_and_hold_up_no_heartbeat()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn large_writes_and_reads_that_wait_for_a_slow_line_do_not_multiply() {
     const VALUES: usize = 24;
     let first = Ring::join(&format!("{FIRST}&timeout=60s")).await.unwrap();

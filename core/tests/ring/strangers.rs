@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use ponos::ring::Ring;
 use ponos::{ErrorKind, Result};
-use ponos_test_support::{Authority, Victim, free_address, soon};
+use ponos_test_support::{Authority, Victim, free_address, skipped_without_proc, soon};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tonic::client::Grpc;
@@ -40,9 +40,14 @@ async fn hung_up_on(mut stream: TcpStream) -> Instant {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn a_thousand_connections_that_never_read_are_closed_and_take_little_memory() -> Result<()> {
+    if skipped_without_proc() {
+        return Ok(());
+    }
     let (ring, address) = (Ring::join("ring://127.0.0.1:0?partitions=16&timeout=30s").await?, free_address());
-    let victim = Victim::start("ring::faults::a_peer", &format!("ring://{address}?peers={}", ring.address()));
+    let victim =
+        Victim::start("ring::faults::victim_peer", &format!("ring://{address}?peers={}", ring.address()));
     until(&ring, Duration::from_secs(60), is_whole(2)).await;
     let before = victim.peak_memory();
     // Some say nothing at all, some only begin, and some stop in the middle of a frame of 16 KiB.
@@ -133,6 +138,7 @@ async fn a_proof_is_for_one_connection_and_nothing_large_is_read_before_it() -> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn peers_with_certificates_are_a_ring_and_others_are_not() -> Result<()> {
     let (ours, theirs) = (Authority::new("ring"), Authority::new("strangers"));
     ours.sign("peer", &["127.0.0.1"]);

@@ -69,9 +69,10 @@ async fn work(pool: &Pool, starts: &Starts, is_to_die: bool) -> Result<Worker> {
 }
 
 #[tokio::test]
-#[ignore = "run by others, to be killed"]
-async fn one_of_three() {
-    let client = Ponos::open(&Victim::url()).await.expect("the server is there");
+#[ignore = "a process that other tests start and kill"]
+async fn victim_one_of_three() {
+    let Some(url) = Victim::url() else { return };
+    let client = Ponos::open(&url).await.expect("the server is there");
     let pool = open(&client).await.expect("the pool is there");
     let _worker = work(&pool, &Starts::default(), true).await.expect("it can join");
     std::future::pending::<()>().await;
@@ -116,7 +117,7 @@ async fn fail_over(lease: u64, load: Load, wait: Duration) -> Result<Vec<Duratio
     let (pool, other) = (open(&clients[0]).await?, open(&clients[1]).await?);
     let starts = Starts::default();
     let _workers = [work(&pool, &starts, false).await?, work(&other, &starts, false).await?];
-    let victim = Victim::start("soon::failover::one_of_three", &server.url());
+    let victim = Victim::start("soon::failover::victim_one_of_three", &server.url());
     let settled = async || {
         let slots: Vec<usize> = pool.workers().await?.iter().map(|worker| worker.slots).collect();
         let all = slots.len() == 3 && slots.iter().sum::<usize>() == 1_024;
@@ -176,6 +177,7 @@ async fn within(lease: u64, wanted: [u64; 2]) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make test-full: it measures real time"]
 async fn what_a_killed_worker_had_runs_elsewhere_soon() -> Result<()> {
     within(5, [5_000, 6_500]).await?;
     within(1, [1_500, 1_500]).await

@@ -9,7 +9,9 @@ use std::time::{Duration, Instant};
 
 use ponos::pool::{BatchOptions, Handlers, Job, Pool, PoolOptions, Task, TaskState, WorkOptions};
 use ponos::{Error, Ponos, Result};
-use ponos_test_support::{RedisServer, Victim, checks_real_time, real_time_bound, until};
+use ponos_test_support::{
+    RedisServer, Victim, checks_real_time, real_time_bound, skipped_without_proc, until,
+};
 
 /// How many tasks are asked for in one step.
 const STEP: usize = 100;
@@ -66,9 +68,10 @@ async fn open(client: &Ponos) -> Result<Pool> {
 }
 
 #[tokio::test]
-#[ignore = "run by others, to be killed"]
-async fn runs_them_for_ever() {
-    let client = Ponos::open(&Victim::url()).await.expect("the server is there");
+#[ignore = "a process that other tests start and kill"]
+async fn victim_runs_them_for_ever() {
+    let Some(url) = Victim::url() else { return };
+    let client = Ponos::open(&url).await.expect("the server is there");
     let pool = open(&client).await.expect("the pool is there");
     let options = WorkOptions::default().concurrency(tasks() / 10);
     let handlers =
@@ -78,12 +81,13 @@ async fn runs_them_for_ever() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it measures time"]
 async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
     let tasks = tasks();
     let server = Watched::start();
     let client = Ponos::open(&server.0.url()).await?;
     let pool = open(&client).await?;
-    let victim = Victim::start("soon::many::runs_them_for_ever", &server.0.url());
+    let victim = Victim::start("soon::many::victim_runs_them_for_ever", &server.0.url());
     until("it works", async || Ok::<_, Error>(!pool.workers().await?.is_empty())).await?;
     let numbers: Vec<String> = (0..tasks).map(|number| number.to_string()).collect();
     for step in numbers.chunks(STEP) {
@@ -124,9 +128,10 @@ async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "run by others, to be killed"]
-async fn runs_a_few() -> Result<()> {
-    let pool = open(&Ponos::open(&Victim::url()).await?).await?;
+#[ignore = "a process that other tests start and kill"]
+async fn victim_runs_a_few() -> Result<()> {
+    let Some(url) = Victim::url() else { return Ok(()) };
+    let pool = open(&Ponos::open(&url).await?).await?;
     let _worker =
         pool.work(Handlers::new().on("count", |_: Job| std::future::pending::<Result<()>>())).await?;
     std::future::pending().await
@@ -134,7 +139,7 @@ async fn runs_a_few() -> Result<()> {
 
 /// How long a new process takes until it runs this task, and its memory in bytes when it has worked for a second.
 async fn start_worker(url: &str, first: &Task) -> Result<(Duration, usize)> {
-    let (began, victim) = (Instant::now(), Victim::start("soon::many::runs_a_few", url));
+    let (began, victim) = (Instant::now(), Victim::start("soon::many::victim_runs_a_few", url));
     first.started(Duration::from_secs(30)).await?;
     let took = began.elapsed();
     tokio::time::sleep(Duration::from_secs(1)).await;
@@ -142,7 +147,11 @@ async fn start_worker(url: &str, first: &Task) -> Result<(Duration, usize)> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it measures time"]
 async fn a_new_worker_starts_at_once_and_holds_nothing_of_what_waits_or_has_ended() -> Result<()> {
+    if skipped_without_proc() {
+        return Ok(());
+    }
     let tasks = tasks();
     let server = Watched::start();
     let empty = RedisServer::start();

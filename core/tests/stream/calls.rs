@@ -15,7 +15,7 @@ use ponos::stream::{
     StreamOptions, WhenBehind, merge,
 };
 use ponos::{Error, ErrorKind, Ponos, Result, StepBuilder, Stream};
-use ponos_test_support::RedisServer;
+use ponos_test_support::{RedisServer, patient};
 
 const PATIENCE: Duration = Duration::from_secs(20);
 
@@ -25,7 +25,7 @@ async fn everywhere<F: Future<Output = Result<()>>>(test: impl Fn(String) -> F) 
     static TESTS: AtomicUsize = AtomicUsize::new(0);
     test(format!("memory://streams-{}", TESTS.fetch_add(1, Ordering::Relaxed))).await?;
     let server = RedisServer::start();
-    test(server.url()).await
+    test(patient(&server.url())).await
 }
 
 async fn within<T>(future: impl Future<Output = T>) -> T {

@@ -10,7 +10,7 @@ use ponos::model::stream::record::Batch;
 use ponos::model::stream::settings::Settings;
 use ponos::stream::{GroupOptions, Order, PublishOptions, RedriveOptions, SinkOptions, Start, WhenBehind};
 use ponos::{Delivery, ErrorKind, EventId, Item, Ponos, Result, Sink, Stream, StreamOptions, WaitCause};
-use ponos_test_support::{Chance, RedisServer, soon, until};
+use ponos_test_support::{Chance, RedisServer, patient, soon, until};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
@@ -208,7 +208,7 @@ impl StreamSink for Deaf {
 async fn the_script_edits_a_group_as_the_model_does() -> Result<()> {
     const LAST: u64 = 24;
     let server = RedisServer::start();
-    let stream = Ponos::open(&server.url()).await?.stream("s").await?;
+    let stream = Ponos::open(&patient(&server.url())).await?.stream("s").await?;
     for _ in 0..LAST {
         publish(&stream, "").await?;
     }

@@ -42,9 +42,10 @@ async fn count(url: &str) -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "a process for the others to kill"]
-async fn child_counts() -> Result<()> {
-    count(&Victim::url()).await
+#[ignore = "a process that other tests start and kill"]
+async fn victim_counts() -> Result<()> {
+    let Some(url) = Victim::url() else { return Ok(()) };
+    count(&url).await
 }
 
 /// The parts that are summed up: how many, and their sum.
@@ -102,12 +103,13 @@ async fn killed_again_and_again<V>(url: &str, start: impl Fn() -> V, kill: impl 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it kills a process"]
 async fn totals_are_exact_when_consumers_on_redis_are_killed() -> Result<()> {
     let server = RedisServer::start();
     let url = server.url();
     killed_again_and_again(
         &url,
-        || Victim::start("stream::exact::child_counts", &url),
+        || Victim::start("stream::exact::victim_counts", &url),
         async |victim: Victim| victim.kill(),
     )
     .await
@@ -127,6 +129,7 @@ async fn totals_are_exact_when_consumers_on_memory_are_given_up() -> Result<()> 
 
 /// A lone consumer hands out what it is still asking for: whoever joins at that moment may be faster.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
 async fn totals_are_exact_when_others_join_and_leave_while_events_come() -> Result<()> {
     let server = RedisServer::start();
     let url = server.url();

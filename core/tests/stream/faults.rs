@@ -68,9 +68,10 @@ async fn pending(stream: &Stream, group: &str) -> Result<u64> {
 
 /// Takes 10,000 events and answers none: the other end of the tests that kill it.
 #[tokio::test]
-#[ignore = "a process for other tests to kill"]
-async fn child_takes_and_never_answers() -> Result<()> {
-    let client = Ponos::open(&Victim::url()).await?;
+#[ignore = "a process that other tests start and kill"]
+async fn victim_takes_and_never_answers() -> Result<()> {
+    let Some(url) = Victim::url() else { return Ok(()) };
+    let client = Ponos::open(&url).await?;
     let stream = client.stream("work").await?;
     let options = from_first().prefetch(10_000).max_in_flight(20_000);
     let sink = stream.sink_with("g", options).await?;
@@ -81,12 +82,13 @@ async fn child_takes_and_never_answers() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn what_a_killed_consumer_held_is_delivered_to_another_soon_after_its_lease() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let stream = client.stream("work").await?;
     fill(&stream, 10_000).await?;
-    let victim = Victim::start("stream::faults::child_takes_and_never_answers", &server.url());
+    let victim = Victim::start("stream::faults::victim_takes_and_never_answers", &server.url());
     until("it holds all", async || Ok(pending(&stream, "g").await? == 10_000)).await?;
     let sink = stream.sink_with("g", from_first()).await?;
     victim.kill();
@@ -100,6 +102,7 @@ async fn what_a_killed_consumer_held_is_delivered_to_another_soon_after_its_leas
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_paused_consumer_learns_that_others_have_its_events() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -152,6 +155,7 @@ async fn cut_on_the_way(proxy: &Proxy, done: &AtomicUsize, all: usize, ended: im
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn cuts_at_any_moment_lose_and_double_nothing_that_is_published() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -195,6 +199,7 @@ async fn cuts_at_any_moment_lose_and_double_nothing_that_is_published() -> Resul
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn cuts_at_any_moment_keep_every_acknowledgement() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -251,6 +256,7 @@ async fn a_lost_answer_to_a_take_hides_no_event() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_server_that_comes_back_empty_is_a_deleted_stream() -> Result<()> {
     let mut server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
@@ -280,6 +286,7 @@ async fn a_server_that_comes_back_empty_is_a_deleted_stream() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_server_that_keeps_what_it_holds_loses_nothing_by_a_restart() -> Result<()> {
     let folder = std::env::temp_dir().join(format!("ponos-stream-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();
@@ -328,6 +335,7 @@ async fn a_reader_from_the_end_gets_all_that_follows_also_of_a_quiet_stream() ->
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn the_order_of_a_key_holds_when_its_consumer_dies() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -362,6 +370,7 @@ async fn the_order_of_a_key_holds_when_its_consumer_dies() -> Result<()> {
 
 /// The server publishes nothing for a while: consumers hear neither of a join nor of events, and have to find out.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn who_joins_gets_its_share_though_nobody_hears_of_it() -> Result<()> {
     let server = RedisServer::start();
     let (first, second) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
@@ -393,6 +402,7 @@ async fn who_joins_gets_its_share_though_nobody_hears_of_it() -> Result<()> {
 
 /// Others hand out events early as long as they know of no rival: they have to find out first.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn who_joins_unheard_takes_nothing_for_a_while() -> Result<()> {
     let server = RedisServer::start();
     let (first, second) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
@@ -413,6 +423,7 @@ async fn who_joins_unheard_takes_nothing_for_a_while() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_poison_event_that_kills_its_consumers_ends_in_the_dead_letter_once() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
@@ -507,6 +518,7 @@ async fn insist(stream: &Stream, text: &str) -> EventId {
 
 /// Events that had been seen are gone, and others have their numbers: everybody is told, and gets the others.
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_server_with_older_data_is_told_to_readers_and_groups() -> Result<()> {
     for order in [Order::None, Order::ByKey(3)] {
         let mut restored = SavedServer::start(&format!("older-{}", order == Order::None));
@@ -559,6 +571,7 @@ async fn a_server_with_older_data_is_told_to_readers_and_groups() -> Result<()> 
 
 /// A restarted server begins a new generation. Events that were published before keep their ids in every answer.
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn an_event_has_one_name_also_after_a_restart() -> Result<()> {
     let mut restored = SavedServer::start("named");
     let client = Ponos::open(&restored.url()).await?;
@@ -587,6 +600,7 @@ async fn an_event_has_one_name_also_after_a_restart() -> Result<()> {
 
 /// Nobody writes: a reader is told all the same, as soon as the server is back.
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn a_silent_server_with_older_data_is_told_too() -> Result<()> {
     let mut restored = SavedServer::start("silent");
     let client = Ponos::open(&restored.url()).await?;
@@ -607,6 +621,7 @@ async fn a_silent_server_with_older_data_is_told_too() -> Result<()> {
 /// A call that the server stops between the log and what it keeps about it: the next one goes on behind it, whether it has fewer
 /// events, as many or more, and nothing that was acknowledged is lost.
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_publish_that_was_stopped_halfway_takes_nothing_along() -> Result<()> {
     tokio::try_join!(stop_a_publish(1, 1), stop_a_publish(3, 2), stop_a_publish(1, 3))?;
     Ok(())
@@ -635,6 +650,7 @@ async fn stop_a_publish(halfway: usize, after: usize) -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_stream_goes_on_after_many_publishes_were_stopped_halfway() -> Result<()> {
     let server = RedisServer::start();
     let mut streams = Vec::new();

@@ -3,7 +3,7 @@
 
 use ponos::stream::{Item, PublishOptions, Reader, ReaderOptions, Sink, SinkOptions, Start, StreamOptions};
 use ponos::{Ponos, Result, Stream};
-use ponos_test_support::{Log, RedisServer, soon, until};
+use ponos_test_support::{Log, RedisServer, patient, soon, until};
 
 const INFO: &str = "ponos:{s}:s:s:i";
 const GROUP: &str = "ponos:{s}:g:1:s:g";
@@ -15,7 +15,7 @@ fn lose(server: &RedisServer, key: &str) {
 
 /// A stream of three events, and a sink that has acknowledged them.
 async fn used(server: &RedisServer) -> Result<(Ponos, Stream, Sink)> {
-    let client = Ponos::open(&server.url()).await?;
+    let client = Ponos::open(&patient(&server.url())).await?;
     let stream = client.stream("s").await?;
     let sink = stream.sink("g").await?;
     for id in ["1", "2", "3"] {
@@ -68,7 +68,7 @@ async fn without_the_info_no_id_and_no_removal_of_the_old_life_counts() -> Resul
     lose(&server, INFO);
     stream.publish("t", "new").await?;
     assert!(!stream.publish_with("t", "3", PublishOptions::default().dedup_id("3")).await?.duplicate);
-    let other = Ponos::open(&server.url()).await?;
+    let other = Ponos::open(&patient(&server.url())).await?;
     let mut reader =
         other.stream("s").await?.reader_with(ReaderOptions::default().from(Start::First)).await?;
     assert_eq!([read(&mut reader).await?, read(&mut reader).await?], ["new", "3"]);
@@ -115,7 +115,7 @@ async fn a_lost_log_is_a_gap_and_is_not_counted() -> Result<()> {
     let id = stream.publish("t", "new").await?;
     assert_eq!(take(&sink).await?, "new");
     assert_eq!(stream.info().await?.map(|info| (info.len, info.first)), Some((1, Some(id))));
-    let other = Ponos::open(&server.url()).await?;
+    let other = Ponos::open(&patient(&server.url())).await?;
     let mut reader =
         other.stream("s").await?.reader_with(ReaderOptions::default().from(Start::First)).await?;
     assert_eq!([read(&mut reader).await?, read(&mut reader).await?], ["gap of 3", "new"]);
@@ -125,7 +125,7 @@ async fn a_lost_log_is_a_gap_and_is_not_counted() -> Result<()> {
 #[tokio::test]
 async fn without_the_marks_a_stream_keeps_as_many_bytes_as_before() -> Result<()> {
     let server = RedisServer::start();
-    let client = Ponos::open(&server.url()).await?;
+    let client = Ponos::open(&patient(&server.url())).await?;
     let stream = client.stream_with("s", StreamOptions::default().max_bytes(100_000)).await?;
     for number in 0..50 {
         if number == 20 {
@@ -160,7 +160,8 @@ async fn a_reader_is_told_of_a_life_that_has_come_and_gone() -> Result<()> {
 #[tokio::test]
 async fn a_reader_finds_the_log_of_a_life_that_another_client_has_begun() -> Result<()> {
     let server = RedisServer::start();
-    let (client, other) = (Ponos::open(&server.url()).await?, Ponos::open(&server.url()).await?);
+    let (client, other) =
+        (Ponos::open(&patient(&server.url())).await?, Ponos::open(&patient(&server.url())).await?);
     let stream = client.stream("s").await?;
     stream.publish("t", "old").await?;
     let mut reader = other.stream("s").await?.reader().await?;

@@ -237,6 +237,7 @@ async fn while_the_last_handlers_finish_others_get_what_lies_ready() -> Result<(
 
 /// A handler may finish while closing looks whether any is left: on several threads, and again and again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 3)]
+#[ignore = "make ci: it is slow"]
 async fn closing_at_any_moment_loses_no_answer() -> Result<()> {
     let client = Ponos::open("memory://serve-moment").await?;
     let stream = client.stream("s").await?;
@@ -316,6 +317,7 @@ async fn what_a_cancelled_handler_gives_up_goes_to_others_at_once() -> Result<()
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_handler_hears_that_its_event_is_another_consumers() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -460,21 +462,23 @@ async fn cut_connections_lose_no_event() -> Result<()> {
 
 /// Begins to work on events and never finishes: the other end of the test that kills it.
 #[tokio::test]
-#[ignore = "a process for another test to kill"]
-async fn child_serves_and_never_finishes() -> Result<()> {
-    let client = Ponos::open(&Victim::url()).await?;
+#[ignore = "a process that other tests start and kill"]
+async fn victim_serves_and_never_finishes() -> Result<()> {
+    let Some(url) = Victim::url() else { return Ok(()) };
+    let client = Ponos::open(&url).await?;
     let stream = client.stream("s").await?;
     let serving = stream.serve_with("g", options(), async |_, _| std::future::pending::<Result<()>>().await);
     serving.await?.ended().await
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn what_a_killed_process_worked_on_is_served_by_another() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let stream = client.stream("s").await?;
     fill(&stream, 64).await?;
-    let victim = Victim::start("stream::serve::child_serves_and_never_finishes", &server.url());
+    let victim = Victim::start("stream::serve::victim_serves_and_never_finishes", &server.url());
     until("it works on all", async || {
         let groups = stream.info().await?.map(|info| info.groups).unwrap_or_default();
         Ok::<_, Error>(groups.first().is_some_and(|group| group.pending == 64))
@@ -490,6 +494,7 @@ async fn what_a_killed_process_worked_on_is_served_by_another() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn one_crash_gives_no_event_up_even_at_its_last_delivery() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
@@ -497,7 +502,7 @@ async fn one_crash_gives_no_event_up_even_at_its_last_delivery() -> Result<()> {
     let group = from_first().order(ponos::stream::Order::Total).max_deliver(1);
     stream.sink_with("g", group).await?.close().await?;
     fill(&stream, 6).await?;
-    let victim = Victim::start("stream::serve::child_serves_and_never_finishes", &server.url());
+    let victim = Victim::start("stream::serve::victim_serves_and_never_finishes", &server.url());
     let has_all = async || Ok::<_, Error>(stream.info().await?.unwrap().groups[0].pending == 6);
     until("it has fetched all", has_all).await?;
     victim.kill();

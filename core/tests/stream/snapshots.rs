@@ -5,6 +5,7 @@ use ponos::{Item, Ponos, Result};
 use ponos_test_support::{RedisServer, soon, until};
 
 #[tokio::test]
+#[ignore = "make ci: it kills a process"]
 async fn an_ordered_group_goes_on_after_each_return_to_the_same_snapshot() -> Result<()> {
     let mut server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;

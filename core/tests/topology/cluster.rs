@@ -16,6 +16,7 @@ fn calls(nodes: &[RedisServer], command: &str) -> u64 {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn each_scope_stays_on_its_shard_with_its_messages_and_replies() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     for node in &cluster.nodes {
@@ -52,6 +53,7 @@ async fn each_scope_stays_on_its_shard_with_its_messages_and_replies() -> Result
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn while_a_slot_moves_scripts_are_not_applied_and_leases_and_reads_go_on() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     let client = Ponos::open(&format!("{}?timeout=3s", cluster.url())).await?;
@@ -77,6 +79,7 @@ async fn while_a_slot_moves_scripts_are_not_applied_and_leases_and_reads_go_on()
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn writes_wait_for_a_move_in_their_order_and_subscribers_follow_without_a_loss() -> Result<()> {
     let (log, cluster) = (Log::capture(), Cluster::start(0, STEADY));
     let url = format!("{}?timeout=40s", cluster.url());
@@ -112,6 +115,7 @@ async fn writes_wait_for_a_move_in_their_order_and_subscribers_follow_without_a_
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn the_channels_of_many_slots_are_subscribed_to_again_and_given_up() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     let (client, mut maps) = (Ponos::open(&cluster.url()).await?, Vec::<Map>::new());
@@ -138,6 +142,7 @@ async fn the_channels_of_many_slots_are_subscribed_to_again_and_given_up() -> Re
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_shard_that_hangs_delays_only_its_own_scopes() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     let client = Ponos::open(&format!("{}?timeout=60s", cluster.url())).await?;
@@ -159,6 +164,7 @@ async fn a_shard_that_hangs_delays_only_its_own_scopes() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_lost_answer_is_not_sent_again_like_a_redirect() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     let proxy = Proxy::start(cluster.nodes[0].port()).await;
@@ -177,6 +183,7 @@ async fn a_lost_answer_is_not_sent_again_like_a_redirect() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn the_seed_leads_to_the_cluster_when_all_its_addresses_have_changed() -> Result<()> {
     let (old, new) = (Cluster::start(0, STEADY), Cluster::start(0, STEADY));
     let seed = Proxy::start(old.nodes[0].port()).await;

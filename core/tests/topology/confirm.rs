@@ -24,6 +24,7 @@ async fn writes_wait_for(replica: &RedisServer, url: &str) -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_write_fails_without_its_replica_also_when_it_is_repeated() -> Result<()> {
     let (log, (primary, replica)) = (ponos_test_support::Log::capture(), pair());
     writes_wait_for(&replica, &primary.url()).await?;
@@ -32,6 +33,7 @@ async fn a_write_fails_without_its_replica_also_when_it_is_repeated() -> Result<
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_write_in_a_cluster_waits_for_the_replica_of_its_shard() -> Result<()> {
     let cluster = Cluster::start(1, STEADY);
     let (primary, replica) = (&cluster.nodes[cluster.primary("s")], &cluster.nodes[cluster.primary("s") + 3]);
@@ -43,6 +45,7 @@ async fn a_write_in_a_cluster_waits_for_the_replica_of_its_shard() -> Result<()>
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn the_wait_for_replicas_blocks_a_connection_of_its_own() -> Result<()> {
     let (primary, replica) = pair();
     let client = Ponos::open(&format!("{}?confirm=replica&timeout=40s", primary.url())).await?;
@@ -60,6 +63,7 @@ async fn the_wait_for_replicas_blocks_a_connection_of_its_own() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_server_that_cannot_confirm_is_refused() {
     let (alone, forbidding) = (RedisServer::start(), RedisServer::with(&["--rename-command", "WAIT", ""]));
     let said = refused(&format!("{}?confirm=replica", alone.url()), ErrorKind::Unavailable).await;
@@ -69,6 +73,7 @@ async fn a_server_that_cannot_confirm_is_refused() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn durability_is_what_the_server_tells() -> Result<()> {
     let (primary, _replica) = pair();
     let client = Ponos::open(&format!("{}?confirm=replica", primary.url())).await?;

@@ -37,6 +37,7 @@ impl Service {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_lost_task_is_called_lost_and_reported_to_a_client_that_calls_no_more() -> Result<()> {
     let (log, mut service) = (Log::capture(), Service::start().await);
     let client = service.open().await?;
@@ -59,6 +60,7 @@ async fn a_lost_task_is_called_lost_and_reported_to_a_client_that_calls_no_more(
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn lost_events_are_reported_to_a_client_that_only_publishes() -> Result<()> {
     let (log, mut service) = (Log::capture(), Service::start().await);
     let client = service.open().await?;
@@ -76,6 +78,7 @@ async fn lost_events_are_reported_to_a_client_that_only_publishes() -> Result<()
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_fence_is_above_those_of_a_lost_history() -> Result<()> {
     async fn fence(service: &Service) -> Result<u64> {
         let client = service.open().await?;
@@ -96,6 +99,7 @@ async fn a_fence_is_above_those_of_a_lost_history() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_lost_revision_matches_nothing_though_no_client_remembers_it() -> Result<()> {
     let mut service = Service::start().await;
     let before = service.open().await?;
@@ -119,6 +123,7 @@ async fn a_lost_revision_matches_nothing_though_no_client_remembers_it() -> Resu
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn only_a_copy_that_has_lost_changes_is_loaded_again() -> Result<()> {
     let mut service = Service::start().await;
     let (client, other) = (service.open().await?, async || Ponos::open(&service.new.url()).await);
@@ -146,6 +151,7 @@ async fn only_a_copy_that_has_lost_changes_is_loaded_again() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_write_whose_answer_is_lost_in_a_failover_is_applied_once() -> Result<()> {
     let mut service = Service::start().await;
     let client = Ponos::open(&format!("{}?timeout=30s", service.address.url())).await?;
@@ -165,6 +171,7 @@ async fn a_write_whose_answer_is_lost_in_a_failover_is_applied_once() -> Result<
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_client_that_only_reads_leaves_a_demoted_primary() -> Result<()> {
     let service = Service::start().await;
     let client = service.open().await?;
@@ -183,6 +190,7 @@ async fn a_client_that_only_reads_leaves_a_demoted_primary() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn all_connections_follow_one_that_has_reached_another_server() -> Result<()> {
     let service = Service::start().await;
     let client = service.open().await?;

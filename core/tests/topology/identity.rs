@@ -6,6 +6,7 @@ use ponos_test_support::{Cluster, Proxy, RedisServer, STEADY, until};
 use super::{eventually, refused};
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_client_does_not_use_another_cluster_at_the_address_of_its_primary() -> Result<()> {
     let own = Cluster::start(1, STEADY);
     let other = Cluster::start(0, STEADY);
@@ -32,6 +33,7 @@ async fn a_client_does_not_use_another_cluster_at_the_address_of_its_primary() -
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn nodes_without_a_host_name_and_hidden_endpoints_are_reached() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     for preferred in ["hostname", "unknown-endpoint"] {
@@ -54,6 +56,7 @@ async fn nodes_without_a_host_name_and_hidden_endpoints_are_reached() -> Result<
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_sentinel_that_has_begun_again_at_a_lower_epoch_is_followed() -> Result<()> {
     let old = RedisServer::start();
     let new = RedisServer::start();
@@ -74,6 +77,7 @@ async fn a_sentinel_that_has_begun_again_at_a_lower_epoch_is_followed() -> Resul
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn open_names_the_shard_that_has_stopped_a_whole_cluster() {
     let mut cluster = Cluster::start(0, STEADY);
     cluster.nodes[1].kill();

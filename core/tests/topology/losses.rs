@@ -73,6 +73,7 @@ async fn all_are_reported(log: &Log, client: &Ponos) -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn after_a_restart_from_an_older_snapshot() -> Result<()> {
     let mut server = prepare("older").await?;
     let log = Log::capture();
@@ -82,6 +83,7 @@ async fn after_a_restart_from_an_older_snapshot() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn after_a_flush_also_if_the_objects_are_created_again() -> Result<()> {
     for is_created_again in [false, true] {
         let server = prepare("flush").await?;
@@ -97,6 +99,7 @@ async fn after_a_flush_also_if_the_objects_are_created_again() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn an_idle_producer_notices_a_flush() -> Result<()> {
     let server = SavedServer::start("idle");
     let log = Log::capture();
@@ -108,6 +111,7 @@ async fn an_idle_producer_notices_a_flush() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_restart_with_all_data_is_no_loss_and_neither_is_a_destroy() -> Result<()> {
     for is_destroyed in [false, true] {
         let mut server = prepare("kept").await?;
@@ -132,6 +136,7 @@ async fn a_restart_with_all_data_is_no_loss_and_neither_is_a_destroy() -> Result
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_lost_destroy_is_reported_and_one_that_an_import_has_undone_is_not() -> Result<()> {
     let log = Log::capture();
     let mut server = SavedServer::start("lost-destroy");
@@ -154,6 +159,7 @@ async fn a_lost_destroy_is_reported_and_one_that_an_import_has_undone_is_not() -
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_failover_and_back_is_reported_to_a_client_that_has_missed_both() -> Result<()> {
     let log = Log::capture();
     let [first, second] = [(); 2].map(|()| RedisServer::with(&["--repl-diskless-sync-delay", "0"]));

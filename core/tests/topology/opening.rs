@@ -9,6 +9,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use super::{eventually, pair, refused, warnings};
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_password_beside_the_url_arrives_unchanged() -> Result<()> {
     let server = RedisServer::start();
     for password in ["cache/?Action=connect&Credential=KEY%2F2026", "x%ffy", " a+b\t#@ü"] {
@@ -33,6 +34,7 @@ async fn a_password_beside_the_url_arrives_unchanged() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_password_in_the_place_of_the_user_is_not_printed() {
     let (log, server) = (Log::capture(), RedisServer::with(&["--requirepass", "canary"]));
     let said = refused(&format!("redis://canary@{}", server.address()), ErrorKind::Invalid).await;
@@ -42,6 +44,7 @@ async fn a_password_in_the_place_of_the_user_is_not_printed() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_token_is_renewed_when_only_the_subscriptions_are_refused() -> Result<()> {
     let server = RedisServer::start();
     server.run("ACL SETUSER app on >first ~* &* +@all");
@@ -56,6 +59,7 @@ async fn a_token_is_renewed_when_only_the_subscriptions_are_refused() -> Result<
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_right_that_is_taken_away_is_reported_as_not_applied() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
@@ -67,6 +71,7 @@ async fn a_right_that_is_taken_away_is_reported_as_not_applied() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_request_ends_when_the_connection_for_its_reply_is_lost() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
@@ -82,6 +87,7 @@ async fn a_request_ends_when_the_connection_for_its_reply_is_lost() -> Result<()
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn eviction_that_cannot_be_checked_is_logged_but_no_warning() -> Result<()> {
     let (log, server) = (Log::capture(), RedisServer::start());
     server.run("ACL SETUSER default -@dangerous");
@@ -92,6 +98,7 @@ async fn eviction_that_cannot_be_checked_is_logged_but_no_warning() -> Result<()
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_server_of_another_kind_than_the_url_says_is_named() {
     let ((primary, replica), sentinel) = (pair(), RedisServer::sentinel(""));
     for (url, kind, wanted) in [
@@ -135,6 +142,7 @@ async fn disguised(server: &RedisServer, replacements: Vec<(String, &'static str
 
 /// Redis 6 speaks RESP3, and cannot compile the first line of a script.
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_server_that_is_too_old_is_told_by_its_version() {
     let server = RedisServer::start();
     let major = format!("\n{}", &server.run("HELLO").lines().nth(8).unwrap()[..2]);
@@ -144,6 +152,7 @@ async fn a_server_that_is_too_old_is_told_by_its_version() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_proxy_that_hides_a_cluster_gets_no_call_over_two_slots() -> Result<()> {
     let bus = ponos_test_support::free_port().to_string();
     let node = RedisServer::with(&["--cluster-enabled", "yes", "--cluster-port", &bus]);

@@ -10,6 +10,7 @@ fn monitoring(port: u16, more: &str) -> RedisServer {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_reader_leaves_a_primary_that_still_takes_writes_though_its_only_sentinel_is_gone() -> Result<()> {
     let (log, mut group) = (Log::capture(), Sentinels::start(STEADY));
     let reader = Ponos::open(&format!("redis+sentinel://{}/main/2", group.sentinels[0].address())).await?;
@@ -28,6 +29,7 @@ async fn a_reader_leaves_a_primary_that_still_takes_writes_though_its_only_senti
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn the_highest_epoch_counts_and_the_client_outlives_its_sentinels() -> Result<()> {
     let (old, new) = (RedisServer::start(), RedisServer::start());
     let sentinels = [monitoring(old.port(), ""), monitoring(new.port(), "sentinel config-epoch main 5")];
@@ -44,6 +46,7 @@ async fn the_highest_epoch_counts_and_the_client_outlives_its_sentinels() -> Res
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn sentinels_may_have_no_password_the_same_or_their_own() -> Result<()> {
     let server = RedisServer::with(&["--requirepass", "data"]);
     for (config, own) in [("", None), ("requirepass data", None), ("requirepass o+w%41n", Some("o+w%41n"))] {
@@ -58,6 +61,7 @@ async fn sentinels_may_have_no_password_the_same_or_their_own() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn the_error_has_the_cause_of_each_sentinel() {
     let sentinels = [monitoring(free_port(), "requirepass own"), monitoring(free_port(), "")];
     let (locked, other, absent) = (sentinels[0].address(), sentinels[1].address(), free_address());
@@ -71,6 +75,7 @@ async fn the_error_has_the_cause_of_each_sentinel() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn an_announced_address_is_mapped_and_checked_under_another_name() -> Result<()> {
     let authority = Authority::new("sentinel");
     authority.sign("server", &["localhost"]);
@@ -91,6 +96,7 @@ async fn an_announced_address_is_mapped_and_checked_under_another_name() -> Resu
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn writes_wait_from_the_start_of_a_manual_failover_and_go_on_if_it_fails() -> Result<()> {
     let group = Sentinels::start(STEADY);
     let client = Ponos::open(&format!("{}?timeout=2s", group.url())).await?;
@@ -105,6 +111,7 @@ async fn writes_wait_from_the_start_of_a_manual_failover_and_go_on_if_it_fails()
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_client_that_its_sentinels_refuse_says_so_and_trusts_no_restarted_primary() -> Result<()> {
     let (log, mut server) = (
         Log::capture(),

@@ -35,6 +35,7 @@ fn replace_in_scripts(words: &mut Words, old: &str, new: &str) {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn no_command_has_4000_arguments_and_no_script_needs_the_time() -> Result<()> {
     static MOST: AtomicUsize = AtomicUsize::new(0);
     let (_node, url) = behind_proxy(|words| {
@@ -85,6 +86,7 @@ async fn no_command_has_4000_arguments_and_no_script_needs_the_time() -> Result<
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_server_whose_scripts_lack_something_is_refused_at_open() {
     let server = RedisServer::start();
     for (old, new) in [("#!lua", "#?lua"), ("struct.", "absent.")] {

@@ -64,6 +64,7 @@ async fn assert_failed_over(cluster: &Arc<Cluster>) {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_map_that_loads_in_a_failover_has_all_keys() -> Result<()> {
     let (client, cluster) = failing_over().await?;
     assert_eq!(client.map("b").await?.len(), KEYS);
@@ -72,6 +73,7 @@ async fn a_map_that_loads_in_a_failover_has_all_keys() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn an_export_to_a_file_begins_again_after_a_failover() -> Result<()> {
     let (client, cluster) = failing_over().await?;
     let path = format!("{}/failover-{}.ponos", env!("CARGO_TARGET_TMPDIR"), std::process::id());
@@ -87,6 +89,7 @@ async fn an_export_to_a_file_begins_again_after_a_failover() -> Result<()> {
 
 /// Behind a proxy, a change of the server shows only in the count.
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_scan_that_skips_keys_fails_and_leaves_a_map_stale() -> Result<()> {
     static SKIPS: AtomicBool = AtomicBool::new(true);
     let server = RedisServer::start();
@@ -120,6 +123,7 @@ async fn a_scan_that_skips_keys_fails_and_leaves_a_map_stale() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn a_search_fails_if_its_object_is_flushed_meanwhile() -> Result<()> {
     let server = Arc::new(RedisServer::start());
     fill(&server.url()).await?;
@@ -141,6 +145,7 @@ async fn a_search_fails_if_its_object_is_flushed_meanwhile() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it runs several servers"]
 async fn without_info_a_listing_survives_a_pass_that_skips_keys() -> Result<()> {
     static SKIPS: AtomicBool = AtomicBool::new(false);
     let server = RedisServer::start();

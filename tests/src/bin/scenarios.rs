@@ -1,8 +1,10 @@
-//! Runs every scenario of tests/spec in each language: `scenarios [language…] [file…]`.
+//! Runs the scenarios of tests/spec in each language: `scenarios [--quick|--rest] [language…] [file…]`.
 //!
 //! Rust plays on every engine. A binding sees no engine, so the other languages play each scenario once, on Redis if it makes
 //! sense there. With `PONOS_FULL=1` all play on every engine.
+//! `--quick` selects the plays of `make test`, and `--rest` all others.
 
+use std::cell::OnceCell;
 use std::process::ExitCode;
 
 use ponos_test_support::{Cluster, PostgresServer, RedisServer, STEADY, Sentinels};
@@ -11,9 +13,75 @@ use ponos_tests::play::{self, Place, Play};
 use ponos_tests::report::Report;
 use ponos_tests::scenario::{self, File, Scenario};
 
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Engine {
+    Memory,
+    Sqlite,
+    Postgres,
+    Redis,
+    Sentinel,
+    Cluster,
+}
+
+/// The share of the plays that a run has.
+#[derive(Clone, Copy)]
+enum Share {
+    Quick,
+    Rest,
+    All,
+}
+
+impl Share {
+    fn from_arguments(arguments: &[String]) -> Self {
+        match arguments.first().map(String::as_str) {
+            Some("--quick") => Self::Quick,
+            Some("--rest") => Self::Rest,
+            _ => Self::All,
+        }
+    }
+
+    fn includes(self, is_quick: bool) -> bool {
+        match self {
+            Self::Quick => is_quick,
+            Self::Rest => !is_quick,
+            Self::All => true,
+        }
+    }
+}
+
+/// The shared servers. Each starts at its first use, so a run needs only the programs of its own plays.
+#[derive(Default)]
+struct Servers {
+    redis: OnceCell<RedisServer>,
+    sentinels: OnceCell<Sentinels>,
+    cluster: OnceCell<Cluster>,
+    postgres: OnceCell<PostgresServer>,
+}
+
+impl Servers {
+    fn place(&self, engine: Engine, name: String) -> Place {
+        match engine {
+            Engine::Memory => Place::Memory(name),
+            Engine::Sqlite => Place::Sqlite,
+            Engine::Postgres => {
+                let server = self.postgres.get_or_init(|| PostgresServer::with(&["max_connections=300"]));
+                Place::Postgres(format!("{}?schema={}", server.url(), name.replace('-', "_")))
+            }
+            Engine::Redis => Place::Redis(self.redis.get_or_init(RedisServer::start).url(), name),
+            Engine::Sentinel => {
+                Place::Redis(self.sentinels.get_or_init(|| Sentinels::start(STEADY)).url(), name)
+            }
+            Engine::Cluster => {
+                Place::Redis(self.cluster.get_or_init(|| Cluster::start(0, STEADY)).url(), name)
+            }
+        }
+    }
+}
+
 #[tokio::main]
 async fn main() -> ExitCode {
     let wanted: Vec<String> = std::env::args().skip(1).collect();
+    let share = Share::from_arguments(&wanted);
     let root = std::env::var("PONOS_ROOT").unwrap_or_else(|_| ".".to_owned());
     let root = std::fs::canonicalize(root).expect("PONOS_ROOT is a folder");
     let languages = Language::ALL.into_iter().filter(|language| {
@@ -25,17 +93,17 @@ async fn main() -> ExitCode {
     if files.iter().any(chosen) {
         files.retain(chosen);
     }
-    let (server, sentinels, cluster) =
-        (RedisServer::start(), Sentinels::start(STEADY), Cluster::start(0, STEADY));
-    let topologies = [("sentinel", sentinels.url()), ("cluster", cluster.url())];
-    let database = PostgresServer::with(&["max_connections=300"]);
+    let servers = Servers::default();
     let mut report = Report::default();
     for language in languages {
+        if language == Language::Kotlin && matches!(share, Share::Quick) {
+            continue; // Its driver needs a JDK.
+        }
         // A language that is not installed is a failure: silence would look like success.
         match Program::prepare(language, &root) {
             Err(why) => report.add(language.name(), Err(why)),
             Ok(program) => {
-                play::run(plays(&files, &program, &server, &database, &topologies), &mut report).await;
+                play::run(plays(&files, &program, &servers, share), &mut report).await;
                 program.end().await;
             }
         }
@@ -44,56 +112,61 @@ async fn main() -> ExitCode {
 }
 
 /// Each scenario on the engines of this language.
-fn plays(
-    files: &[File],
-    program: &Program,
-    server: &RedisServer,
-    database: &PostgresServer,
-    topologies: &[(&str, String)],
-) -> Vec<Play> {
-    let on_all_engines = program.language == Language::Rust || ponos_tests::is_full();
+fn plays(files: &[File], program: &Program, servers: &Servers, share: Share) -> Vec<Play> {
+    let language = program.language;
     let mut plays = Vec::new();
     for file in files {
         for (number, scenario) in file.scenarios.iter().enumerate() {
-            let name = format!("{}-{}-{number}", program.language.name(), file.name);
-            let on = |engine: &str, actors: Vec<String>, place| Play {
-                what: format!("{} {engine} {}: {}", program.language.name(), file.name, scenario.name),
-                scenario: scenario.clone(),
-                actors: actors.into_iter().map(|actor| (actor, program.clone())).collect(),
-                place,
-            };
-            let needs_sql = !scenario.is_for("redis") && !scenario.is_for("memory");
-            let schema = name.replace('-', "_");
-            let postgres = Place::Postgres(format!("{}?schema={schema}", database.url()));
-            for (engine, place) in [("sqlite", Place::Sqlite), ("postgres", postgres)] {
-                if scenario.is_for(engine) && !file.name.starts_with("ring") && (on_all_engines || needs_sql)
-                {
-                    plays.push(on(engine, actors(scenario), place));
-                }
-            }
-            if scenario.is_for("memory") && (on_all_engines || !scenario.is_for("redis")) {
-                // Processes do not share memory: there all actors are one driver.
-                plays.push(on("memory", vec!["a".to_owned()], Place::Memory(name.clone())));
-            }
-            if scenario.is_for("redis") {
-                // What can be played in one process needs no second interpreter: `cross` has the languages apart.
-                let shares_driver = !on_all_engines && scenario.is_for("memory");
-                let actors = if shares_driver { vec!["a".to_owned()] } else { actors(scenario) };
-                plays.push(on("redis", actors, Place::Redis(server.url(), name.clone())));
-            }
-            let fits_topologies =
-                scenario.is_for("redis") && scenario.server.is_none() && !file.name.starts_with("ring");
-            if on_all_engines && fits_topologies {
-                for (topology, url) in topologies {
-                    plays.push(on(topology, actors(scenario), Place::Redis(url.clone(), name.clone())));
-                }
+            let mut engines = engines(language, file, scenario);
+            engines.retain(|engine| share.includes(is_quick(language, scenario, *engine)));
+            for engine in engines {
+                let actors = actors(language, scenario, engine);
+                plays.push(Play {
+                    what: format!("{} on {engine:?}, {}: {}", language.name(), file.name, scenario.name),
+                    scenario: scenario.clone(),
+                    actors: actors.into_iter().map(|actor| (actor, program.clone())).collect(),
+                    place: servers.place(engine, format!("{}-{}-{number}", language.name(), file.name)),
+                });
             }
         }
     }
     plays
 }
 
-fn actors(scenario: &Scenario) -> Vec<String> {
+fn plays_on_all_engines(language: Language) -> bool {
+    language == Language::Rust || ponos_tests::is_full()
+}
+
+fn engines(language: Language, file: &File, scenario: &Scenario) -> Vec<Engine> {
+    let on_all = plays_on_all_engines(language);
+    let is_ring = file.name.starts_with("ring");
+    let fits_memory = scenario.is_for("memory");
+    let fits_redis = scenario.is_for("redis");
+    let needs_sql = !fits_redis && !fits_memory;
+    let on_sql = !is_ring && (on_all || needs_sql);
+    let on_topologies = on_all && fits_redis && scenario.server.is_none() && !is_ring;
+    let choices = [
+        (Engine::Sqlite, on_sql && scenario.is_for("sqlite")),
+        (Engine::Postgres, on_sql && scenario.is_for("postgres")),
+        (Engine::Memory, fits_memory && (on_all || !fits_redis)),
+        (Engine::Redis, fits_redis),
+        (Engine::Sentinel, on_topologies),
+        (Engine::Cluster, on_topologies),
+    ];
+    choices.into_iter().filter_map(|(engine, is_chosen)| is_chosen.then_some(engine)).collect()
+}
+
+fn is_quick(language: Language, scenario: &Scenario, engine: Engine) -> bool {
+    let is_simple_engine = matches!(engine, Engine::Memory | Engine::Sqlite | Engine::Redis);
+    is_simple_engine && language != Language::Kotlin && !scenario.real_time && !scenario.disturbs_processes()
+}
+
+fn actors(language: Language, scenario: &Scenario, engine: Engine) -> Vec<String> {
+    // Processes do not share memory. And what can be played in one process needs no second interpreter:
+    // `cross` has the languages apart.
+    if engine == Engine::Memory || (!plays_on_all_engines(language) && scenario.is_for("memory")) {
+        return vec!["a".to_owned()];
+    }
     let mut actors: Vec<String> = scenario.steps.iter().map(|step| step.by.clone()).collect();
     actors.sort();
     actors.dedup();

@@ -64,7 +64,7 @@ fn main() -> ExitCode {
 /// Runs the program again in a network of its own, which is gone with it.
 fn start_apart() -> ExitCode {
     if !is_allowed() {
-        println!("skipped: this user may not make networks");
+        ponos_test_support::report_skip("it needs root, to make networks");
         return ExitCode::SUCCESS;
     }
     let mut command = Command::new(APART[0]);

@@ -1,6 +1,6 @@
 //! Process isolation, for tests that change or measure the state of their whole process.
 
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 /// Set for a test that has been started in a process of its own.
 const ISOLATED: &str = "PONOS_TEST_ISOLATED";
@@ -18,8 +18,11 @@ pub fn ran_in_own_process() -> bool {
     let thread = std::thread::current();
     let test = thread.name().expect("a test's thread has the name of the test");
     let program = std::env::current_exe().expect("a test knows its program");
-    let child = Command::new(program).args(["--exact", test]).env(ISOLATED, "1").output();
-    let output = child.expect("a test can be run again");
+    let mut command = Command::new(program);
+    command.args(["--exact", test, "--include-ignored"]).env(ISOLATED, "1");
+    // A skip is reported there.
+    command.stderr(Stdio::inherit());
+    let output = command.output().expect("a test can be run again");
     let report = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success() && report.contains(" 1 passed"), "{report}");
     true

@@ -10,7 +10,9 @@ use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
 use crate::ports::free_port;
+use crate::programs::postgres_folder;
 use crate::server::signal;
+use crate::tiers::require_ci_tier;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -24,13 +26,6 @@ pub struct PostgresServer {
     port: u16,
     settings: Vec<String>,
     folder: TempDir,
-}
-
-/// The folder of the programs: `PONOS_POSTGRES_BIN`, or the newest of Debian's.
-fn programs() -> PathBuf {
-    let debians =
-        || std::fs::read_dir("/usr/lib/postgresql").ok()?.flatten().map(|each| each.path().join("bin")).max();
-    std::env::var_os("PONOS_POSTGRES_BIN").map(PathBuf::from).or_else(debians).unwrap_or_default()
 }
 
 fn is_root() -> bool {
@@ -47,7 +42,9 @@ fn command(program: impl AsRef<Path>) -> Command {
 }
 
 fn run(command: &mut Command) -> String {
-    let output = command.output().unwrap_or_else(|error| panic!("{command:?}: {error}; run `make setup`"));
+    let output = command
+        .output()
+        .unwrap_or_else(|error| panic!("{command:?}: {error}; run `tools/setup.sh postgres`"));
     assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).trim().to_owned()
 }
@@ -64,7 +61,7 @@ fn own_folder() -> TempDir {
 fn template() -> PathBuf {
     let folder = own_folder();
     let owner = folder.path().metadata().expect("a folder").uid();
-    let build = programs().to_string_lossy().replace('/', "-");
+    let build = postgres_folder().to_string_lossy().replace('/', "-");
     let template = std::env::temp_dir().join(format!("ponos-initdb-{owner}{build}"));
     if !template.exists() {
         let data = folder.path().join("data");
@@ -76,7 +73,7 @@ fn template() -> PathBuf {
             "--wal-segsize=1",
             "--auth=trust",
         ];
-        run(command(programs().join("initdb")).args(options).arg(&data));
+        run(command(postgres_folder().join("initdb")).args(options).arg(&data));
         let rules = "local all all trust\nhost all,replication ponos 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n";
         std::fs::write(data.join("pg_hba.conf"), rules).expect("a file");
         // Another test may have been faster.
@@ -95,6 +92,7 @@ impl PostgresServer {
     /// Starts one with further settings, such as `["synchronous_commit=off"]`.
     #[must_use]
     pub fn with(settings: &[&str]) -> Self {
+        require_ci_tier("needs Postgres");
         let mut server = Self::without_data(settings);
         run(command("cp").arg("-a").arg(template()).arg(server.data()));
         server.restart();
@@ -107,7 +105,7 @@ impl PostgresServer {
         let mut server = Self::without_data(&[]);
         let options =
             ["--write-recovery-conf", "--checkpoint=fast", "--no-sync", "--dbname", &self.url(), "--pgdata"];
-        run(command(programs().join("pg_basebackup")).args(options).arg(server.data()));
+        run(command(postgres_folder().join("pg_basebackup")).args(options).arg(server.data()));
         server.restart();
         server
     }
@@ -139,7 +137,7 @@ impl PostgresServer {
     pub fn run(&self, sql: &str) -> String {
         let options =
             ["--no-psqlrc", "--quiet", "--no-align", "--tuples-only", "--command", sql, &self.url()];
-        run(command(programs().join("psql")).args(options))
+        run(command(postgres_folder().join("psql")).args(options))
     }
 
     /// Writes a file into its data directory that only it may read.
@@ -164,7 +162,7 @@ impl PostgresServer {
     pub fn restart(&mut self) {
         self.kill();
         let log = std::fs::File::create(self.folder.path().join("log")).expect("a file");
-        let mut server = command(programs().join("postgres"));
+        let mut server = command(postgres_folder().join("postgres"));
         server.arg("-D").arg(self.data()).arg("-k").arg(self.folder.path());
         server.args([
             "-h",

@@ -1,8 +1,11 @@
-//! Bounds in real time. `make test-full` checks them, one test at a time; `make test` has their twins in `sim/tests`.
+//! Bounds in real time. `make test-full` checks them, one test at a time; `make ci` has their twins in `sim/tests`.
 
 use std::time::Duration;
 
+use crate::tiers::{report_skip, require_ci_tier};
+
 /// Whether bounds in real time are checked in this run: `PONOS_QUIET` says that the machine does nothing else.
+/// Otherwise it reports a skip.
 ///
 /// # Panics
 /// If the test has no "soon" in its path. `make test-full` selects by that word, so the bound would never be checked.
@@ -11,7 +14,12 @@ pub fn checks_real_time() -> bool {
     if let Ok(test) = std::env::var("NEXTEST_TEST_NAME") {
         assert!(test.contains("soon"), "{test} has a bound in real time: put \"soon\" into its name");
     }
-    std::env::var_os("PONOS_QUIET").is_some()
+    require_ci_tier("measures real time");
+    let is_quiet = std::env::var_os("PONOS_QUIET").is_some();
+    if !is_quiet {
+        report_skip("its bound in real time is for make test-full");
+    }
+    is_quiet
 }
 
 /// Asserts that `took` is within `bound`, in runs that [check real time](checks_real_time).

@@ -50,7 +50,7 @@ impl Deref for SavedServer {
 
 impl Drop for SavedServer {
     fn drop(&mut self) {
-        self.server.kill();
+        self.server.end();
         drop(std::fs::remove_dir_all(&self.folder));
     }
 }

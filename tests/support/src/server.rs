@@ -8,6 +8,8 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use crate::ports::free_port;
+use crate::programs::redis_server;
+use crate::tiers::require_ci_tier;
 
 const PATIENCE: Duration = Duration::from_secs(20);
 
@@ -47,7 +49,7 @@ impl RedisServer {
         std::fs::create_dir_all(&folder).expect("a folder for the server");
         std::fs::write(folder.join("redis.conf"), config).expect("a file for the server");
         let mut server = Self { child: None, port, arguments, folder };
-        server.restart();
+        server.launch();
         server
     }
 
@@ -78,14 +80,20 @@ impl RedisServer {
     /// Whether the program can speak TLS: one that cannot stops at the first of these words, the other at the second.
     #[must_use]
     pub fn speaks_tls() -> bool {
-        let tried = Command::new(program()).args(["--tls-replication", "no", "--port", "none"]).output();
-        let tried = tried.unwrap_or_else(|error| panic!("{} cannot be started: {error}", program()));
+        let tried = Command::new(redis_server()).args(["--tls-replication", "no", "--port", "none"]).output();
+        let tried = tried.unwrap_or_else(|error| panic!("redis-server cannot be started: {error}"));
         let said = [tried.stdout, tried.stderr].concat();
         !String::from_utf8_lossy(&said).contains(">>> 'tls-replication")
     }
 
     /// Kills it (SIGKILL) and waits for its end.
     pub fn kill(&mut self) {
+        require_ci_tier("kills a process");
+        self.end();
+    }
+
+    /// Ends it when its test is over.
+    pub(crate) fn end(&mut self) {
         if let Some(mut child) = self.child.take() {
             child.kill().expect("the server can be killed");
             child.wait().expect("the server ends");
@@ -95,9 +103,13 @@ impl RedisServer {
     /// Starts it on the same port: empty, unless its arguments have it save what it holds.
     pub fn restart(&mut self) {
         self.kill();
-        let program = program();
+        self.launch();
+    }
+
+    fn launch(&mut self) {
+        let program = redis_server();
         let port = self.port.to_string();
-        let child = Command::new(&program)
+        let child = Command::new(program)
             .arg(self.folder.join("redis.conf"))
             .arg("--dir")
             .arg(&self.folder)
@@ -107,7 +119,7 @@ impl RedisServer {
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .spawn()
-            .unwrap_or_else(|error| panic!("{program} cannot be started ({error}); run `make setup`"));
+            .unwrap_or_else(|error| panic!("{} cannot be started: {error}", program.display()));
         self.child = Some(child);
         let start = Instant::now();
         while self.try_command(&["PING"]).is_none() {
@@ -170,6 +182,7 @@ impl RedisServer {
 /// # Panics
 /// If there is none.
 pub fn pause(process: u32, stands: bool) {
+    require_ci_tier("stops a process");
     signal(process, if stands { libc::SIGSTOP } else { libc::SIGCONT });
 }
 
@@ -183,12 +196,7 @@ pub(crate) fn signal(process: u32, signal: i32) {
 
 impl Drop for RedisServer {
     fn drop(&mut self) {
-        self.kill();
+        self.end();
         drop(std::fs::remove_dir_all(&self.folder));
     }
-}
-
-/// The redis-server to start.
-fn program() -> String {
-    std::env::var("PONOS_REDIS_SERVER").unwrap_or_else(|_| "redis-server".to_owned())
 }

@@ -71,17 +71,13 @@ impl Spent {
     }
 }
 
-/// The processor time that this process has used, to a hundredth of a second.
+/// The processor time that this process has used.
 ///
 /// # Panics
-/// If the system does not say: only Linux does.
+/// If the system has no such clock.
 #[must_use]
 pub fn spent() -> Duration {
-    let said = std::fs::read_to_string("/proc/self/stat").expect("Linux says what a process has used");
-    // The name of the program comes second and may have spaces; the times are the 14th and 15th.
-    let rest = said.rsplit_once(") ").map(|(_, rest)| rest).expect("a name in brackets");
-    let hundredths = rest.split(' ').skip(11).take(2).map(|time| time.parse::<u64>().expect("a number"));
-    Duration::from_millis(10 * hundredths.sum::<u64>())
+    processor_time(libc::CLOCK_PROCESS_CPUTIME_ID)
 }
 
 /// The processor time that this thread has used. Unlike the wall clock, it does not count what else the machine does.
@@ -89,11 +85,15 @@ pub fn spent() -> Duration {
 /// # Panics
 /// If the system has no such clock.
 #[must_use]
-#[allow(unsafe_code, reason = "the standard library has no clock of processor time")]
 pub fn thread_time() -> Duration {
+    processor_time(libc::CLOCK_THREAD_CPUTIME_ID)
+}
+
+#[allow(unsafe_code, reason = "the standard library has no clock of processor time")]
+fn processor_time(clock: libc::clockid_t) -> Duration {
     let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
     // SAFETY: the call writes only to `time`.
-    let status = unsafe { libc::clock_gettime(libc::CLOCK_THREAD_CPUTIME_ID, &raw mut time) };
+    let status = unsafe { libc::clock_gettime(clock, &raw mut time) };
     assert_eq!(status, 0, "the clock can be read");
     Duration::new(time.tv_sec as u64, time.tv_nsec as u32)
 }

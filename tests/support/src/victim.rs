@@ -6,6 +6,7 @@ use std::process::{Child, Command, Stdio};
 use crate::line::Line;
 use crate::network::APART;
 use crate::server::pause;
+use crate::tiers::require_ci_tier;
 
 /// The variable with the url that the process is to open.
 const URL: &str = "PONOS_TEST_URL";
@@ -36,6 +37,8 @@ impl Victim {
     }
 
     fn run(before: &[&str], test: &str, url: &str) -> Self {
+        require_ci_tier("kills a process");
+        assert!(test.contains("::victim_"), "nextest leaves out {test} only if its name begins with victim_");
         let program = std::env::current_exe().expect("a test knows its program");
         let mut words = before.iter().map(AsRef::<OsStr>::as_ref).chain([program.as_os_str()]);
         let mut command = Command::new(words.next().expect("there is a program"));
@@ -45,11 +48,11 @@ impl Victim {
         Self(command.spawn().expect("a test can be run again"))
     }
 
-    /// The url that it was given, for the process itself.
+    /// The url that it was given, for the process itself. There is none under `cargo test -- --ignored`,
+    /// where a victim has to return, because no test would kill it.
     #[must_use]
-    pub fn url() -> String {
-        // Whoever runs all ignored tests gets one that nobody else has.
-        std::env::var(URL).unwrap_or_else(|_| "memory://nobody".into())
+    pub fn url() -> Option<String> {
+        std::env::var(URL).ok()
     }
 
     /// Stops it without ending it (SIGSTOP): its connections stay open.

@@ -6,6 +6,13 @@ use std::time::{Duration, Instant};
 /// How long anything may take that must happen.
 const PATIENCE: Duration = Duration::from_secs(40);
 
+/// Adds timeouts that only a hang exceeds to a URL without parameters. A busy machine can exceed the defaults.
+#[must_use]
+pub fn patient(url: &str) -> String {
+    let connecting = if url.starts_with("redis") { "&connect_timeout=60s" } else { "" };
+    format!("{url}?timeout=60s{connecting}")
+}
+
 /// Asks again and again until it holds.
 ///
 /// # Errors

@@ -92,6 +92,7 @@ fn fetches_of_a_pool(seed: u64, cache_bytes: usize) -> usize {
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn a_pool_answers_the_same_with_a_cache_of_any_size() {
     for seed in 0..3 {
         let [none, tiny, large] = [0, 8 << 10, 1 << 30].map(|bytes| fetches_of_a_pool(seed, bytes));

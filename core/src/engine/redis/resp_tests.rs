@@ -165,6 +165,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 500, ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "make ci: it is slow"]
     fn however_the_bytes_are_cut_the_values_are_the_same(
         sent in vec(sent(), 0..6),
         sizes in vec(prop_oneof![1..4_usize, 1..200_usize], 1..20),

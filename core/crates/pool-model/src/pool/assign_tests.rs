@@ -76,6 +76,7 @@ fn when_a_tenth_node_comes_or_the_oldest_of_ten_goes_little_more_than_its_share_
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn with_balanced_ids_that_holds_for_each_pool_and_not_only_on_average() {
     for seed in 0..15 {
         let mut nodes = Vec::new();

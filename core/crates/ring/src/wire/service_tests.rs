@@ -266,6 +266,7 @@ async fn a_handshake_is_limited_in_bytes() {
 }
 
 #[tokio::test]
+#[ignore = "make ci: it is slow"]
 async fn a_slow_handshake_and_a_half_open_connection_are_closed_and_delay_nobody() {
     let (log, mut port, frame) = (Log::capture(), Port::new(settings()).await, frames().remove(0));
     let (mut member, mut dead) = (Attacker::admitted(&port).await, Attacker::admitted(&port).await);

@@ -136,6 +136,7 @@ fn value_of(text: Bytes) -> Option<Bytes> {
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn an_exact_command_that_has_returned_undoes_no_later_write() {
     let options = Options { level: Level::Quorum, sloppy: false, patience: PATIENCE };
     for seed in 0..100 {

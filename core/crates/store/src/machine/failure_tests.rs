@@ -94,6 +94,7 @@ fn map_command(seq: u64, write: Write) -> Command {
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn in_a_pool() {
     let mut reads = 0;
     for seed in 0..6 {

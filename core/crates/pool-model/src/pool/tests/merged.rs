@@ -151,6 +151,7 @@ fn reads_for_a_task(kinds: u64, tenants: u64, workers: u64) -> u64 {
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn a_task_costs_about_the_same_for_any_number_of_kinds_tenants_and_limits() {
     let small = reads_for_a_task(1, 1, 1);
     for (kinds, tenants, workers) in [(300, 1, 1), (20, 50, 1), (300, 1_000, 1), (300, 1_000, 10)] {

@@ -202,6 +202,7 @@ fn run(seed: u64) -> BTreeSet<u8> {
 }
 
 #[test]
+#[ignore = "make ci: it is slow"]
 fn random_commands_keep_the_store_consistent_and_all_tasks_end_without_a_trace() {
     let seeds = std::env::var("PONOS_POOL_SEEDS").map_or(100, |seeds| seeds.parse().expect("a number"));
     let mut seen = BTreeSet::new();
