@@ -88,7 +88,9 @@ func TestClosingWhileOthersWork(t *testing.T) {
 }
 
 func TestClientsLeaveNothing(t *testing.T) {
+	onlyInCI(t)
 	ok(open(t).Map(t.Context(), "m"))
+	needsProc(t)
 	descriptors := func() int { return len(ok(os.ReadDir("/proc/self/fd"))) }
 	base, goroutines, files := live(), runtime.NumGoroutine(), descriptors()
 	for i := range scaled(10_000) {
@@ -109,9 +111,11 @@ func TestClientsLeaveNothing(t *testing.T) {
 }
 
 func TestAForgottenClientLeavesItsConnections(t *testing.T) {
+	onlyInCI(t)
 	server := redis(t)
 	watching := ok(Open(t.Context(), server.url))
 	defer watching.Close()
+	needsProc(t)
 	descriptors := func() int { return len(ok(os.ReadDir("/proc/self/fd"))) }
 	files := descriptors()
 	for range 20 {
@@ -126,6 +130,7 @@ func TestAForgottenClientLeavesItsConnections(t *testing.T) {
 }
 
 func TestAnExitWithCallsInFlightIsNoCrash(t *testing.T) {
+	onlyInCI(t)
 	if os.Getenv("PONOS_TEST_EXIT") == "" {
 		executable := ok(os.Executable())
 		for range scaled(50) {
@@ -157,6 +162,7 @@ func TestAnExitWithCallsInFlightIsNoCrash(t *testing.T) {
 }
 
 func TestAProgramHearsThatTheServerIsLost(t *testing.T) {
+	onlyInCI(t)
 	server := redis(t)
 	client := ok(Open(t.Context(), server.url))
 	var heard []ClientStatus

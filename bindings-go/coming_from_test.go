@@ -4,7 +4,6 @@ import (
 	"context"
 	_ "embed"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -17,7 +16,7 @@ var comingFrom string
 
 // The lines of docs/coming-from.md for users of asynq and Pulse are those of the tests below, which run them.
 func TestTheLinesForUsersOfGoAreTested(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(os.Getenv("PONOS_ROOT"), "docs", "coming-from.md"))
+	page, err := os.ReadFile(inRepository("docs/coming-from.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

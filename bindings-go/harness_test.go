@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"sync/atomic"
 	"testing"
@@ -39,6 +40,27 @@ func scaled(full int) int {
 		return full
 	}
 	return full / 5
+}
+
+// onlyInCI keeps a test out of plain `go test`: it is slow, measures leaks, or stops or kills a process.
+func onlyInCI(t *testing.T) {
+	t.Helper()
+	if os.Getenv("PONOS_CI") != "1" {
+		t.Skip("for make ci, or PONOS_CI=1")
+	}
+}
+
+// needsProc skips a test that measures its process, on a system without /proc.
+func needsProc(t testing.TB) {
+	t.Helper()
+	if _, err := os.Stat("/proc/self"); err != nil {
+		t.Skip("it needs /proc")
+	}
+}
+
+// inRepository is the absolute path of a file. Stages that test the installed module name the repository by a variable.
+func inRepository(path string) string {
+	return ok(filepath.Abs(filepath.Join(orDefault(os.Getenv("PONOS_ROOT"), ".."), path)))
 }
 
 func check(t testing.TB, err error) {
@@ -104,8 +126,11 @@ type server struct {
 func redis(t *testing.T) server {
 	t.Helper()
 	program, err := exec.LookPath(orDefault(os.Getenv("PONOS_REDIS_SERVER"), "redis-server"))
+	if err != nil && os.Getenv("PONOS_REDIS_SERVER") == "" {
+		program, err = exec.LookPath(inRepository("target/programs/bin/redis-server"))
+	}
 	if err != nil {
-		t.Fatalf("there is no redis-server; run make setup, or name one in PONOS_REDIS_SERVER: %v", err)
+		t.Fatalf("there is no redis-server; run make develop, or name one in PONOS_REDIS_SERVER: %v", err)
 	}
 	listener := ok(net.Listen("tcp", "127.0.0.1:0"))
 	_, port, _ := net.SplitHostPort(listener.Addr().String())

@@ -21,6 +21,7 @@ type usage struct{ threads, files, memory int }
 
 func used(t testing.TB) usage {
 	t.Helper()
+	needsProc(t)
 	entries := func(folder string) int { return len(ok(os.ReadDir(folder))) }
 	statm := strings.Fields(string(ok(os.ReadFile("/proc/self/statm"))))
 	pages := ok(strconv.Atoi(statm[1]))
@@ -59,16 +60,19 @@ func openAndClose(t *testing.T, url string) {
 }
 
 func TestClientsLeaveNoMemory(t *testing.T) {
+	onlyInCI(t)
 	// Both are scaled, so the bytes that a client may leave stay the same.
 	staysFlat(t, scaled(10_000), scaled(slack), func(i int) { openAndClose(t, fmt.Sprintf("memory://leaks-%d", i)) })
 }
 
 func TestClientsOfAServerLeaveNoMemory(t *testing.T) {
+	onlyInCI(t)
 	server := redis(t)
 	staysFlat(t, scaled(500), scaled(slack), func(int) { openAndClose(t, server.url) })
 }
 
 func TestAHundredThousandCanceledCallsLeaveNoMemory(t *testing.T) {
+	onlyInCI(t)
 	m := opened(t)
 	staysFlat(t, 100, slack, func(int) {
 		ctx, cancel := context.WithCancel(t.Context())

@@ -164,6 +164,7 @@ func TestEventsOfATypedMapAreDecoded(t *testing.T) {
 }
 
 func TestTheCacheHasALimit(t *testing.T) {
+	onlyInCI(t)
 	decoded := 0
 	m := ok(MapOf(t.Context(), open(t), "m", counting{&decoded}))
 	for i := range mostDecoded + 10 {
@@ -175,6 +176,7 @@ func TestTheCacheHasALimit(t *testing.T) {
 }
 
 func TestReadersNeverSeeAnOlderValueAfterAWrite(t *testing.T) {
+	onlyInCI(t)
 	m := ok(MapOf(t.Context(), open(t), "m", JSON[int]()))
 	ok(m.Set(t.Context(), "k", 0))
 	var group sync.WaitGroup

@@ -5,11 +5,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { json, open } from "@ponos/ponos";
+import { ROOT } from "./tree.mjs";
 
 const AsyncFunction = (async () => {}).constructor;
 
 test("each line for users of BullMQ runs", async () => {
-  const page = readFileSync(join(process.env.PONOS_ROOT, "docs/coming-from.md"), "utf8");
+  const page = readFileSync(join(ROOT, "docs/coming-from.md"), "utf8");
   const table = page.split("\n## BullMQ\n")[1].split("\n## ")[0];
   const rows = table.split("\n").filter((row) => /^\| [^B-]/.test(row));
   const lines = rows.map((row) => row.match(/ \| `([^`]+)`[^|]*\|$/)[1]);

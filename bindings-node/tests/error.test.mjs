@@ -112,7 +112,9 @@ test("errors name options and times as they are written here", async () => {
 test("a package with another library says so when it is loaded", () => {
   const folder = dirname(createRequire(import.meta.url).resolve("@ponos/ponos/package.json"));
   const copy = mkdtempSync(join(tmpdir(), "ponos-"));
-  cpSync(folder, copy, { recursive: true });
+  for (const part of ["package.json", "dist", "native"]) {
+    cpSync(join(folder, part), join(copy, part), { recursive: true });
+  }
   const format = join(copy, "dist", "generated", "format.js");
   writeFileSync(format, readFileSync(format, "utf8").replace(/SCHEMA = "\w+"/, 'SCHEMA = "another"'));
   const load = () => createRequire(import.meta.url)(copy);

@@ -90,9 +90,18 @@ test("a handler whose time is over has its signal fired, and one that does not c
   const options = { from: "first", graceMs: 20, onError: assert.fail };
   const serving = await stream.serve("g", handler, options);
   await becomes(() => serving.counts().running === 2);
-  const start = Date.now();
+  // This one closes earlier, so its time would be over first if both had the default grace.
+  const held = [];
+  const hold = (_, { signal }) => new Promise((finish) => held.push({ signal, finish }));
+  const patient = await stream.serve("patient", hold, { from: "first", graceMs: 600_000 });
+  await becomes(() => held.length === 2);
+  const patientClosed = patient.close();
   await serving.close();
-  assert.ok(Date.now() - start < 10_000, "it has waited for the default grace");
+  for (const { signal, finish } of held) {
+    assert.equal(signal.aborted, false);
+    finish();
+  }
+  await patientClosed;
   assert.equal(reasons.length, 2);
   assert.equal(reasons[0].kind, "closed");
   const { running, failed, abandoned } = serving.counts();

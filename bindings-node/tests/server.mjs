@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
+import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { open } from "@ponos/ponos";
+import { ROOT } from "./tree.mjs";
 
 /** A redis-server on a free port, ended with the test. It can be killed and started again. */
 export async function redis(context) {
@@ -18,8 +20,9 @@ export async function redis(context) {
   context.after(() => reservation.destroy());
   free.close();
   const url = `redis://127.0.0.1:${port}`;
-  const program = process.env.PONOS_REDIS_SERVER ?? "redis-server";
+  const program = process.env.PONOS_REDIS_SERVER || "redis-server";
   const words = ["--bind", "127.0.0.1", "--port", `${port}`, "--save", "", "--loglevel", "warning"];
+  const env = { ...process.env, PATH: `${process.env.PATH}:${join(ROOT, "target/programs/bin")}` };
   let server;
   const kill = async () => {
     const ended = once(server, "exit");
@@ -27,7 +30,7 @@ export async function redis(context) {
     await ended;
   };
   const start = async () => {
-    server = spawn(program, words, { stdio: "ignore" });
+    server = spawn(program, words, { env, stdio: "ignore" });
     for (const end = Date.now() + 60_000; ; ) {
       try {
         return await (await open(`${url}?connect_timeout=60s`)).close();

@@ -5,8 +5,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { open } from "@ponos/ponos";
-import { DIVISOR } from "./scale.mjs";
-import { redis } from "./server.mjs";
+import { DIVISOR } from "../scale.mjs";
+import { redis } from "../server.mjs";
 
 /** By how much memory may grow in a round, in KiB; V8 takes and keeps some for itself. It shrinks with the rounds. */
 const SLACK = (8 * 1024) / DIVISOR;

@@ -6,9 +6,9 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { open, text } from "@ponos/ponos";
-import { redis } from "./server.mjs";
+import { redis } from "../server.mjs";
 
-const COMMAND = fileURLToPath(new URL("../node_modules/.bin/ponos", import.meta.url));
+const COMMAND = fileURLToPath(new URL("../../node_modules/.bin/ponos", import.meta.url));
 
 test("the command finds a task and has exit codes", async (context) => {
   const { url } = await redis(context);

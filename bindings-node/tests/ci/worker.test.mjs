@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { Worker } from "node:worker_threads";
 import { json, open } from "@ponos/ponos";
-import { DIVISOR } from "./scale.mjs";
+import { DIVISOR } from "../scale.mjs";
 
 /** Runs a script in a worker, with the package at hand. */
 function worker(script, workerData) {

@@ -5,7 +5,7 @@ import { on } from "node:events";
 import { test } from "node:test";
 import { Worker } from "node:worker_threads";
 import { json, open } from "@ponos/ponos";
-import { redis } from "./server.mjs";
+import { redis } from "../server.mjs";
 
 test("a program hears that the server is lost, and that it is back", {
   timeout: 600_000,

@@ -6,14 +6,15 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { ROOT } from "../tree.mjs";
 
-const modules = join(process.env.PONOS_ROOT ?? "", "bindings-node", "node_modules");
+const modules = join(ROOT, "bindings-node", "node_modules");
 const tsc = join(modules, "typescript", "bin", "tsc");
 const here = join(dirname(fileURLToPath(import.meta.url)), "types");
 
 /** A file with the examples of the documentation, each in a block after what they take for given. */
 function examples() {
-  const folder = join(process.env.PONOS_ROOT, "docs", "examples");
+  const folder = join(ROOT, "docs", "examples");
   const names = readdirSync(folder).filter((name) => name.endsWith(".ts"));
   const blocks = names.map((name) => `{ // ${name}\n${readFileSync(join(folder, name))}}\n`);
   const file = join(here, "examples.mts");
@@ -22,7 +23,7 @@ function examples() {
 }
 
 test("the examples compile with --strict, and a program that uses everything runs", () => {
-  assert.ok(existsSync(tsc), `there is no ${tsc}: set PONOS_ROOT, and run make setup`);
+  assert.ok(existsSync(tsc), `there is no ${tsc}: run make develop`);
   const out = join(here, "out");
   const flags =
     "--strict --exactOptionalPropertyTypes --module nodenext --target es2022 --lib es2022,esnext.disposable";

@@ -7,6 +7,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
+import { ROOT } from "../tree.mjs";
 
 const folder = dirname(createRequire(import.meta.url).resolve("@ponos/ponos/package.json"));
 const read = (...path) => readFileSync(join(...path), "utf8");
@@ -18,12 +19,12 @@ test("the package names the platform of its library", () => {
 });
 
 test("the package has its licence and the notices of what is linked in", () => {
-  assert.equal(read(folder, "LICENSE"), read(process.env.PONOS_ROOT, "LICENSE"));
+  assert.equal(read(folder, "LICENSE"), read(ROOT, "LICENSE"));
   assert.match(read(folder, "THIRD-PARTY-NOTICES.txt"), /^napi \d.*Mozilla Public License/ms);
 });
 
 test("an install from git gets the same package, on any platform", () => {
-  const root = read(process.env.PONOS_ROOT, "package.json");
+  const root = read(ROOT, "package.json");
   const fromGit = JSON.parse(root.replaceAll("./bindings-node/", "./"));
   for (const field of ["name", "version", "description", "license", "engines", "main", "types", "exports"]) {
     assert.deepEqual(fromGit[field], manifest[field], field);
@@ -37,7 +38,7 @@ test("the package for a registry loads the library from that of the platform, or
   t.after(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, "package.json"), "{}");
   const errorsAfterInstalling = (name) => {
-    const tarball = join(process.env.PONOS_ROOT, "target/packages/npm", `${name}-${manifest.version}.tgz`);
+    const tarball = join(ROOT, "target/packages/npm", `${name}-${manifest.version}.tgz`);
     const npm = spawnSync("npm", ["install", "--offline", "--no-audit", "--cache=cache", tarball], { cwd });
     assert.equal(npm.status, 0, String(npm.stderr));
     return String(spawnSync(process.execPath, ["--eval", 'require("@ponos/ponos")'], { cwd }).stderr);

@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
-import { DIVISOR } from "./scale.mjs";
+import { DIVISOR } from "../scale.mjs";
 
 /** Runs a script in a process of its own; resolves to how it ended and what it printed. */
 async function run(script, { signal, after } = {}) {
