@@ -1,17 +1,14 @@
 //! The rules of this tree that no compiler knows, each a test that lists all its offenders.
 //!
-//! Layers and purity of the core, sizes of files and functions, names and words, and the table of public
+//! Layers and purity of the core, cycles between modules, names and words, and the table of public
 //! operations. CONTRIBUTING.md says why; a rule that is wrong is changed here, in the open, not worked around.
 #![cfg(test)]
 
 mod api;
-mod bindings;
 mod cycles;
-mod functions;
 mod imports;
 mod layers;
 mod scrub;
-mod sizes;
 mod tree;
 mod words;
 

@@ -39,7 +39,7 @@ pub(crate) fn without_tests(scrubbed: &str) -> String {
 }
 
 /// Where the block or statement that starts after `from` ends: behind its `}` or `;`.
-pub(crate) fn item_end(scrubbed: &str, from: usize) -> usize {
+fn item_end(scrubbed: &str, from: usize) -> usize {
     let (mut braces, mut brackets) = (0_i32, 0_i32);
     for (offset, found) in scrubbed[from..].char_indices() {
         match found {
