@@ -1,6 +1,6 @@
 # Thin on purpose: each target is a script of tools/, or one cargo command. `make help` lists them.
 .DEFAULT_GOAL := help
-.PHONY: help setup demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate docs fix bench soak mutants package record release
+.PHONY: help toolchains setup develop ci demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate docs fix bench soak mutants package record release
 
 # LANG is also the locale's name in every environment: it means a language only on make's own command line,
 # and then it is kept from the programs, whose locale it is not.
@@ -20,12 +20,20 @@ PLATFORM :=
 endif
 
 TIER := python3 -B tools/tiers/main.py
+# In `make ci` and `make test-full`, a test that cannot run is a failure.
+ci test-full: export STRICT ?= 1
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z -]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-setup: ## install what building and testing need beyond the toolchains
-	@tools/setup.sh
+toolchains:
+	@tools/setup.sh toolchains
+
+develop: ## build the libraries and put them in place, for plain pytest, npm test and go test
+	@tools/develop.sh
+
+setup: toolchains ## install all programs of make ci ahead of time; each tier also installs its own
+	@tools/setup.sh $$($(TIER) ci --programs)
 
 demo: ## run the departures demo, consumers killed on the way: [LANG=rust|python|node|go|all] [URL=sqlite://flights.db|postgres://…|redis://…] [ARGS=--dashboard|…]
 	@tools/demo.sh $(DEMO) $(ARGS)
@@ -36,20 +44,24 @@ demo-pool: ## count the same flights with a worker pool, in memory and on Redis:
 demo-ring: ## count the same flights on a ring of peers, without a server; peers are killed on the way: [LANG=all]
 	@$(if $(filter all,$(LANG)),tools/demo.sh --ring,cargo run --release -p ponos-example-departures --bin ponos-example-ring)
 
-check: ## after each edit: formats, lints, generated files and unit tests
+check: toolchains ## after each edit: formats, lints, generated files and unit tests
 	@$(TIER) check
 
-test: ## what CI runs: verify, build, package, install and test: [ONLY=pattern of stages] [BUILT=1]
+test: toolchains ## set up and test Rust, Python, Node and Go, on memory, SQLite and Redis: [ONLY=pattern of stages] [BUILT=1]
 	@$(TIER) test
 
-test-map test-stream test-pool test-ring: ## the tests of one primitive, in all languages
+ci: toolchains ## test, then lints, types, released APIs, the simulator, Postgres, Kotlin and the system suites: [ONLY=…] [BUILT=1]
+	@$(if $(ONLY),,$(MAKE) --no-print-directory test)
+	@$(if $(ONLY),,AFTER=test) $(TIER) ci
+
+test-map test-stream test-pool test-ring: toolchains ## the tests of one primitive, in all languages
 	@PONOS_PRIMITIVE=$(@:test-%=%) $(TIER) primitive
 
-test-full: ## before a release: test, then optimised packages, installs, other releases and servers, all seeds
-	@$(if $(ONLY),,$(TIER) test)
+test-full: toolchains ## before a release: ci, then optimised packages, installs, other releases and servers, all seeds
+	@$(if $(ONLY),,$(MAKE) --no-print-directory ci)
 	@$(TIER) full
 
-verify: ## check format, lints, docs, types, released APIs, tree rules and licences; changes nothing
+verify: toolchains ## check format, lints, docs, types, released APIs, tree rules and licences; changes nothing
 	@$(TIER) verify
 
 generate: ## write anew what follows from bindings-core/src/api, docs/programs and benches/results
@@ -66,36 +78,36 @@ bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|durable|sqlite
 	@tools/bench.sh $(ARGS)
 
 soak: ## run the long randomised tests: [ARGS=…]
-	@PONOS_POOL_SEEDS=10000 cargo test --release -p ponos-pool-model random_commands
+	@tools/setup.sh nextest redis ip
+	@PONOS_POOL_SEEDS=10000 cargo test --release -p ponos-pool-model random_commands -- --include-ignored
 	@PONOS_WHY_SEEDS=3000 tools/sim.sh test --profile long why:: causes::
-	@PONOS_SCRIPT_SEEDS=600 cargo test --release -p ponos --test integration pool_script::
-	@PONOS_QUIET=1 PONOS_KILLS=10 cargo test --release -p ponos --test integration soon::failover:: -- --nocapture
-	@PONOS_QUIET=1 cargo test --release -p ponos --test integration -- --nocapture --test-threads 1 handover:: work_goes_on_soon
-	@for seconds in 10 100; do PONOS_PAUSE=$$seconds cargo test --release -p ponos --test integration pool::stopped:: -- --nocapture || exit; done
-	@PONOS_SPLIT=120 cargo test --release -p ponos --test integration ring::faults:: -- --nocapture
+	@PONOS_SCRIPT_SEEDS=600 cargo test --release -p ponos --test integration pool_script:: -- --include-ignored
+	@PONOS_QUIET=1 PONOS_KILLS=10 cargo test --release -p ponos --test integration soon::failover:: -- --include-ignored --nocapture
+	@PONOS_QUIET=1 cargo test --release -p ponos --test integration -- --include-ignored --nocapture --test-threads 1 handover:: work_goes_on_soon
+	@for seconds in 10 100; do PONOS_PAUSE=$$seconds cargo test --release -p ponos --test integration pool::stopped:: -- --include-ignored --nocapture || exit; done
+	@PONOS_SPLIT=120 cargo test --release -p ponos --test integration ring::faults:: -- --include-ignored --nocapture
 	@cargo test --release -p ponos --test integration tombstones_are_collected -- --ignored
 	@ulimit -n 20000; cargo test --release -p ponos --test integration a_hundred_peers -- --ignored --nocapture
-	@PONOS_FILTERS=100000 cargo test --release -p ponos-apps --test apps knows_all_filters
-	@PONOS_FUZZ=1000000 PONOS_SEED=$$(date +%s) cargo test -p ponos --lib wire::fuzz_tests::
+	@PONOS_FILTERS=100000 cargo test --release -p ponos-apps --test apps knows_all_filters -- --include-ignored
+	@PONOS_FUZZ=1000000 PONOS_SEED=$$(date +%s) cargo test -p ponos-ring --lib wire::fuzz_tests:: -- --include-ignored
 	@tools/sim.sh ring --seeds 66667 # nine minutes of faults each: 10,000 simulated hours
 	@cargo run --release -p ponos-tests --bin soak -- $(ARGS)
 	@$(MAKE) --no-print-directory package # the peers of the next one are the installed packages and the Rust driver
 	@cargo build --release -p ponos-tests --bin driver
 	@cargo run --release -p ponos-tests --bin soak_ring -- $(ARGS)
-	@PONOS_QUIET=1 PONOS_TASKS=1000000 cargo test --release -p ponos --test integration soon::many:: -- --nocapture --test-threads 1
+	@PONOS_QUIET=1 PONOS_TASKS=1000000 cargo test --release -p ponos --test integration soon::many:: -- --include-ignored --nocapture --test-threads 1
 
 mutants: ## try small wrong changes that a test has to notice; leaves the tree as it was: [ARGS=part of a name]
+	@tools/setup.sh nextest redis postgres
 	@python3 tools/mutants.py $(if $(ARGS),'$(ARGS)')
 
-package: ## build the packages, and install them under target/; or only build them: [TARGET=linux-x64|linux-arm64|linux-x64-musl|macos-arm64]
-	@tools/setup.sh packaging
+package: toolchains ## build the packages, and install them under target/; or only build them: [TARGET=linux-x64|linux-arm64|linux-x64-musl|macos-arm64]
 	@tools/package.sh all '$(PLATFORM)'
 	@$(if $(PLATFORM),,tools/install.sh all)
 
 record: ## put this version on record for later releases: API listings, stored data and an export
-	@tools/setup.sh
+	@tools/setup.sh redis postgres mypy frameworks jdk
 	@tools/record.sh
 
-release: ## build the packages with all optimisations, the sdist, the crates and the tagged repository ponos-go
-	@tools/setup.sh packaging
+release: toolchains ## build the packages with all optimisations, the sdist, the crates and the tagged repository ponos-go
 	@tools/release.sh

@@ -5,6 +5,8 @@
 # an installed one is started as a service. Without it the rows beside NATS are left out, and it says why.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+source tools/setup/path.sh
+tools/setup.sh redis redis-tools
 
 say() { printf 'bench: %s\n' "$*"; }
 

@@ -20,6 +20,7 @@
 # PONOS_PROFILE is cargo's profile for what is still to be built. With PONOS_BUILT=1 the programs in Rust are built already.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+source tools/setup/path.sh
 
 root=$PWD
 installed=$root/target/installed
@@ -76,7 +77,6 @@ prepare() {
     if [ -d "$installed/$language" ]; then
         echo "demo: $language as installed in target/installed/$language; make package renews it"
     else
-        tools/setup.sh
         tools/package.sh "$language"
         tools/install.sh "$language"
     fi
@@ -107,6 +107,7 @@ program() {
 own_server() {
     local port folder=$logs/redis
     port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
+    tools/setup.sh redis
     mkdir -p "$folder"
     "${PONOS_REDIS_SERVER:-redis-server}" --bind 127.0.0.1 --port "$port" --dir "$folder" \
         --save '' --appendonly no >"$folder/log" 2>&1 &

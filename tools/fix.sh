@@ -10,13 +10,13 @@ rustfmt --edition 2024 docs/programs/*/main.rs
 
 if [ -x .venv/bin/ruff ]; then
     sources=(tools)
-    for folder in bindings-python examples/python docs/programs tests/frameworks tests/manual tests/parity tests/drivers tests/formats tests/rings tests/postgres tests/services tests/sidecar tests/sqlite tests/release tests/tiers; do
+    for folder in bindings-python examples/python docs/programs tests/frameworks tests/manual tests/parity tests/drivers tests/formats tests/rings tests/postgres tests/services tests/sidecar tests/sqlite tests/release tests/support tests/tiers; do
         if [ -d "$folder" ]; then sources+=("$folder"); fi
     done
     .venv/bin/ruff check --no-cache --fix "${sources[@]}"
     .venv/bin/ruff format --no-cache "${sources[@]}"
 else
-    echo "fix: python skipped: there is no .venv; tools/setup.sh makes it"
+    echo "fix: python skipped: there is no .venv; tools/setup.sh linters makes it"
 fi
 
 if [ -d bindings-node/node_modules ]; then

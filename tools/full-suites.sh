@@ -21,12 +21,11 @@ released() {
 on_server() {
     local home=$PWD/target/servers/$1
     if [ ! -x "$home/bin/$1" ]; then
-        command -v micromamba >/dev/null || { echo "micromamba is needed, to install $1 from conda-forge" >&2 && false; }
         micromamba create --yes --quiet --prefix "$home" --channel conda-forge "$1"
     fi
     export PONOS_REDIS_SERVER=$home/bin/$1
     "$PONOS_REDIS_SERVER" --version
-    cargo nextest run --filterset 'kind(test) and test(/^(engine::conformance|engine::scripts|formats|topology)::/)'
+    rust_tests --run-ignored=all --filterset 'kind(test) and test(/^(engine::conformance|engine::scripts|formats|topology)::/)'
     target/debug/scenarios rust
     test_python tests/formats
 }
@@ -60,9 +59,9 @@ free_seeds() {
     export PONOS_SEED=${PONOS_SEED:-$(date +%s)}
     export PROPTEST_RNG_SEED=$PONOS_SEED
     echo "PONOS_SEED=$PONOS_SEED"
-    cargo nextest run --filterset 'kind(lib) or test(/^(decoders|engine::scripts)::/)'
+    rust_tests --run-ignored=all --filterset 'kind(lib) or test(/^(decoders|engine::scripts)::/)'
     tools/sim.sh test same_answers::
-    PROPTEST_CASES=20000 cargo nextest run --profile long --lib sidecar::
+    PROPTEST_CASES=20000 rust_tests --run-ignored=all --profile long --lib sidecar::
     PONOS_PIPELINES=3000 test_python tests/sidecar/test_against_redis.py
 }
 
@@ -70,5 +69,5 @@ real_time() {
     export PONOS_QUIET=1 PONOS_KILLS=10 PONOS_TASKS=100000
     # A call whose cost grows with this backlog takes longer. Some calls take over 5 ms: see docs/benchmarks.md.
     export PONOS_SLOW_CALL=25000
-    cargo nextest run --profile real-time
+    rust_tests --run-ignored=all --profile real-time
 }

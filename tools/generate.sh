@@ -3,5 +3,6 @@
 # With --check it only compares.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+tools/setup.sh linters # they format what is generated
 cargo run --quiet -p ponos-apigen -- "$@"
 python3 -B tools/manual/generate.py "$@"

@@ -19,4 +19,6 @@ if [ ! -d "$folder" ]; then
     printf '//go:build cgo && %s && %s\n\npackage ponos\n\n// #cgo LDFLAGS: %s\nimport "C"\n' "$os" "$arch" "$flags" >bindings-go/link_system.go
 fi
 cp "$built/libponos_go.a" "$folder/libponos.a"
+# Go's caches of builds and test results look at Go files only.
+printf 'package %s\n\nconst Checksum = "%s"\n' "${folder##*/}" "$(cksum <"$folder/libponos.a")" >"$folder/checksum.go"
 echo "In your module, run: go mod edit -replace github.com/ponos-dev/ponos-go=$PWD/bindings-go && go mod tidy"

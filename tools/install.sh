@@ -14,7 +14,9 @@ install_python() {
     local site='import sysconfig; print(sysconfig.get_path("purelib"))'
     python3 -m venv "$installed/python"
     .venv/bin/python -c "$site" >"$("$installed/python/bin/python" -c "$site")/test-tools.pth"
-    "$installed/python/bin/pip" install --quiet --no-index "$packages"/*.whl
+    "$installed/python/bin/pip" install --quiet --disable-pip-version-check --no-index "$packages"/*.whl
+    # A script that runs in this environment finds the servers of tools/setup.sh too.
+    find "$root/target/programs/bin" -type f -exec ln -s {} "$installed/python/bin" \;
 }
 
 # An empty folder with the tarball.

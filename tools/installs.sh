@@ -1,18 +1,17 @@
 #!/usr/bin/env bash
-# Installs Ponos as users do, in empty folders outside the checkout, and runs the README's program: tools/installs.sh [LANGUAGE…]
+# Installs Ponos as users do, in empty folders outside the checkout, and runs the README's program.
+# Each call runs one of its functions after tools/release.sh, for a stage of `make test-full ONLY=installs`.
 # The commands are those of the README's table, from a git URL and from a built package. The repository is a copy of this tree as it is now.
 # PONOS_PROFILE is the profile of the packages and of pip's build from git: `dist`, or `dev` to try it sooner.
 # The other builds from source are not optimised: they compile the same core, and each would take minutes.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-source tools/stages.sh
 source tools/blocks.sh
 
 root=$PWD
-languages=("$@")
-[ $# -gt 0 ] || languages=(go python node kotlin rust)
 export PONOS_PROFILE=${PONOS_PROFILE:-dist}
 scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
 export PONOS=$scratch/ponos
 
 # The files that git has or would add, so nothing that was built; the packages lie where the README says.
@@ -123,18 +122,5 @@ go_from_source() {
     prints_what_the_readme_says
 }
 
-# Without the optimisations of a release, Go's library is too large to be published.
-stage "release" env PONOS_TRIAL=1 tools/release.sh
-if [ "$stage_status" -eq 0 ]; then
-    stage "copy of the tree" snapshot
-    for language in "${languages[@]}"; do
-        stage "$language from a package" installs "$language" package
-        [ "$language" = kotlin ] || stage "$language from git" installs "$language" git
-        case $language in
-        python) stage "python from the sdist" sdist ;;
-        go) stage "go from source" go_from_source ;;
-        esac
-    done
-fi
-rm -rf "$scratch"
-tally
+snapshot
+"${@:?run make test-full ONLY=installs}"

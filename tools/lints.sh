@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # The checks that run nothing of the product, for tools/stages.toml. To be sourced at the root.
-# They change nothing outside target/. A tool that is missing fails its stage: `make setup` installs all of them.
+# They change nothing outside target/.
 
 export RUFF_NO_CACHE=true
 export MYPY_CACHE_DIR=$PWD/target/mypy
 export PYTHONDONTWRITEBYTECODE=1
 
-python_sources=(tools bindings-python examples/python docs/programs tests/frameworks tests/manual tests/parity tests/drivers tests/durable tests/formats tests/handlers tests/monitoring tests/rings tests/postgres tests/services tests/sidecar tests/sqlite tests/release tests/tiers)
+python_sources=(tools bindings-python examples/python docs/programs tests/frameworks tests/manual tests/parity tests/drivers tests/durable tests/formats tests/handlers tests/monitoring tests/rings tests/postgres tests/services tests/sidecar tests/sqlite tests/release tests/support tests/tiers)
 # These scripts are older than the check of shell scripts.
-unchecked_scripts='^tools/(bench|compare|demo|fix|generate|install|languages|runtimes|setup|sim|sizes)\.sh$'
+unchecked_scripts='^tools/(bench|compare|demo|fix|generate|install|languages|runtimes|sim|sizes)\.sh$'
 
 node_tool() (cd bindings-node && npx --no-install "$@")
 

@@ -2,7 +2,7 @@
 """Tries small wrong changes: each has to make the test fail that `tools/mutants.toml` names for it.
 
 usage: tools/mutants.py [TEXT…]    only those whose name or test has one of the texts in it
-       tools/mutants.py --check    only whether each change can still be made, and `make test` has its test
+       tools/mutants.py --check    only whether each change can still be made, and `make ci` has its test
 
 The tests pass on the tree as it is, or there is nothing to learn: that is seen to first. A file is put back as it was,
 whatever happens. Ends with 1 if a change was not noticed.
@@ -20,7 +20,7 @@ import tomllib
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 LIMIT = 300  # seconds: a test that hangs has noticed
 TESTS_FAILED = 100  # an exit code of nextest
-ENVIRONMENT = {**os.environ, "PATH": f"{ROOT}/target/nextest/bin:{os.environ['PATH']}"}
+ENVIRONMENT = {**os.environ, "PATH": f"{os.environ['PATH']}:{ROOT}/target/programs/bin"}
 
 
 class NoAnswer(Exception):
@@ -55,7 +55,7 @@ def passes(program: str, test: str) -> bool:
         # Each change needs a build, and an optimised one takes longer than it saves.
         command = ["env", "PONOS_SIM_PROFILE=dev", "tools/sim.sh", "test"]
     else:
-        command = ["cargo", "nextest", "run", "--package", package]
+        command = ["cargo", "nextest", "run", "--run-ignored=all", "--package", package]
     command += ["--test", target] if target else ["--lib"]
     code, said = run([*command, "--no-run"])
     if code != 0:
@@ -88,16 +88,16 @@ def check_places(mutants: list[dict[str, str]]) -> None:
 
 
 def check_names(mutants: list[dict[str, str]]) -> None:
-    """Checks that each mutant names a test that `make test` runs."""
+    """Checks that each mutant names a test that `make ci` runs."""
     tests: dict[str, list[str]] = {}
-    for command in (["cargo", "nextest", "list"], ["tools/sim.sh", "list"]):
+    for command in (["cargo", "nextest", "list", "--run-ignored=all"], ["tools/sim.sh", "list"]):
         listing = subprocess.check_output([*command, "--message-format", "json"], cwd=ROOT, env=ENVIRONMENT)
         for program, suite in json.loads(listing)["rust-suites"].items():
             cases = suite["testcases"].items()
             tests[program] = [name for name, case in cases if case["filter-match"]["status"] == "matches"]
     for mutant in mutants:
         if not any(mutant["test"] in name for name in tests.get(mutant["program"], [])):
-            raise NoAnswer(f"`make test` runs no test {mutant['test']} in {mutant['program']}")
+            raise NoAnswer(f"`make ci` runs no test {mutant['test']} in {mutant['program']}")
 
 
 def check_tests(mutants: list[dict[str, str]]) -> None:

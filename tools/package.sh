@@ -23,18 +23,6 @@ builds=${CARGO_TARGET_DIR:-$root/target}${cross:+/cross/$platform}
 built=$builds${cross:+/$triple}/${profile/#dev/debug}
 notices=THIRD-PARTY-NOTICES.txt
 
-# These are not in .venv, whose tools are also installed beside the wheel for its tests: zig takes 450 MB.
-packaging_tools() {
-    local want
-    want="$(python3 --version) $({ sha256sum 2>/dev/null || shasum -a 256; } <tools/packaging/requirements.txt)"
-    if [ "$(cat target/packaging/ponos-setup 2>/dev/null)" != "$want" ]; then
-        echo "package: installing tools/packaging/requirements.txt into target/packaging"
-        python3 -m venv --clear target/packaging
-        target/packaging/bin/pip install --quiet --requirement tools/packaging/requirements.txt
-        printf '%s\n' "$want" >target/packaging/ponos-setup
-    fi
-}
-
 # One cargo call for all libraries, so that what they share is built once and their last steps run side by side.
 libraries() (
     local crates=("${languages[@]/#/--package=ponos-}")
@@ -52,7 +40,13 @@ libraries() (
     if [ -n "$cross" ] || [ "$platform" != macos-arm64 ]; then
         export RUSTC_WRAPPER=$root/tools/packaging/rustc.sh PONOS_LINKER=$root/tools/packaging/zig.sh PONOS_ZIG_TARGET=$zig_target
     fi
+    # Cargo does not notice the wrapper, and would keep a library that plain `cargo build` has linked for this system only.
+    local library
+    for library in "$built"/deps/lib{_ponos,ponos_node,ponos_uniffi}."$suffix"; do
+        if [ "$library" -nt "$built/last-packaged" ]; then rm "$library"; fi
+    done
     cargo build --target-dir "$builds" --profile "$profile" --lib "${crates[@]}"
+    touch "$built/last-packaged"
 )
 
 # stripped all|debug FROM TO [OPTION…]. The system's objcopy knows one platform; Rust's knows all, and renews the signature for macOS.
@@ -128,7 +122,7 @@ package_kotlin() {
     tools/kotlin.sh package "$stage" "$packages"
 }
 
-packaging_tools
+tools/setup.sh packaging
 libraries
 for language in "${languages[@]}"; do
     echo "package $language"

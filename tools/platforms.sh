@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
 # Tests the packages of the other platforms on Debian 12 x86-64. Those for Linux arm64 are installed and run the README's program under
 # qemu-user. Those for musl run it in Python and Go. Those for macOS are installed, linked and inspected: nothing here can run them.
-# PONOS_PROFILE is as in tools/package.sh.
+# Each call runs one of its functions, for a stage of `make test-full ONLY=platforms`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-source tools/stages.sh
 source tools/blocks.sh
 source tools/packaging/platform.sh
 
@@ -14,14 +13,13 @@ packages=$root/target/packages
 places=$root/target/platforms
 export PYTHONDONTWRITEBYTECODE=1
 
-# fetch NAME debian|conda|npm|python ARGUMENTS…: into target/toolchains/NAME, unless it is there.
+# fetch NAME debian|npm|python ARGUMENTS…: into target/toolchains/NAME, unless it is there.
 fetch() {
     local folder=$toolchains/$1
     if [ "$(cat "$folder/complete" 2>/dev/null)" = "$*" ]; then return; fi
     rm -rf "$folder"
     case $2 in
     debian) "$root/tools/packaging/debian.sh" "$folder" "$3" --with-dependencies "${@:4}" ;;
-    conda) micromamba create --yes --quiet --prefix "$folder" --channel conda-forge "${@:3}" ;;
     npm) npm install --prefix "$folder" --ignore-scripts --no-audit --no-fund --loglevel=error "${@:3}" ;;
     python) "$root/tools/packaging/musl-python.sh" "$3" "$folder" ;;
     esac
@@ -196,20 +194,4 @@ target_names() {
     done
 }
 
-workflows() {
-    fetch actionlint conda actionlint
-    "$toolchains/actionlint/bin/actionlint" -shellcheck .venv/bin/shellcheck .github/workflows/*.yml
-}
-
-stage "names of targets" target_names
-stage "workflows" workflows
-stage "runtimes for arm64" runtimes
-for system in linux macos; do stage "packages for $system-arm64" tools/package.sh all "$system-arm64"; done
-for system in linux macos; do
-    for language in python node go; do stage "$system-arm64: $language" "${system}_$language"; done
-done
-stage "runtimes for musl" musl_runtimes
-stage "packages for this machine" tools/package.sh all
-stage "packages for musl" tools/package.sh all linux-x64-musl
-for language in python node go kotlin; do stage "musl: $language" "musl_$language"; done
-tally
+"${@:?run make test-full ONLY=platforms}"

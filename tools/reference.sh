@@ -4,7 +4,7 @@
 #   tools/reference.sh OUT [python|node|go|kotlin|rust]…
 #
 # Python, Node and Kotlin need the installed packages of `make package`. The tools are installed into target/reference on first use.
-# Any warning is a failure. TypeDoc and Dokka also warn of a public name without a doc; for the others, `make test` checks that.
+# Any warning is a failure. TypeDoc and Dokka also warn of a public name without a doc; for the others, `make ci` checks that.
 set -euo pipefail
 
 if [ $# = 0 ]; then

@@ -8,6 +8,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source tools/packaging/platform.sh
+tools/setup.sh packaging
 
 export PONOS_PROFILE=${PONOS_PROFILE:-fat}
 packages=$PWD/target/packages

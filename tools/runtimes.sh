@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
 # Runs the Python and JavaScript of docs/frameworks.md, and one program of the Node package in other runtimes. What they need is installed under
-# target/runtimes, which takes two minutes and over 1 GB: it is no part of `make test`.
+# target/runtimes, which takes two minutes and over 1 GB. Each call runs one of its functions, for a stage of `make test-full ONLY=runtimes`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-source tools/stages.sh
 
 place=$PWD/target/runtimes
 export PATH=$place/venv/bin:$PATH
@@ -20,9 +19,6 @@ unpack() {
 }
 
 install() {
-    for language in python node; do
-        [ -d target/installed/$language ] || { tools/package.sh $language && tools/install.sh $language; }
-    done
     rm -rf "$place"
     mkdir -p "$place"
     unpack
@@ -80,36 +76,40 @@ counts() {
     local path=$1 redis port server
     shift
     redis=$(free_port) port=$(free_port)
-    redis-server --port "$redis" --bind 127.0.0.1 --save '' >/dev/null &
+    "${PONOS_REDIS_SERVER:-redis-server}" --port "$redis" --bind 127.0.0.1 --save '' >/dev/null &
     trap "kill $! 2>/dev/null || true" EXIT
     sed -i "s#redis://localhost:[0-9]*#redis://localhost:$redis#" "$place"/*.py
     (cd "$place" && PONOS_URL=redis://localhost:$redis exec "${@//PORT/$port}") &
     server=$!
-    answers "$port" "$path" 1 && answers "$port" "$path" 2
+    answers "$port" "$path" 1
+    answers "$port" "$path" 2
     kill "$server"
     wait "$server" || true
 }
 
-stage "install" install
-for version in 3.10 3.11 3.12 3.13; do
-    if runs "python$version" || runs micromamba; then
-        stage "python $version" python "$version"
-    else
-        skip "python $version" "neither python$version nor micromamba is installed"
-    fi
-done
-stage "node $(node --version)" says_ok node program.mjs
-stage "node 22" says_ok node_modules/node22/bin/node program.mjs
-stage "node 24" says_ok node_modules/node24/bin/node program.mjs
-stage "bun" says_ok node_modules/@oven/bun-linux-x64/bin/bun program.mjs
-stage "deno" says_ok node_modules/@deno/linux-x64-glibc/deno run --allow-all --node-modules-dir=manual program.mjs
-stage "the oldest typescript" env -C "$place" node node_modules/typescript57/bin/tsc --strict --noEmit --target es2022 \
-    --module nodenext --types node node_modules/@ponos/ponos/dist/index.d.mts
-stage "bundle" bundled
-stage "jest" env -C "$place" npx --no-install jest --rootDir . jest.test.cjs
-stage "vitest" env -C "$place" npx --no-install vitest run vitest.test.mjs
-stage "uvicorn" counts / uvicorn asgi:app --workers 2 --port PORT
-stage "gunicorn" counts / gunicorn wsgi:app --workers 2 --preload --bind 127.0.0.1:PORT
-stage "next: build" env -C "$place" npx --no-install next build
-stage "next" counts /api/visits node node_modules/next/dist/bin/next start --hostname 127.0.0.1 --port PORT
-tally
+# check NAME: runs the program for one runtime, tool or server.
+check() {
+    cd "$place"
+    case $1 in
+    node) says_ok node program.mjs ;;
+    node22 | node24) says_ok "node_modules/$1/bin/node" program.mjs ;;
+    bun) says_ok node_modules/@oven/bun-linux-x64/bin/bun program.mjs ;;
+    deno) says_ok node_modules/@deno/linux-x64-glibc/deno run --allow-all --node-modules-dir=manual program.mjs ;;
+    typescript57)
+        node node_modules/typescript57/bin/tsc --strict --noEmit --target es2022 \
+            --module nodenext --types node node_modules/@ponos/ponos/dist/index.d.mts
+        ;;
+    esbuild) bundled ;;
+    jest) npx --no-install jest --rootDir . jest.test.cjs ;;
+    vitest) npx --no-install vitest run vitest.test.mjs ;;
+    uvicorn) counts / uvicorn asgi:app --workers 2 --port PORT ;;
+    gunicorn) counts / gunicorn wsgi:app --workers 2 --preload --bind 127.0.0.1:PORT ;;
+    next)
+        npx --no-install next build
+        counts /api/visits node node_modules/next/dist/bin/next start --hostname 127.0.0.1 --port PORT
+        ;;
+    *) echo "there is no check for $1" >&2 && return 2 ;;
+    esac
+}
+
+"${@:?run make test-full ONLY=runtimes}"

@@ -1,138 +1,107 @@
 #!/usr/bin/env bash
-# Installs what building and testing need beyond the four toolchains: a JDK, Maven, redis-server, Postgres, PgBouncer, etcd, Prometheus, Chromium, openssl and ip (by apt), cargo-nextest, the tools of
-# tools/requirements.txt in .venv, the packages of bindings-node, tests/browser and tests/sidecar. Nothing else leaves this tree.
+# Installs programs that builds and tests need, unless they are there: tools/setup.sh NAME…
+# Each stage of tools/stages.toml names its own. Only those of `system_package` need root; all others go into this tree.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+source tools/setup/path.sh
+source tools/setup/installers.sh
 
-say() { printf 'setup: %s\n' "$*"; }
+setup_toolchains() {
+    require_version Rust 1.95 "$(rustc --version 2>/dev/null | cut -d ' ' -f 2)"
+    require_version Python 3.11 "$(python3 --version 2>/dev/null | cut -d ' ' -f 2)"
+    require_version Node 20 "$(node --version 2>/dev/null | tr -d v)"
+    require_version Go 1.26 "$(go version 2>/dev/null | cut -d ' ' -f 3 | sed 's/^go//')"
+    has cc || fail "a C compiler is needed, as cc: install gcc or clang"
+    has npm || fail "npm is needed: install it with Node"
+}
 
-# at_least NAME WANTED FOUND: fails with a sentence when a toolchain is missing or too old.
-at_least() {
-    if [ -z "$3" ] || [ "$(printf '%s\n%s\n' "$2" "$3" | sort -V | head -n 1)" != "$2" ]; then
-        say "$1 $2 or newer is needed, found: ${3:-none}" >&2
-        exit 1
+setup_redis() {
+    local server=${PONOS_REDIS_SERVER:-redis-server}
+    local cure="Install Redis 7 or Valkey with your package manager. If redis-server is then not in PATH, put its path into PONOS_REDIS_SERVER"
+    if ! runs "$server"; then
+        [ -z "${PONOS_REDIS_SERVER:-}" ] || fail "PONOS_REDIS_SERVER is $server, which does not run: correct or unset it"
+        unpack_redis || fail "redis-server is missing, and apt-get cannot fetch it. $cure"
     fi
+    require_version Redis 7.0 "$("$server" --version | sed -E 's/.* v=([^ ]*).*/\1/')" "$cure"
 }
 
-toolchains() {
-    at_least Rust 1.95 "$(rustc --version 2>/dev/null | cut -d ' ' -f 2)"
-    at_least Python 3.11 "$(python3 --version 2>/dev/null | cut -d ' ' -f 2)"
-    at_least Node 20 "$(node --version 2>/dev/null | tr -d v)"
-    at_least Go 1.26 "$(go version 2>/dev/null | cut -d ' ' -f 3 | sed 's/^go//')"
+unpack_redis() { unpack redis 'usr/bin/redis-*' redis-server redis-tools; }
+
+setup_redis_tools() { runs redis-cli redis-benchmark || unpack_redis; }
+setup_pgbouncer() { runs pgbouncer || unpack pgbouncer usr/sbin/pgbouncer pgbouncer; }
+setup_etcd() { { runs etcd && has etcdctl; } || unpack etcd 'usr/bin/etcd*' etcd-server etcd-client; }
+setup_prometheus() { runs prometheus promtool || unpack prometheus 'usr/bin/prom*' prometheus; }
+
+setup_postgres() {
+    local server
+    if compgen -G "${PONOS_POSTGRES_BIN:-/usr/lib/postgresql/*/bin}/postgres" >/dev/null; then return; fi
+    [ -z "${PONOS_POSTGRES_BIN:-}" ] || fail "PONOS_POSTGRES_BIN is $PONOS_POSTGRES_BIN, which has no postgres: correct or unset it"
+    server=$programs/bin/postgres
+    # The tests need the clients in the server's folder, also if the system has them.
+    runs "$server" || unpack postgres 'usr/lib/postgresql/*/bin/*' '?name(^postgresql-(client-)?[0-9]+$)'
 }
 
-# server PROGRAM PACKAGE…: installs the Debian packages, unless the program is there.
-server() {
-    local program=$1 root=()
-    shift
-    if command -v "$program" >/dev/null; then
-        say "$1: skipped, $(command -v "$program") is there"
-        return
-    fi
-    if [ "$(id -u)" -ne 0 ]; then root=(sudo); fi
-    if ! command -v apt-get >/dev/null || ! command -v "${root[0]:-apt-get}" >/dev/null; then
-        say "$program is missing, and apt-get cannot be run as root: install $*" >&2
-        exit 1
-    fi
-    say "$*: installing by apt-get"
-    ${root[@]+"${root[@]}"} apt-get -qq -o DPkg::Lock::Timeout=300 update
-    ${root[@]+"${root[@]}"} env DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300 \
-        install --no-install-recommends "$@" >/dev/null
+setup_chromium() { system_package "${PONOS_CHROMIUM:-chromium}" chromium; }
+setup_ip() { system_package ip iproute2; }
+setup_openssl() { system_package openssl openssl; }
+
+setup_jdk() {
+    system_package javac default-jdk-headless
+    system_package mvn maven
 }
 
-python_tools() {
-    local want
-    want="$(python3 --version) $(sha256sum <tools/requirements.txt)"
-    if [ "$(cat .venv/ponos-setup 2>/dev/null)" = "$want" ]; then
-        say "python tools: skipped, .venv is as tools/requirements.txt says"
-        return
-    fi
-    say "python tools: making .venv"
-    python3 -m venv --clear .venv
-    .venv/bin/pip install --quiet --requirement tools/requirements.txt
-    printf '%s\n' "$want" >.venv/ponos-setup
-}
+setup_micromamba() { has micromamba || fail "micromamba is needed, for servers from conda-forge: install it"; }
 
-# The Redis clients of tests/sidecar, in a folder of their own: the packages are tested without them.
-python_clients() {
-    if cmp --silent tests/sidecar/requirements.txt .venv/sidecar/ponos-setup; then
-        say "python clients: skipped, .venv/sidecar is as tests/sidecar/requirements.txt says"
-        return
-    fi
-    say "python clients: making .venv/sidecar"
-    rm -rf .venv/sidecar
-    .venv/bin/pip install --quiet --target .venv/sidecar --requirement tests/sidecar/requirements.txt
-    cp tests/sidecar/requirements.txt .venv/sidecar/ponos-setup
-}
-
-# The Postgres drivers of tests/postgres/transactions, likewise.
-python_drivers() {
-    local wanted=tests/postgres/transactions/requirements.txt
-    if cmp --silent "$wanted" .venv/transactions/ponos-setup; then
-        say "python drivers: skipped, .venv/transactions is as $wanted says"
-        return
-    fi
-    say "python drivers: making .venv/transactions"
-    rm -rf .venv/transactions
-    .venv/bin/pip install --quiet --target .venv/transactions --requirement "$wanted"
-    cp "$wanted" .venv/transactions/ponos-setup
-}
-
-# What the installed packages depend on: a changed answer means that they are to be installed again.
-node_state() {
-    node --version
-    sha256sum "$1/package.json"
-    if [ -f "$1/package-lock.json" ]; then sha256sum "$1/package-lock.json"; fi
-}
-
-# The lock file leaves out where packages were downloaded from: that is the business of each machine. `npm ci` takes
-# such a file for incomplete where a package has a variant for each platform, so `npm install` keeps to it instead.
-node_packages() {
-    if [ "$(cat "$1/node_modules/.ponos-setup" 2>/dev/null)" = "$(node_state "$1")" ]; then
-        say "node packages: skipped, $1/node_modules is as package.json says"
-        return
-    fi
-    say "node packages: npm install in $1"
-    (cd "$1" && npm install --no-save --omit-lockfile-registry-resolved --no-audit --no-fund --loglevel=error)
-    mkdir -p "$1/node_modules"
-    node_state "$1" >"$1/node_modules/.ponos-setup"
-}
-
-# It runs each Rust test in a process of its own. conda-forge has it built; compiling it takes some minutes.
-nextest() {
+setup_nextest() {
     local version=0.9.132
-    if PATH=$PWD/target/nextest/bin:$PATH command -v cargo-nextest >/dev/null; then
-        say "cargo-nextest: skipped, it is there"
-        return
-    fi
-    say "cargo-nextest: installing into target/nextest"
-    if command -v micromamba >/dev/null &&
-        micromamba create --yes --quiet --prefix "$PWD/target/nextest" --channel conda-forge "cargo-nextest=$version"; then
-        return
-    fi
-    CARGO_PROFILE_DEV_DEBUG=0 cargo install --quiet --locked --debug --root target/nextest "cargo-nextest@$version"
+    runs cargo-nextest || conda_program cargo-nextest "$version" ||
+        CARGO_PROFILE_DEV_DEBUG=0 cargo install --quiet --locked --debug --force --root "$programs" "cargo-nextest@$version"
 }
 
-toolchains
-# Packages need no servers, which only apt can install.
-if [ "${1:-}" = packaging ]; then python_tools; node_packages bindings-node; exit; fi
-server javac default-jdk-headless
-server mvn maven
-server "${PONOS_REDIS_SERVER:-redis-server}" redis-server
-server redis-benchmark redis-tools
-server "$(compgen -G "${PONOS_POSTGRES_BIN:-/usr/lib/postgresql/*/bin}/postgres" | tail -n 1 | grep . || echo postgres)" postgresql
-server /usr/sbin/pgbouncer pgbouncer
-server etcd etcd-server
-server etcdctl etcd-client
-server openssl openssl
-server ip iproute2
-server prometheus prometheus
-server "${PONOS_CHROMIUM:-chromium}" chromium
-nextest
-python_tools
-python_clients
-python_drivers
-node_packages bindings-node
-node_packages tests/browser
-node_packages tests/sidecar
-node_packages tests/postgres/transactions
+setup_actionlint() {
+    local version=1.7.12
+    runs actionlint || conda_program actionlint "$version" ||
+        GOBIN=$programs/bin go install "github.com/rhysd/actionlint/cmd/actionlint@v$version"
+}
+
+setup_pytest() { python_packages .venv tools/requirements/pytest.txt; }
+setup_mypy() { python_packages .venv tools/requirements/mypy.txt; }
+setup_frameworks() { python_packages .venv tools/requirements/frameworks.txt; }
+setup_typescript() { node_packages bindings-node; }
+setup_playwright() { node_packages tests/browser; }
+
+setup_linters() {
+    python_packages .venv tools/requirements/linters.txt
+    node_packages bindings-node
+}
+
+setup_packaging() {
+    setup_typescript
+    # The installed wheel finds its dependency, and the tools of its tests, in .venv. It should not find zig there.
+    setup_pytest
+    python_packages .venv tools/requirements/maturin.txt
+    python_packages target/packaging tools/packaging/requirements.txt
+}
+
+setup_redis_clients() {
+    python_folder .venv/sidecar tests/sidecar/requirements.txt
+    node_packages tests/sidecar
+}
+
+setup_postgres_drivers() {
+    python_folder .venv/transactions tests/postgres/transactions/requirements.txt
+    node_packages tests/postgres/transactions
+}
+
+known=$(compgen -A function setup_ | sed 's/^setup_//; y/_/-/' | paste -s -d ' ' -)
+[ $# -gt 0 ] || fail "name some of these: $known"
+for name; do
+    [[ " $known " == *" $name "* ]] || fail "unknown name '$name'; choose from: $known"
+done
+
+# Test programs that run side by side may all ask for Redis. macOS has no flock, and only builds packages.
+mkdir -p "$programs/bin"
+exec 9>"$programs/lock"
+if has flock; then flock 9; fi
+
+for name; do "setup_${name//-/_}"; done

@@ -14,10 +14,12 @@ cd "$(dirname "$0")/.."
 
 export CARGO_TARGET_DIR=$PWD/target/sim
 export RUSTFLAGS="--cfg tokio_unstable"
-export PATH=$PWD/target/nextest/bin:$PATH
+source tools/setup/path.sh
 # Simulated tests do not wait, so more of them than cores would only take each other's caches.
 export NEXTEST_TEST_THREADS=${NEXTEST_TEST_THREADS:-num-cpus}
 profile=${PONOS_SIM_PROFILE:-sim}
+
+case ${1:-} in test | list) tools/setup.sh nextest ;; esac
 
 case ${1:-} in
 test) exec cargo nextest run --cargo-profile "$profile" --package ponos-sim "${@:2}" ;;

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The tests of the installed packages, for tools/stages.toml: one function for each stage. To be sourced at the root.
-# After install_packages the stages may run side by side: they share no port, server or folder.
+# Once the packages are installed, the stages may run side by side: they share no port, server or folder.
 #
 #   PONOS_FULL=1                           adds the bounds in real time, and every language on every engine
 #   PONOS_PRIMITIVE=map|stream|pool|ring   leaves only that primitive's tests in the languages' suites, the scenarios and cross
@@ -16,11 +16,6 @@ if [ "${PONOS_FULL:-}" != 1 ] && [ -x "$rust_linkers/ld.lld" ]; then
     export PATH=$PATH:$rust_linkers CGO_LDFLAGS=-fuse-ld=lld
 fi
 
-install_packages() {
-    tools/package.sh all
-    tools/install.sh all
-}
-
 # subjects: a regular expression for the names of the test files of PONOS_PRIMITIVE, without `test` and the extension.
 # Scenario files begin with the name of their primitive, and Kotlin's tests have it as a tag.
 subjects() {
@@ -34,11 +29,11 @@ subjects() {
     esac
 }
 
-# test_files FOLDER: the test files of a binding that are to run.
+# test_files FOLDER…: the test files of a binding that are to run.
 test_files() {
     local names
     names=$(subjects) || return
-    printf '%s\n' "$1"/* | grep -E "/(test_($names)\.py|($names)(\.test\.[cm]?js|_test\.go))$"
+    find "$@" -maxdepth 1 | sort | grep -E "/(test_($names)\.py|($names)(\.test\.[cm]?js|_test\.go))$"
 }
 
 # test_python ARGUMENT…: pytest, with paths from the root of this tree.
@@ -63,13 +58,13 @@ test_rings() { test_python tests/rings; }
 test_sidecar() { test_python tests/sidecar; }
 test_monitoring() { test_python tests/monitoring; }
 
-# The tests are copied: in Node an import is looked for upwards from the file that has it.
+# test_node FOLDER…. The tests are copied: in Node an import is looked for upwards from the file that has it.
 test_node() (
     local files
     cd "$PONOS_INSTALLED/node" || return
     rm -rf tests
     cp -R "$PONOS_ROOT/bindings-node/tests" tests
-    mapfile -t files < <(test_files tests)
+    mapfile -t files < <(test_files "$@")
     node --test --test-concurrency=2 --test-reporter=spec "${files[@]:?no tests}"
 )
 
@@ -94,12 +89,13 @@ go_tests() (
     name=$(awk '$1 == "module" { print $2 }' "$PONOS_ROOT/bindings-go/go.mod")
     cd "$PONOS_INSTALLED/go" || return
     export GOENV=$PWD/goenv
-    go test -count=1 -vet=off -timeout 20m "$@" "$name/..." | name_what_hangs
+    go test -count=1 -v -vet=off -timeout 20m "$@" "$name/..." | name_what_hangs
 )
 
 # The race detector takes memory itself, so the tests that measure memory run without it.
 test_go() {
     local names
+    export PONOS_CI=1
     if [ -n "${PONOS_PRIMITIVE:-}" ]; then
         names=$(test_files bindings-go | xargs sed -n 's/^func \(Test[^(]*\)(.*/\1/p' | paste -s -d '|')
         go_tests -race -run "^($names)$"
@@ -107,7 +103,7 @@ test_go() {
     fi
     if [ "${PONOS_FULL:-}" = 1 ]; then go_tests -race "$@"; else go_tests -race -skip LeaveNoMemory "$@"; fi
     # Go moves a test between threads, and glibc's arena for each of them keeps freed memory, which would count as a leak.
-    MALLOC_ARENA_MAX=1 go_tests -run LeaveNoMemory "$@"
+    MALLOC_ARENA_MAX=1 go -C bindings-go test -count=1 -v -run LeaveNoMemory "$@" | name_what_hangs
 }
 
 # A stage that needs these programs compiles them itself if this has not run.
@@ -122,7 +118,6 @@ test_kotlin() {
 }
 
 # These need the programs of the crate ponos-tests.
-test_scenarios() { target/debug/scenarios "$@"; }
 test_cross() { target/debug/cross; }
 test_parity() { target/debug/parity; }
 test_readme() { target/debug/readme; }
@@ -131,7 +126,6 @@ test_readme() { target/debug/readme; }
 # Those that kill processes need them to be still at work then, which depends on the machine's pace.
 test_demos() {
     export PONOS_BUILT=1 PONOS_PROFILE=dev
-    tools/demo.sh
     tools/demo.sh --pool --lang all
     if [ "${PONOS_FULL:-}" = 1 ]; then
         tools/demo.sh --lang all
@@ -141,6 +135,6 @@ test_demos() {
         python3 tests/postgres/with_server.py tools/demo.sh --pool --lang all --url
         tools/demo.sh --ring
     else
-        echo "skipped the demos that kill processes: bounds in real time, for PONOS_FULL=1"
+        echo "SKIPPED the demos that kill processes: bounds in real time, for PONOS_FULL=1"
     fi
 }

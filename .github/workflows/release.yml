@@ -14,17 +14,17 @@ defaults:
     shell: bash
 
 jobs:
-  test:
+  version:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0
-      - uses: ./.github/actions/toolchains
       - name: Check that the tag names the version
         if: github.ref_type == 'tag'
-        run: diff <(echo "$GITHUB_REF_NAME") <(cargo pkgid --package ponos | sed 's/.*[#@]/v/')
-      - run: make test
+        run: grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
+
+  test:
+    needs: [version]
+    uses: ./.github/workflows/ci.yml
 
   package:
     strategy:
@@ -43,14 +43,16 @@ jobs:
       - if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install --yes redis-server
       - if: runner.os == 'macOS'
-        run: brew install bash redis # tools/stages.sh needs a newer bash than Apple's
+        run: brew install bash redis # tools/installs.sh needs a newer bash than Apple's
       - name: Build the packages, install them as the README says, and run its program
-        run: ONLY='release|copy of the tree|from a package' tools/installs.sh
+        run: |
+          PONOS_TRIAL=1 tools/release.sh
+          for language in go python node kotlin rust; do tools/installs.sh installs "$language" package; done
       - name: Run the scenarios on the installed packages
         run: |
           tools/install.sh all
           cargo build --package ponos-tests --bins
-          PONOS_ROOT=$PWD PONOS_INSTALLED=$PWD/target/installed target/debug/scenarios
+          target/debug/scenarios
       - uses: actions/upload-artifact@v5
         with:
           name: ${{ matrix.platform }}

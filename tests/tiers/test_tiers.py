@@ -1,19 +1,18 @@
 """The runner of the test tiers, on small tables of real commands."""
 
+import re
 import sys
 from pathlib import Path
 
-import pytest
-
-sys.path.insert(0, str(Path(__file__).parents[2] / "tools/tiers"))
-
 import main
-import scheduler
+import pytest
 import table
 
 HEAD = """
-limit = 100
-tiers = { test = { environment = { COLOUR = "green" } }, full = { environment = {}, serial = true } }
+expected_skips = ["for another tier"]
+tiers.test = { environment = { COLOUR = "green" }, hang_minutes = 5 }
+tiers.full = { environment = {}, serial = true, hang_minutes = 5 }
+tiers.impatient = { environment = {}, hang_minutes = 0.005 }
 lanes = { tests = { width = 2 }, serial = { width = 1 } }
 [stages]
 """
@@ -23,12 +22,12 @@ lanes = { tests = { width = 2 }, serial = { width = 1 } }
 def in_an_empty_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(main, "PRELUDE", "")
-    monkeypatch.setattr(scheduler, "PATIENCE", 60)
     monkeypatch.delenv("BUILT", raising=False)
 
 
-def stage(name, command, budget=5, lane="tests", needs=()):
-    return f"{name} = {{ run = '{command}', tiers = ['test', 'full'], budget = {budget}, lane = '{lane}', needs = {[*needs]} }}\n"
+def stage(name, command, tiers=("test", "full"), **settings):
+    fields = "".join(f", {key} = {value!r}" for key, value in settings.items())
+    return f"'{name}' = {{ run = '{command}', tiers = {[*tiers]}{fields} }}\n"
 
 
 def passes(*stages, tier="test"):
@@ -62,21 +61,93 @@ def test_a_failure_fails_the_run_and_skips_only_what_needs_it(capsys):
     )
     report = capsys.readouterr().out
     assert "the cause" in report
-    assert report.endswith("1 passed, 1 failed, 1 skipped\n")
+    assert report.endswith("1 passed, 1 failed, 1 not run\n")
 
 
-def test_the_budget_counts_the_processor_time_of_children_and_no_waiting(capsys):
-    spin = f'({sys.executable} -c "from time import process_time as t; any(t() > 0.5 for _ in iter(int, 1))"); true'
-    assert passes(stage("waits", "sleep 0.6", budget=0.25), stage("slow", spin, budget=0.45))
-    assert not passes(stage("slow", spin, budget=0.25))
-    assert "times its budget" in capsys.readouterr().out
-    assert passes(stage("setup", spin, budget=0.25).replace("{", "{ is_enforced = false,"))
+def test_the_report_has_the_processor_time_of_children(capsys):
+    spin = f'({sys.executable} -c "from time import process_time as t; any(t() > 1 for _ in iter(int, 1))"); true'
+    assert passes(stage("slow", spin))
+    assert re.search(r" [1-9]  slow\n", capsys.readouterr().out)
 
 
-def test_a_stage_that_hangs_is_ended(monkeypatch, capsys):
-    monkeypatch.setattr(scheduler, "PATIENCE", 0)
-    assert not passes(stage("stuck", "sleep 600", budget=0.05))
+def test_a_stage_that_hangs_is_ended(capsys):
+    assert not passes(stage("stuck", "sleep 600", tiers=["impatient"]), tier="impatient")
     assert "it hangs" in capsys.readouterr().out
+
+
+def test_a_tier_repeats_no_stage_of_the_one_before(monkeypatch):
+    stages = [
+        stage("build", "mkdir built", tiers=[]),
+        stage("quick", "mkdir built/quick", tiers=["test"], needs=["build"]),
+        stage("slow", "mkdir built/slow", tiers=["full"], needs=["build"]),
+    ]
+    assert passes(*stages)
+    monkeypatch.setenv("AFTER", "test")
+    assert passes(*stages, tier="full")
+    assert Path("built/slow").exists()
+
+
+def write_setup(command):
+    script = Path("tools/setup.sh")
+    script.parent.mkdir()
+    script.write_text(f"#!/bin/sh\n{command}\n")
+    script.chmod(0o755)
+
+
+def test_only_the_programs_of_the_selected_stages_are_installed():
+    write_setup('echo "$@" >installed')
+    assert passes(
+        stage("quick", "grep -x redis installed", programs=["redis"]),
+        stage("slow", "true", tiers=["full"], programs=["chromium"]),
+    )
+
+
+def test_a_failed_setup_ends_the_run_at_once(capsys):
+    write_setup("echo install redis; false")
+    assert not passes(stage("build", "sleep 600"), stage("tests", "true", programs=["redis"]))
+    report = capsys.readouterr().out
+    assert "install redis" in report
+    assert report.endswith("0 passed, 1 failed, 2 not run\n")
+
+
+def test_a_row_makes_a_stage_for_each_value():
+    assert passes(
+        stage("build {}", "touch {}", each=["go", "node"]),
+        stage("tests", "rm go node", needs=["build go", "build node"]),
+    )
+
+
+#: A file with a skipped test, and the command that runs it.
+SKIPPING_SUITES = {
+    "test_a.py": (
+        'import pytest\ndef test_a(): pytest.skip("REASON")',
+        f"{sys.executable} -m pytest -ra --color=yes",
+    ),
+    "a.test.cjs": (
+        'require("node:test").test("a", (t) => t.skip("REASON"))',
+        "node --test --test-reporter=spec",
+    ),
+    "b.test.cjs": (
+        'require("node:test").test("b", (t) => t.skip("REASON"))',
+        "node --test --test-reporter=tap",
+    ),
+    "a_test.go": ('package a; import "testing"; func TestA(t *testing.T) { t.Skip("REASON") }', "go test -v"),
+}
+
+
+@pytest.mark.parametrize("file", SKIPPING_SUITES)
+@pytest.mark.parametrize(
+    ("reason", "strict", "has_passed"),
+    [("it needs root", "0", True), ("it needs root", "1", False), ("for another tier", "1", True)],
+)
+def test_an_unexpected_skip_is_named_and_fails_a_strict_run(
+    monkeypatch, capsys, file, reason, strict, has_passed
+):
+    source, command = SKIPPING_SUITES[file]
+    Path(file).write_text(source.replace("REASON", reason))
+    monkeypatch.setenv("STRICT", strict)
+    assert passes(stage("suite", f"{command} {file}")) == has_passed
+    assert (reason in capsys.readouterr().out.splitlines()[-2]) == (reason == "it needs root")
 
 
 def test_only_selects_stages_with_what_they_need(monkeypatch):
@@ -95,12 +166,9 @@ def test_only_selects_stages_with_what_they_need(monkeypatch):
         passes(*stages)
 
 
-@pytest.mark.parametrize(
-    ("row", "error"), [({"budget": 101}, "limit is 100"), ({"needs": ["absent"]}, "absent")]
-)
-def test_a_wrong_table_is_refused(row, error):
-    with pytest.raises(table.TableError, match=error):
-        passes(stage("tests", "true", **row))
+def test_a_wrong_table_is_refused():
+    with pytest.raises(table.TableError, match="absent"):
+        passes(stage("tests", "true", needs=["absent"]))
 
 
 def test_the_end_of_the_output_names_the_tests_that_have_failed(capsys):

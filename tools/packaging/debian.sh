@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Unpacks packages of Debian into a folder: debian.sh FOLDER ARCHITECTURE [--with-dependencies] PACKAGE…
+# Unpacks packages of Debian into a folder: debian.sh FOLDER ARCHITECTURE [--with-dependencies|--with-missing-dependencies] PACKAGE…
 # apt gets a state of its own, so this needs no root, and the machine gets neither a package nor a second architecture.
 set -euo pipefail
 
 folder=$1 architecture=$2
 shift 2
 state=$(cd "$(dirname "$0")/../.." && pwd)/target/toolchains/apt-$architecture
-command -v apt-get >/dev/null || { echo "apt-get of Debian 12 is needed, to fetch: $*" >&2 && exit 1; }
+command -v apt-get >/dev/null || { echo "apt-get of Debian is needed, to fetch: $*" >&2 && exit 1; }
 
 apt() {
     apt-get -qq -o "Dir::State=$state" -o "Dir::State::status=$state/status" -o "Dir::Cache=$state" \
@@ -15,10 +15,10 @@ apt() {
 
 rm -rf "$state/archives"
 mkdir -p "$folder" "$state/lists/partial" "$state/archives/partial"
-touch "$state/status"
+if [ "$1" = --with-missing-dependencies ]; then cp /var/lib/dpkg/status "$state/status"; else : >"$state/status"; fi
 apt update
-if [ "$1" = --with-dependencies ]; then
-    apt install --download-only --no-install-recommends "${@:2}"
+if [[ $1 == --with-* ]]; then
+    apt install --download-only --reinstall --no-install-recommends "${@:2}"
 else
     (cd "$state/archives" && apt download "$@")
 fi

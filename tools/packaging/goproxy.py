@@ -4,7 +4,7 @@
 
 The version is the workspace's. The Rust side of the module and build output are left out;
 so are the libraries of other platforms, which may be of an older build. Further files are added at its top.
-Beside each static library the zip gets a Go constant with the library's checksum: Go's build cache looks
+Beside each static library the zip and the tree get a Go constant with the library's checksum: Go's build cache looks
 at Go files only, and would go on linking the last build's library.
 """
 
@@ -19,7 +19,7 @@ from pathlib import Path
 
 LEFT_OUT_FOLDERS = {"ffi", "src", "target", "vendor", "node_modules", "__pycache__"}
 LEFT_OUT_SUFFIXES = {".rs"}
-LEFT_OUT_NAMES = {"Cargo.toml", "Cargo.lock", "cbindgen.toml"}
+LEFT_OUT_NAMES = {"Cargo.toml", "Cargo.lock", "cbindgen.toml", "checksum.go"}
 LONG_AGO = (2026, 1, 1, 0, 0, 0)
 COMPRESSION = 1 if os.environ.get("PONOS_PROFILE") == "dev" else 6
 
@@ -88,7 +88,9 @@ def write_zip(target: Path, root: Path, platform: str, prefix: str, added: list[
                 add(path, path.read_bytes())
             elif path.parent.name == platform:
                 add(path, path.read_bytes())
-                add(path.parent / "checksum.go", stamp(path).encode())
+                checksum = path.parent / "checksum.go"
+                checksum.write_text(stamp(path))
+                add(checksum, checksum.read_bytes())
                 if platform == "linux_amd64":
                     add(path.parent / "glibc.go", glibc_check(path).encode())
         for path in added:

@@ -9,17 +9,12 @@ from collections.abc import Generator
 from dataclasses import dataclass
 from pathlib import Path
 
-from table import Lane, Stage
-
-# A stage fails when it has used this many times its budget.
-TOLERANCE = 2
-# A stage hangs when it has run for this many seconds, and for five times its budget on top.
-PATIENCE = 900.0
+from table import Lane, Stage, Tier
 
 
 @dataclass(frozen=True)
 class Outcome:
-    """The end of a stage. One without a log was skipped."""
+    """The end of a stage. One without a log has not run."""
 
     stage: Stage
     failure: str | None
@@ -60,7 +55,7 @@ class Process:
             os.killpg(self.pid, signal.SIGTERM)
             os.killpg(self.pid, signal.SIGCONT)
 
-    def poll(self) -> Outcome | None:
+    def poll(self, hang_minutes: float) -> Outcome | None:
         """The outcome, if the stage has ended."""
         now = time.monotonic()
         wall = now - self.began
@@ -68,23 +63,21 @@ class Process:
         self.polled = now
         ended, status, usage = os.wait4(self.pid, os.WNOHANG)
         if not ended:
-            if self.stage.is_enforced and self.granted > PATIENCE + 5 * self.stage.budget:
+            if self.granted > hang_minutes * 60:
                 self.hangs = True
                 self.stop()
                 os.kill(self.pid, signal.SIGKILL)
             return None
         self.stop()
         processor = usage.ru_utime + usage.ru_stime
-        return Outcome(self.stage, self.failure(status, processor), self.log, processor, wall)
+        return Outcome(self.stage, self.failure(status), self.log, processor, wall)
 
-    def failure(self, status: int, processor: float) -> str | None:
+    def failure(self, status: int) -> str | None:
         """Why the stage has failed, if it has."""
         if self.hangs:
             return "it hangs"
         if status != 0:
             return f"exit status {os.waitstatus_to_exitcode(status)}"
-        if self.stage.is_enforced and processor >= TOLERANCE * self.stage.budget:
-            return f"it took {processor / self.stage.budget:.1f} times its budget in tools/stages.toml"
         return None
 
 
@@ -102,7 +95,7 @@ def has_room(stage: Stage, running: list[Process], lanes: dict[str, Lane], seria
 
 
 def run(
-    stages: list[Stage], lanes: dict[str, Lane], serial: bool, prelude: str, logs: Path
+    stages: list[Stage], lanes: dict[str, Lane], tier: Tier, prelude: str, logs: Path
 ) -> Generator[Outcome, None, None]:
     """Starts each stage when those that it needs have passed and its lane has room. Earlier stages go first."""
     waiting = list(stages)
@@ -116,12 +109,12 @@ def run(
                     waiting.remove(stage)
                     failed.add(stage.name)
                     yield Outcome(stage, f"it needs {min(missing)!r}")
-                elif passed.issuperset(stage.needs) and has_room(stage, running, lanes, serial):
+                elif passed.issuperset(stage.needs) and has_room(stage, running, lanes, tier.serial):
                     waiting.remove(stage)
                     running.append(Process(stage, lanes[stage.lane], prelude, logs))
             time.sleep(0.05)
             for process in list(running):
-                if outcome := process.poll():
+                if outcome := process.poll(tier.hang_minutes):
                     running.remove(process)
                     (failed if outcome.failure else passed).add(outcome.stage.name)
                     yield outcome

@@ -5,6 +5,8 @@ import tomllib
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+SETUP_STAGE = "setup"
+
 
 class TableError(Exception):
     """The table is wrong, or has nothing for the request."""
@@ -24,6 +26,7 @@ class Tier:
 
     environment: dict[str, str]
     serial: bool = False
+    hang_minutes: float = 30
 
 
 @dataclass(frozen=True)
@@ -32,17 +35,10 @@ class Stage:
 
     name: str
     run: str
-    tiers: list[str]
-    budget: float
-    full_budget: float | None = None
-    is_enforced: bool = True
+    tiers: list[str] = field(default_factory=list)
     lane: str = "tests"
     needs: list[str] = field(default_factory=list)
-
-    def in_run(self, tier: str, selected: set[str]) -> "Stage":
-        """This stage with the budget and the needs that it has in one run."""
-        budget = self.full_budget if tier == "full" and self.full_budget else self.budget
-        return replace(self, budget=budget, needs=[name for name in self.needs if name in selected])
+    programs: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -52,37 +48,76 @@ class Table:
     stages: list[Stage]
     lanes: dict[str, Lane]
     tiers: dict[str, Tier]
-    limit: float
+    expected_skips: list[str]
 
-    def budget(self, tier: str) -> float:
-        """The sum of the budgets of a tier."""
-        return sum(stage.budget for stage in self.select(tier, ""))
+    def select(self, tier: str, pattern: str = "", is_built: bool = False, after: str = "") -> list[Stage]:
+        """The stages of a tier whose names match, with all that they need unless that is built.
 
-    def select(self, tier: str, pattern: str, is_built: bool = False) -> list[Stage]:
-        """The stages of a tier whose names match, with all that they need unless that is built."""
+        `after` names a tier that has just passed. Its stages are left out.
+        """
+        wanted = self.matching(tier, pattern)
+        for stage in reversed(self.stages):
+            if stage.name in wanted and not is_built:
+                wanted.update(stage.needs)
+        if after:
+            wanted -= {stage.name for stage in self.select(after)}
+        return [
+            replace(stage, needs=[name for name in stage.needs if name in wanted])
+            for stage in self.stages
+            if stage.name in wanted
+        ]
+
+    def matching(self, tier: str, pattern: str) -> set[str]:
+        """The names of a tier's stages that match a regular expression."""
         if tier not in self.tiers:
             raise TableError(f"there is no tier {tier!r}; choose one of {', '.join(self.tiers)}")
         names = [stage.name for stage in self.stages if tier in stage.tiers]
         try:
-            wanted = {name for name in names if re.search(pattern, name)}
+            found = {name for name in names if re.search(pattern, name)}
         except re.error as error:
             raise TableError(f"ONLY={pattern} is not a regular expression: {error}") from error
-        if not wanted:
+        if not found:
             raise TableError("\n  ".join([f"ONLY={pattern} matches none of these stages:", *names]))
-        for stage in reversed(self.stages):
-            if stage.name in wanted and not is_built:
-                wanted.update(stage.needs)
-        return [stage.in_run(tier, wanted) for stage in self.stages if stage.name in wanted]
+        return found
+
+
+def programs_of(stages: list[Stage]) -> list[str]:
+    """The programs that some stages need, each once."""
+    return list(dict.fromkeys(program for stage in stages for program in stage.programs))
+
+
+def with_setup(stages: list[Stage]) -> list[Stage]:
+    """Adds a first stage, which installs the programs of the others. Stages without programs do not wait for it."""
+    programs = programs_of(stages)
+    if not programs:
+        return stages
+    setup = Stage(SETUP_STAGE, " ".join(["tools/setup.sh", *programs]))
+    others = [replace(each, needs=[SETUP_STAGE, *each.needs]) if each.programs else each for each in stages]
+    return [setup, *others]
+
+
+def expand(stage: Stage, values: list[str] | None) -> list[Stage]:
+    """The stages of a row: one for each of its values, which replaces `{}` in the name and the command."""
+    if values is None:
+        return [stage]
+    return [
+        replace(stage, name=stage.name.replace("{}", value), run=stage.run.replace("{}", value))
+        for value in values
+    ]
 
 
 def read(path: Path) -> Table:
     """Reads and checks a table."""
     data = tomllib.loads(path.read_text())
+    stages: list[Stage] = []
+    for name, row in data["stages"].items():
+        values = row.pop("each", None)
+        stages += expand(Stage(name, **row), values)
     table = Table(
-        stages=[Stage(name, **row) for name, row in data["stages"].items()],
+        stages=stages,
         lanes={name: Lane(**row) for name, row in data["lanes"].items()},
         tiers={name: Tier(**row) for name, row in data["tiers"].items()},
-        limit=data["limit"],
+        expected_skips=data["expected_skips"],
     )
     earlier: set[str] = set()
     for stage in table.stages:
@@ -94,9 +129,4 @@ def read(path: Path) -> Table:
                 f"the stage {stage.name!r} names {sorted(unknown)}, which no line above it defines"
             )
         earlier.add(stage.name)
-    planned = table.budget("test")
-    if planned > table.limit:
-        raise TableError(
-            f"the budgets of `make test` are {planned:.0f} s, and the limit is {table.limit:.0f} s"
-        )
     return table

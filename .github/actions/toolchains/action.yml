@@ -1,5 +1,5 @@
 name: Toolchains
-description: Installs the toolchains that CONTRIBUTING.md asks for, and the tools of packaging
+description: Installs the toolchains that CONTRIBUTING.md asks for
 runs:
   using: composite
   steps:
@@ -21,4 +21,3 @@ runs:
       run: |
         rustup toolchain install 1.95 --profile minimal --component clippy,rustfmt
         rustup default 1.95
-        tools/setup.sh packaging

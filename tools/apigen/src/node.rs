@@ -101,7 +101,7 @@ fn formatted(text: &str, name: &str, root: &Path) -> Result<String, String> {
     let package = root.join("bindings-node");
     let mut biome = Command::new(package.join("node_modules/.bin/biome"));
     biome.args(["check", "--write", &format!("--stdin-file-path=ts/{name}.ts")]).current_dir(package);
-    through(biome, text).map_err(|error| format!("{error}; make setup installs biome"))
+    through(biome, text).map_err(|error| format!("{error}; make generate installs biome"))
 }
 
 /// A type's name as that of a function.

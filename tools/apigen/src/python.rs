@@ -94,7 +94,7 @@ fn formatted(text: &str, name: &str, root: &Path) -> Result<String, String> {
         let mut ruff = Command::new(root.join(".venv/bin/ruff"));
         ruff.args(arguments).args(["--quiet", "--no-cache", "--config"]).arg(root.join("ruff.toml"));
         ruff.args([&format!("--stdin-filename={name}"), "-"]);
-        text = through(ruff, &text).map_err(|error| format!("{error}; make setup installs ruff"))?;
+        text = through(ruff, &text).map_err(|error| format!("{error}; make generate installs ruff"))?;
     }
     Ok(text)
 }
