@@ -19,6 +19,10 @@ else
 PLATFORM :=
 endif
 
+# It is a regular expression, in which make must leave `$` alone.
+override ONLY := $(value ONLY)
+export ONLY
+
 TIER := python3 -B tools/tiers/main.py
 # In `make ci` and `make test-full`, a test that cannot run is a failure.
 ci test-full: export STRICT ?= 1

@@ -16,7 +16,7 @@ var comingFrom string
 
 // The lines of docs/coming-from.md for users of asynq and Pulse are those of the tests below, which run them.
 func TestTheLinesForUsersOfGoAreTested(t *testing.T) {
-	page, err := os.ReadFile(inRepository("docs/coming-from.md"))
+	page, err := os.ReadFile(ponos.InRepository("docs/coming-from.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

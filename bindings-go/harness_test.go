@@ -58,8 +58,8 @@ func needsProc(t testing.TB) {
 	}
 }
 
-// inRepository is the absolute path of a file. Stages that test the installed module name the repository by a variable.
-func inRepository(path string) string {
+// InRepository is the absolute path of a file. Stages that test the installed module name the repository by a variable.
+func InRepository(path string) string {
 	return ok(filepath.Abs(filepath.Join(orDefault(os.Getenv("PONOS_ROOT"), ".."), path)))
 }
 
@@ -127,7 +127,7 @@ func redis(t *testing.T) server {
 	t.Helper()
 	program, err := exec.LookPath(orDefault(os.Getenv("PONOS_REDIS_SERVER"), "redis-server"))
 	if err != nil && os.Getenv("PONOS_REDIS_SERVER") == "" {
-		program, err = exec.LookPath(inRepository("target/programs/bin/redis-server"))
+		program, err = exec.LookPath(InRepository("target/programs/bin/redis-server"))
 	}
 	if err != nil {
 		t.Fatalf("there is no redis-server; run make develop, or name one in PONOS_REDIS_SERVER: %v", err)

@@ -10,4 +10,4 @@ if [ -z "${PONOS_BUILT:-}" ]; then
     tools/install.sh all
 fi
 tools/api.sh --write "$version"
-target/installed/python/bin/python -B tests/formats/record.py
+PYTHONPATH=$PWD/tests/support/python target/installed/python/bin/python -B tests/formats/record.py

@@ -131,6 +131,7 @@ test_demos() {
         tools/demo.sh --lang all
         rm -f target/demo/flights.db*
         tools/demo.sh --lang all --url sqlite://target/demo/flights.db
+        export PYTHONPATH=$PWD/tests/support/python
         python3 tests/postgres/with_server.py tools/demo.sh --lang all --url
         python3 tests/postgres/with_server.py tools/demo.sh --pool --lang all --url
         tools/demo.sh --ring

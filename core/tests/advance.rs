@@ -11,7 +11,7 @@ use std::time::Duration;
 use ponos::pool::{Handlers, Job, Overlap, ScheduleOptions, TaskOptions, When};
 use ponos::stream::{PublishOptions, SinkOptions};
 use ponos::{ErrorKind, Event, Ponos, Result, SetOptions};
-use ponos_test_support::{ran_in_own_process, soon, spent};
+use ponos_test_support::{ran_in_own_process, soon, spent, test_clock_url};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
@@ -21,7 +21,7 @@ async fn entries_expire_in_their_order() -> Result<()> {
     if ran_in_own_process() {
         return Ok(());
     }
-    let client = Ponos::open("memory://expire?clock=test").await?;
+    let client = Ponos::open(test_clock_url()).await?;
     let map = client.map("m").await?;
     let mut watcher = map.watch("*");
     for (key, hours) in [("late", 3), ("soon", 1), ("next", 2)] {
@@ -49,7 +49,7 @@ async fn events_are_delayed_and_delivered_again_when_that_is_due() -> Result<()>
     if ran_in_own_process() {
         return Ok(());
     }
-    let client = Ponos::open("memory://delay?clock=test").await?;
+    let client = Ponos::open(test_clock_url()).await?;
     let stream = client.stream("s").await?;
     let options = SinkOptions::default().ack_wait(HOUR).backoff([HOUR * 2]);
     let sink = stream.sink_with("g", options).await?;
@@ -79,7 +79,7 @@ async fn an_event_that_no_handler_can_process_does_not_keep_its_group_busy() -> 
     if ran_in_own_process() {
         return Ok(());
     }
-    let client = Ponos::open("memory://poison?clock=test").await?;
+    let client = Ponos::open(test_clock_url()).await?;
     let stream = client.stream("s").await?;
     let serving = stream.serve("g", async |_, _| Err::<(), _>("never")).await?;
     stream.publish("t", "poison").await?;
@@ -96,7 +96,7 @@ async fn deadlines_pass_and_time_goes_on_by_itself() -> Result<()> {
     if ran_in_own_process() {
         return Ok(());
     }
-    let client = Ponos::open("memory://deadline?clock=test").await?;
+    let client = Ponos::open(test_clock_url()).await?;
     let stream = client.stream("s").await?;
     let asks = {
         let stream = stream.clone();
@@ -123,7 +123,7 @@ async fn a_task_waits_from_the_moment_at_which_it_is_due() -> Result<()> {
     if ran_in_own_process() {
         return Ok(());
     }
-    let client = Ponos::open("memory://backlog?clock=test").await?;
+    let client = Ponos::open(test_clock_url()).await?;
     let pool = client.pool("p").await?;
     pool.enqueue("mail", "old").await?;
     for (priority, hours) in [(0, 2), (1, 2), (2, 9)] {
@@ -143,7 +143,7 @@ async fn a_month_with_a_worker_on_another_thread_has_all_its_ticks() -> Result<(
     if ran_in_own_process() {
         return Ok(());
     }
-    let client = Ponos::open("memory://month?clock=test").await?;
+    let client = Ponos::open(test_clock_url()).await?;
     let (pool, _map) = (client.pool("p").await?, client.map("m").await?);
     let (tell, ticks) = tokio::sync::mpsc::unbounded_channel();
     let _worker = pool.work(Handlers::new().on("k", move |_: Job| std::future::ready(tell.send(())))).await?;
@@ -159,7 +159,7 @@ async fn the_clock_waits_for_a_handler_that_works_before_it_sleeps() -> Result<(
     if ran_in_own_process() {
         return Ok(());
     }
-    let client = Ponos::open("memory://slow?clock=test").await?;
+    let client = Ponos::open(test_clock_url()).await?;
     let pool = client.pool("p").await?;
     let handler = async |job: Job| {
         if job.recall("worked").is_none() {

@@ -17,6 +17,7 @@ from ponos_testing.paths import SUPPORT
 from ponos_testing.waiting import until
 
 V0_2_0 = "65827566"
+V0_3_0 = "0ab5575c"
 
 
 def python_of(commit):
@@ -29,7 +30,7 @@ def server():
         yield running
 
 
-@pytest.mark.parametrize("commit", ["2aa90445", V0_2_0])
+@pytest.mark.parametrize("commit", ["2aa90445", V0_2_0, V0_3_0])
 def test_an_earlier_release_shares_maps_and_streams(server, commit):
     commands = [
         [python_of(commit), fixture.HERE / "peer.py", server.url, "old"],
@@ -49,7 +50,8 @@ def test_an_earlier_release_shares_maps_and_streams(server, commit):
     assert old["consumed"] > 0 and new["consumed"] > 0
 
 
-def test_0_2_0_shares_a_pool(server: fixture.Server) -> None:
+@pytest.mark.parametrize("commit", [V0_2_0, V0_3_0])
+def test_an_earlier_release_shares_a_pool(server: fixture.Server, commit: str) -> None:
     """Tasks of one key alternate between the releases, and each waits for the result of the one before."""
     program = """if True:
         import sys, ponos.sync
@@ -69,7 +71,7 @@ def test_0_2_0_shares_a_pool(server: fixture.Server) -> None:
     """
     handlers = {"new": lambda job: sum(job.results()) + 1, "new double": lambda job: job.payload * 2}
     with (
-        subprocess.Popen([python_of(V0_2_0), "-c", program, server.url]) as old,
+        subprocess.Popen([python_of(commit), "-c", program, server.url]) as old,
         ponos.sync.open(server.url) as client,
     ):
         try:

@@ -1,4 +1,4 @@
-"""Stand-ins for registries: for `make test`, and for what a real server does not do on demand."""
+"""Stand-ins for registries: for `make ci`, and for what a real server does not do on demand."""
 
 import copy
 import http.server

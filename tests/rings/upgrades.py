@@ -9,7 +9,7 @@ from deployment import Deployment, Pod
 from ponos_testing.registries import certificate
 
 
-@pytest.mark.parametrize("commit", ["2aa90445", "65827566"], ids=["0.1.0", "0.2.0"])
+@pytest.mark.parametrize("commit", ["2aa90445", "65827566", "0ab5575c"], ids=["0.1.0", "0.2.0", "0.3.0"])
 def test_a_ring_of_an_earlier_release_is_upgraded_and_its_secret_and_certificates_are_rotated(
     tmp_path, commit
 ):

@@ -21,7 +21,10 @@ fn secured(authority: &Authority, clients_show_certificates: &str) -> (RedisServ
 
 /// The same with the certificate that lies there.
 fn speaking_tls(authority: &Authority, clients_show_certificates: &str) -> (RedisServer, u16) {
-    assert!(RedisServer::speaks_tls(), "this redis-server is built without TLS: name another one in PONOS_REDIS_SERVER");
+    assert!(
+        RedisServer::speaks_tls(),
+        "this redis-server is built without TLS: name another one in PONOS_REDIS_SERVER"
+    );
     let port = free_port();
     let server = RedisServer::with(&[
         "--tls-port",

@@ -6,7 +6,7 @@ use ponos::pool::{
     BatchOptions, Done, Handlers, Job, Pool, ScheduleOptions, Task, TaskOptions, TaskState, When, WorkOptions,
 };
 use ponos::{Error, ErrorKind, Ponos, Result};
-use ponos_test_support::RedisServer;
+use ponos_test_support::{RedisServer, ran_in_own_process, test_clock_url};
 
 use super::{everywhere, reaches, sleepers};
 
@@ -118,7 +118,10 @@ async fn a_delay_and_an_expiry_hold_in_each_way() {
 
 #[tokio::test]
 async fn a_delay_does_not_count_as_waiting() -> Result<()> {
-    let client = Ponos::open("memory://delay?clock=test").await?;
+    if ran_in_own_process() {
+        return Ok(());
+    }
+    let client = Ponos::open(test_clock_url()).await?;
     let pool = client.pool("p").await?;
     pool.enqueue_with("send", "newsletter", TaskOptions::default().delay(12 * HOUR)).await?;
     client.advance(12 * HOUR).await?;

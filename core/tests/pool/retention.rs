@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ponos::pool::{BatchOptions, Done, Handlers, Job, Pool, PoolOptions, Task, TaskOptions, WorkOptions};
 use ponos::{Error, Ponos, Result};
-use ponos_test_support::until;
+use ponos_test_support::{ran_in_own_process, test_clock_url, until};
 
 use super::everywhere;
 
@@ -58,7 +58,10 @@ async fn a_flood_pushes_out_only_its_own_tasks_and_frees_no_id() {
 
 #[tokio::test]
 async fn no_other_worker_shortens_what_a_kind_keeps() -> Result<()> {
-    let client = Ponos::open("memory://retention?clock=test").await?;
+    if ran_in_own_process() {
+        return Ok(());
+    }
+    let client = Ponos::open(test_clock_url()).await?;
     let pool = client.pool("p").await?;
     let keeping = |days| WorkOptions::default().keep_dead(1_000, days * DAY);
     let payer = pool.work_with(handlers(&["pay"]), keeping(90)).await?;

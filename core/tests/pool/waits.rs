@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ponos::pool::{Done, Handlers, Job, Limit, TaskOptions, TaskState, Whose, WorkOptions};
 use ponos::{Bytes, Error, ErrorKind, Ponos, Result, WaitCause};
-use ponos_test_support::{ran_in_own_process, until};
+use ponos_test_support::{ran_in_own_process, test_clock_url, until};
 
 use super::{Effects, everywhere, reaches};
 
@@ -202,7 +202,7 @@ async fn with_the_test_clock_a_month_of_sleeping_passes() -> Result<()> {
     if ran_in_own_process() {
         return Ok(());
     }
-    let client = Ponos::open("memory://?clock=test").await?;
+    let client = Ponos::open(test_clock_url()).await?;
     let pool = client.pool("p").await?;
     let effects = Effects::default();
     let remind = async |job: Job, effects: Effects| {

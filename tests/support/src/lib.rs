@@ -28,7 +28,7 @@ mod wait;
 pub use authority::Authority;
 pub use chance::Chance;
 pub use heap::give_back;
-pub use isolation::ran_in_own_process;
+pub use isolation::{ran_in_own_process, test_clock_url};
 pub use line::Line;
 pub use log::Log;
 pub use ports::{free_address, free_port};

@@ -79,9 +79,9 @@ class Service:
     def log(self) -> str:
         return (self.folder / "log").read_text()
 
-    def launch(self, *command: str | Path) -> None:
+    def launch(self, *command: str | Path, user: int | None = NOBODY) -> None:
         with (self.folder / "log").open("w") as log:
-            self.process = subprocess.Popen(command, user=NOBODY, group=NOBODY, cwd="/", stderr=log)
+            self.process = subprocess.Popen(command, user=user, group=user, cwd="/", stderr=log)
         try:
             until(self._has_started, lambda: f"the start of {command[0]}:\n{self.log()}")
         except BaseException:
@@ -156,7 +156,9 @@ class PgBouncer(Service):
             f"pool_mode = transaction\ndefault_pool_size = {size}\nserver_login_retry = 0.1\n"
             + "".join(f"{setting}\n" for setting in settings)
         )
-        self.launch(find_program("pgbouncer"), self.folder / "pgbouncer.ini")
+        # It gives up root by itself, so it also starts from a folder that only root may read.
+        options = ["--user=nobody"] if NOBODY else []
+        self.launch(find_program("pgbouncer"), *options, self.folder / "pgbouncer.ini", user=None)
 
     def move_to(self, server: Postgres) -> None:
         """Sends all later transactions to another server."""

@@ -14,8 +14,8 @@ SETUP_ARGUMENTS = {
     "pgbouncer": "pgbouncer",
     "prometheus": "prometheus",
     "promtool": "prometheus",
-    "redis-benchmark": "redis",
-    "redis-cli": "redis",
+    "redis-benchmark": "redis-tools",
+    "redis-cli": "redis-tools",
     "redis-server": "redis",
 }
 
@@ -42,11 +42,11 @@ def postgres_bin() -> Path:
         return Path(override).absolute()
     if server := shutil.which("postgres"):
         return Path(server).resolve().parent
-    for prefix in (Path("/"), PROGRAMS / "postgres"):
-        # Debian's client package has such a folder too, without the server.
-        folders = [file.parent for file in prefix.glob("usr/lib/postgresql/*/bin/postgres")]
-        if folders:
-            return max(folders, key=_version_of)
+    # Debian's client package has such a folder too, without the server.
+    if folders := [file.parent for file in Path("/usr/lib/postgresql").glob("*/bin/postgres")]:
+        return max(folders, key=_version_of)
+    if (PROGRAMS / "bin/postgres").exists():
+        return PROGRAMS / "bin"
     raise FileNotFoundError("there is no Postgres: run `tools/setup.sh postgres`")
 
 
