@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -142,6 +143,8 @@ func redis(t *testing.T) server {
 	listener.Close()
 	command := exec.Command(program, "--bind", "127.0.0.1", "--port", port, "--save", "", "--appendonly", "no")
 	command.Dir = t.TempDir()
+	// A test that times out runs no cleanup.
+	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	check(t, command.Start())
 	t.Cleanup(func() {
 		command.Process.Kill()

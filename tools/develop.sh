@@ -14,11 +14,5 @@ install target/staging/python/ponos/_ponos.abi3.so bindings-python/python/ponos
 
 site=$(.venv/bin/python -c 'import sysconfig; print(sysconfig.get_path("purelib"))')
 echo "$PWD/bindings-python/python" >"$site/ponos.pth"
-cat >.venv/bin/ponos <<END
-#!$PWD/.venv/bin/python
-import sys
-from ponos.cli import main
-if __name__ == "__main__":
-    sys.exit(main())
-END
+printf '#!/bin/bash\nexec %q -P -m ponos "$@"\n' "$PWD/.venv/bin/python" >.venv/bin/ponos
 chmod +x .venv/bin/ponos

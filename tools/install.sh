@@ -4,6 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source tools/languages.sh
+source tools/setup/path.sh
 
 root=$PWD
 packages=$root/target/packages
@@ -16,7 +17,7 @@ install_python() {
     .venv/bin/python -c "$site" >"$("$installed/python/bin/python" -c "$site")/test-tools.pth"
     "$installed/python/bin/pip" install --quiet --disable-pip-version-check --no-index "$packages"/*.whl
     # A script that runs in this environment finds the servers of tools/setup.sh too.
-    find "$root/target/programs/bin" -type f -exec ln -s {} "$installed/python/bin" \;
+    find "$programs/bin" -type f -exec ln -s {} "$installed/python/bin" \;
 }
 
 # An empty folder with the tarball.

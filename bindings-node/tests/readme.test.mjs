@@ -14,6 +14,8 @@ test("the README's program prints what it says", () => {
   const arguments_ = ["--input-type=module", "--eval", program];
   const printed = execFileSync(process.execPath, arguments_, {
     cwd: dirname(fileURLToPath(import.meta.url)),
+    // In a terminal, the test runner tells its children to print in colour.
+    env: { ...process.env, FORCE_COLOR: "0" },
   });
   assert.equal(String(printed), "64000\nbtc 64000 1n\nPONOS_CONFLICT false\ncreated.eu { id: 7 } web\n");
 });

@@ -31,6 +31,9 @@ export async function redis(context) {
   };
   const start = async () => {
     server = spawn(program, words, { env, stdio: "ignore" });
+    await once(server, "spawn").catch(() =>
+      assert.fail(`there is no ${program}: run make develop, or name one in PONOS_REDIS_SERVER`),
+    );
     for (const end = Date.now() + 60_000; ; ) {
       try {
         return await (await open(`${url}?connect_timeout=60s`)).close();

@@ -52,6 +52,12 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
                 item.add_marker("named")
 
 
+def pytest_terminal_summary(terminalreporter: Any) -> None:
+    deselected = terminalreporter.stats.get("deselected", [])
+    if any(item.get_closest_marker("ci") for item in deselected):
+        terminalreporter.write_line('The tests of `make ci` are deselected by default; -m "" runs them too.')
+
+
 @pytest.fixture(params=["asyncio", pytest.param("uvloop", marks=pytest.mark.ci)])
 def new_loop(request: pytest.FixtureRequest) -> Callable[[], asyncio.AbstractEventLoop]:
     return pytest.importorskip(request.param).new_event_loop

@@ -1,5 +1,7 @@
 # shellcheck shell=bash
-# Adds the programs of tools/setup.sh to PATH, behind those of the machine. To be sourced at the root.
+# The environment for the programs of tools/setup.sh, which follow the machine's own in PATH. To be sourced at the root.
 
 programs=$PWD/target/programs
 export PATH=$PATH:/usr/sbin:$programs/bin
+# A virtual environment refuses an install for the user, which pip's settings may ask for.
+export PIP_USER=0

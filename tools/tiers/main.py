@@ -82,6 +82,7 @@ def run(stages: table.Table, tier: str) -> bool:
     selected = table.with_setup(stages.select(tier, pattern, is_built, after))
     settings = stages.tiers[tier]
     os.environ.update(settings.environment)
+    os.environ.pop("FORCE_COLOR", None)  # The output goes to files, and tests compare that of their children.
     folder = LOGS / tier
     folder.mkdir(parents=True, exist_ok=True)
     print(f"{len(selected)} stages; their output is in {folder}", flush=True)

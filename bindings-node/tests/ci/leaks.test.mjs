@@ -1,7 +1,7 @@
 // Opening, closing and cancelling leave nothing behind: threads, descriptors and memory stay flat.
 
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { open } from "@ponos/ponos";
@@ -13,6 +13,8 @@ const SLACK = (8 * 1024) / DIVISOR;
 
 /** In how many rounds the memory of V8 and of the allocator has to settle. A leak grows in each of them. */
 const ROUNDS = 6 * DIVISOR;
+
+const OPTIONS = { timeout: 600_000, skip: !existsSync("/proc/self") && "it needs /proc" };
 
 function usage() {
   const memory = Number(readFileSync("/proc/self/statm", "utf8").split(" ")[1]) * 4;
@@ -76,23 +78,23 @@ function many(url, times, once = openAndClose) {
   });
 }
 
-test("clients in memory leave nothing", { timeout: 600_000 }, async () => {
+test("clients in memory leave nothing", OPTIONS, async () => {
   await many("memory://leaks", 10_000);
 });
 
-test("clients of a server leave nothing", { timeout: 600_000 }, async (context) => {
+test("clients of a server leave nothing", OPTIONS, async (context) => {
   await many((await redis(context)).url, 500);
 });
 
-test("streams with readers and sinks leave nothing", { timeout: 600_000 }, async () => {
+test("streams with readers and sinks leave nothing", OPTIONS, async () => {
   await many("memory://leaks-streams", 3_000, streamAndClose);
 });
 
-test("streams of a server leave nothing", { timeout: 600_000 }, async (context) => {
+test("streams of a server leave nothing", OPTIONS, async (context) => {
   await many((await redis(context)).url, 300, streamAndClose);
 });
 
-test("sinks that are aborted while they wait leave nothing", { timeout: 600_000 }, async () => {
+test("sinks that are aborted while they wait leave nothing", OPTIONS, async () => {
   const client = await open("memory://leaks-aborted");
   const stream = await client.stream("s");
   await leavesNothing(5_000, async (times) => {
@@ -109,7 +111,7 @@ test("sinks that are aborted while they wait leave nothing", { timeout: 600_000 
   await client.close();
 });
 
-test("cancelled calls leave nothing", { timeout: 600_000 }, async () => {
+test("cancelled calls leave nothing", OPTIONS, async () => {
   const client = await open("memory://leaks-cancelled?timeout=60s");
   const map = await client.map("m");
   const reason = new Error("enough");

@@ -175,6 +175,8 @@ def _collection(hint: Any, value: list[Any], tolerance: Tolerance) -> Any:
         parts = zip(kind._fields, value, strict=True)
         return kind(*(restored(named.get(name, Any), each, tolerance) for name, each in parts))
     if kind is tuple and hints[-1] is not ...:
+        if len(value) != len(hints):
+            raise ValueError(f"the tuple has {len(value)} items, and its annotation has {len(hints)}")
         return tuple(restored(part, each, tolerance) for part, each in zip(hints, value, strict=True))
     items = [restored(hints[0], each, tolerance) for each in value]
     if issubclass(kind, Set) and not all(map(is_hashable, items)):
