@@ -1,80 +1,70 @@
-//! The script of pools: its files, and the layouts and numbers that it takes from the model.
+//! The script of pools: its files, joined into one. The names in angle brackets are those of [`schema`].
 
 use std::collections::BTreeSet;
 
-use crate::model::pool::attempts::Failure;
-use crate::model::pool::checkpoint::{Checkpoint, MAX_BYTES, MAX_CHECKPOINTS, Restart, Seen, Summary};
-use crate::model::pool::command::{
-    Accept, Add, Claim, Declare, End, Leave, Open, Post, Receive, Record, Report, Resume, Row, Signal, Swept,
-    Sync, Synced, Tick, Write,
-};
-use crate::model::pool::log::LOG_BYTES;
-use crate::model::pool::machine::{FEW_CLASSES, QUIET, SWEPT};
-use crate::model::pool::records::{
-    Account, AgeCursor, Bounds, Extension, Head, Header, Holder, Inbox, Line, Member, Merged, Queue,
-    Schedule, Seat, Served, Session, Settings, Share, Spec,
-};
-use crate::model::pool::retention::Retention;
-use crate::model::pool::tally::Tally;
-use crate::model::pool::wire::Wire;
-use crate::model::pool::{BASE_FORMAT, FORMAT};
+use crate::model::pool::schema;
+
+const FAST_PATH: &[&str] = &[
+    "if byte(ARGV[3]) == <Command.Add> or byte(ARGV[3]) == <Command.Sync> or byte(ARGV[3]) == <Command.Write> then\n",
+    include_str!("lua/pool/fast/plan.lua"),
+    "if kind == <Command.Add> then\n",
+    include_str!("lua/pool/fast/add.lua"),
+    "elseif kind == <Command.Write> then\n",
+    include_str!("lua/pool/fast/log.lua"),
+    "else\n",
+    include_str!("lua/pool/fast/sync.lua"),
+    "end\n",
+    include_str!("lua/pool/fast/apply.lua"),
+    "end\n",
+];
+
+const SHARED_FILES: &[&str] = &[
+    include_str!("lua/pool/store.lua"),
+    include_str!("lua/pool/records.lua"),
+    include_str!("lua/pool/states.lua"),
+    include_str!("lua/pool/limits.lua"),
+];
+
+const LAZY_FILES: &[&str] = &[
+    include_str!("lua/pool/add.lua"),
+    include_str!("lua/pool/ends.lua"),
+    include_str!("lua/pool/counts.lua"),
+    include_str!("lua/pool/turns.lua"),
+    include_str!("lua/pool/workers.lua"),
+    include_str!("lua/pool/claim.lua"),
+    include_str!("lua/pool/fronts.lua"),
+    include_str!("lua/pool/merge.lua"),
+    include_str!("lua/pool/timers.lua"),
+    include_str!("lua/pool/attempts.lua"),
+    include_str!("lua/pool/checkpoints.lua"),
+    include_str!("lua/pool/children.lua"),
+    include_str!("lua/pool/names.lua"),
+    include_str!("lua/pool/followers.lua"),
+    include_str!("lua/pool/retention.lua"),
+    include_str!("lua/pool/moves.lua"),
+    include_str!("lua/pool/residents.lua"),
+    include_str!("lua/pool/schedules.lua"),
+    include_str!("lua/pool/operator.lua"),
+    include_str!("lua/pool/import.lua"),
+];
 
 /// The fast path of pools, then their whole machine. Each call of a script pays for all functions that it defines, and Lua allows only
 /// 200 local names. So a file of the machine that exports no local names becomes a function, which `machine.lua` calls when it is needed.
 pub(super) fn text() -> String {
     let prelude = [include_str!("lua/pool/prelude.lua"), include_str!("lua/pool/history.lua")].concat();
-    let fast_path = [
-        "if byte(ARGV[3]) == 2 or byte(ARGV[3]) == 3 or byte(ARGV[3]) == 6 then\n",
-        include_str!("lua/pool/fast/plan.lua"),
-        "if kind == 2 then\n",
-        include_str!("lua/pool/fast/add.lua"),
-        "elseif kind == 6 then\n",
-        include_str!("lua/pool/fast/log.lua"),
-        "else\n",
-        include_str!("lua/pool/fast/sync.lua"),
-        "end\n",
-        include_str!("lua/pool/fast/apply.lua"),
-        "end\n",
-    ]
-    .concat();
-    let shared = [
-        include_str!("lua/pool/store.lua"),
-        include_str!("lua/pool/records.lua"),
-        include_str!("lua/pool/states.lua"),
-        include_str!("lua/pool/limits.lua"),
-    ]
-    .concat();
-    let files = [
-        include_str!("lua/pool/add.lua"),
-        include_str!("lua/pool/ends.lua"),
-        include_str!("lua/pool/counts.lua"),
-        include_str!("lua/pool/turns.lua"),
-        include_str!("lua/pool/workers.lua"),
-        include_str!("lua/pool/claim.lua"),
-        include_str!("lua/pool/fronts.lua"),
-        include_str!("lua/pool/merge.lua"),
-        include_str!("lua/pool/timers.lua"),
-        include_str!("lua/pool/attempts.lua"),
-        include_str!("lua/pool/checkpoints.lua"),
-        include_str!("lua/pool/children.lua"),
-        include_str!("lua/pool/names.lua"),
-        include_str!("lua/pool/followers.lua"),
-        include_str!("lua/pool/retention.lua"),
-        include_str!("lua/pool/moves.lua"),
-        include_str!("lua/pool/residents.lua"),
-        include_str!("lua/pool/schedules.lua"),
-        include_str!("lua/pool/operator.lua"),
-        include_str!("lua/pool/import.lua"),
-    ];
+    let fast_path = FAST_PATH.concat();
+    let shared = SHARED_FILES.concat();
+    // The table of exports needs the numbers of the commands.
+    let files: Vec<String> = LAZY_FILES.iter().copied().map(fill_in).collect();
     let exports: String = ('A'..)
-        .zip(files)
+        .zip(&files)
         .flat_map(|(letter, file)| exports(file).map(move |name| format!(" {name}={letter}")))
         .collect();
     let names = fixed_names(&prelude, &shared);
-    let files = files.map(|file| loader(file, &names)).join(", ");
+    let files = files.iter().map(|file| loader(file, &names)).collect::<Vec<_>>().join(", ");
     let table =
         format!("local EXPORTS, files = '{exports}', {{ shared = {{ {} }}, {files} }}\n", names.join(", "));
-    fill_in([&prelude, &fast_path, &shared, &table, include_str!("lua/pool/machine.lua")].concat())
+    fill_in(&[&prelude, &fast_path, &shared, &table, include_str!("lua/pool/machine.lua")].concat())
 }
 
 /// The shared names that keep their values: functions, constants in capitals, and what the prelude initialises.
@@ -109,24 +99,20 @@ fn exports(file: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// The fields of a record, up to the length of its first list.
-fn layout<T: Wire>() -> String {
-    format!(">{}", T::layout().split('*').next().unwrap_or_default())
+/// Replaces each name of the pool's schema.
+pub(super) fn fill_in(script: &str) -> String {
+    schema::substitute(script).expect("the scripts use only names of the schema")
 }
 
-macro_rules! definitions {
-    ($($record:ident)*; $($number:ident)*) => {
-        [$((stringify!($record), layout::<$record>()),)* $((stringify!($number), $number.to_string()),)*]
-    };
-}
-
-/// Replaces each name in angle brackets.
-fn fill_in(script: String) -> String {
-    let definitions = definitions! {
-        Account AgeCursor Bounds Checkpoint Extension Failure Head Header Holder Inbox Line Member Merged Queue Retention Schedule Seat
-        Restart Seen Served Session Settings Share Spec Summary Tally
-        Accept Add Claim Declare End Leave Open Post Receive Record Report Resume Row Signal Swept Sync Synced Tick Write;
-        BASE_FORMAT FORMAT FEW_CLASSES LOG_BYTES MAX_BYTES MAX_CHECKPOINTS QUIET SWEPT
-    };
-    definitions.iter().fold(script, |script, (name, value)| script.replace(&format!("<{name}>"), value))
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_source_has_no_literal_layout_or_number_of_a_command() {
+        let is_numbered = |rest: &str| rest.starts_with(|letter: char| letter.is_ascii_digit());
+        let source = [super::FAST_PATH, super::SHARED_FILES, super::LAZY_FILES].concat().concat();
+        for line in source.lines() {
+            assert!(!line.contains("'>"), "name this layout in the pool's schema: {line}");
+            assert!(!line.split("commands[").skip(1).any(is_numbered), "use <Command.…>: {line}");
+        }
+    }
 }

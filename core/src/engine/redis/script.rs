@@ -135,7 +135,7 @@ scripts! {
     /// Hides slots of format 2 from their clients.
     FREEZE_SLOTS = Always Durable, include_str!("lua/pool/freeze.lua");
     /// Removes a pool.
-    DESTROY_POOL = Always Durable, together(include_str!("lua/pool/destroy.lua"), &[]);
+    DESTROY_POOL = Always Durable, together(&pool_script::fill_in(include_str!("lua/pool/destroy.lua")), &[]);
     /// Stores a page of an import.
     STAGE_IMPORT = Roomy Durable, include_str!("lua/stage_import.lua");
     /// Makes an import visible.

@@ -6,12 +6,9 @@
 use bytes::Bytes;
 
 use super::WorkerId;
+use super::constants::{MAX_ATTEMPTS_BYTES, MAX_ATTEMPTS_KEPT};
 use super::keys::part;
 use super::wire::{Wire, structs};
-
-/// How many attempts are kept, and about how many bytes.
-const KEPT: usize = 20;
-const BYTES: usize = 32 << 10;
 
 structs! {
     /// A run that has failed.
@@ -34,7 +31,7 @@ structs! {
 /// The part with the place of a start whose worker has died. Later starts use the same parts again, so they stay few.
 #[must_use]
 pub fn place_part(start: u32) -> Vec<u8> {
-    [part::PLACE, &[(start % KEPT as u32) as u8]].concat()
+    [part::PLACE, &[(start % MAX_ATTEMPTS_KEPT as u32) as u8]].concat()
 }
 
 /// Adds a failure to the stored ones, and drops the oldest.
@@ -42,7 +39,9 @@ pub fn place_part(start: u32) -> Vec<u8> {
 pub fn append(stored: Option<Bytes>, failure: Failure) -> Bytes {
     let mut failures: Vec<Failure> = stored.and_then(Wire::decode).unwrap_or_default();
     failures.push(failure);
-    while failures.len() > KEPT || failures.iter().map(|each| each.replaced.len()).sum::<usize>() > BYTES {
+    while failures.len() > MAX_ATTEMPTS_KEPT
+        || failures.iter().map(|each| each.replaced.len()).sum::<usize>() > MAX_ATTEMPTS_BYTES
+    {
         failures.remove(0);
     }
     failures.encode()

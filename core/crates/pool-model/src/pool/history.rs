@@ -13,7 +13,7 @@ pub const KEY: &[u8] = b"#";
 pub const COPY: &[u8] = b"=";
 
 /// How many generations are kept.
-const KEPT: usize = 8;
+pub(super) const KEPT_GENERATIONS: usize = 8;
 
 /// A write of a pool. Those of maps and streams convert to it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,7 +65,7 @@ impl History<'_> {
         write.count > 0
             && match self.ends().find(|end| end.generation <= write.generation) {
                 Some(end) => end.generation < write.generation || end.count < write.count,
-                None => self.ends().count() < KEPT,
+                None => self.ends().count() < KEPT_GENERATIONS,
             }
     }
 }
@@ -89,6 +89,6 @@ mod tests {
 
     #[test]
     fn a_write_before_all_kept_generations_is_not_called_lost() {
-        assert!(!lacks(&[100, 5].repeat(KEPT), 50, 1));
+        assert!(!lacks(&[100, 5].repeat(KEPT_GENERATIONS), 50, 1));
     }
 }

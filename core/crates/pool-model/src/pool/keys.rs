@@ -3,6 +3,8 @@
 //! A key is a letter and fields. A number has eight bytes, and a name has its length in front unless it is last. So no name that
 //! a user chooses can be taken for a part of another, and entries with one prefix sort by their first number.
 
+pub(super) mod letter;
+
 use bytes::{Buf, BufMut, Bytes};
 use smol_str::SmolStr;
 
@@ -95,7 +97,7 @@ pub const LAST: &[u8] = &[u8::MAX; 9];
 
 /// Defines keys that are a letter and a name.
 macro_rules! named {
-    ($($(#[$doc:meta])* $name:ident = $letter:literal;)*) => {
+    ($($(#[$doc:meta])* $name:ident = $letter:expr;)*) => {
         $($(#[$doc])*
         #[must_use]
         pub fn $name(name: impl AsRef<[u8]>) -> Key {
@@ -106,29 +108,29 @@ macro_rules! named {
 
 named! {
     /// The record of a task's head.
-    head = b'j';
+    head = letter::HEAD;
     /// The record of a task's body, or of its result once it is done.
-    body = b'b';
+    body = letter::BODY;
     /// The record that leads from an id to the task of format 2 that has it.
-    alias = b'A';
+    alias = letter::ALIAS;
     /// The record that leads from the own id of a call to the task into which it was merged.
-    merged_id = b'D';
+    merged_id = letter::MERGED_ID;
     /// The record with the group of a tenant.
-    assignment = b'a';
+    assignment = letter::ASSIGNMENT;
     /// The record, and the entry, of a request that must not be applied twice. A token begins with the time of its expiry.
-    token = b'O';
+    token = letter::TOKEN;
     /// The name of a tenant's limit and account.
-    tenant_limit = b't';
+    tenant_limit = letter::TENANT_LIMIT;
     /// The name of a kind's limit and account.
-    kind_limit = b'k';
+    kind_limit = letter::KIND_LIMIT;
     /// The name of a key's limit and account.
-    key_limit = b'y';
+    key_limit = letter::KEY_LIMIT;
     /// The row that says that an operator has paused the limit with this name. It is apart from the limit, which each deploy sets.
-    pause = b'!';
+    pause = letter::PAUSE;
     /// The account, and the entry, with the [`Tally`](super::tally::Tally) of a kind.
-    tally = b'T';
+    tally = letter::TALLY;
     /// The record that says up to which entry the tasks in a final state are on their [shelves](shelf).
-    shelved = b'F';
+    shelved = letter::SHELVED;
 }
 
 /// The prefix of the accounts that count suspended tasks, and of their entries.
@@ -191,7 +193,7 @@ pub fn priority(spec: &Spec) -> Key {
 /// The record of a dead worker's [`Place`](super::activity::Place), until its claims have returned.
 #[must_use]
 pub fn place(worker: WorkerId) -> Key {
-    key(b'W').number(worker)
+    key(letter::PLACE).number(worker)
 }
 
 /// The record with the [`Retention`](super::retention::Retention) of a kind in a group.
@@ -205,13 +207,13 @@ pub fn retention(group: &str, kind: &str) -> Key {
 #[must_use]
 pub fn shelf(task: &Task) -> Key {
     let sort = [task.head.state == State::Dead, task.has_own_id()].map(u8::from);
-    key(b'e').then(sort).name(&*task.head.group).name(&*task.spec.kind).name(&*task.spec.tenant)
+    key(letter::SHELF).then(sort).name(&*task.head.group).name(&*task.spec.kind).name(&*task.spec.tenant)
 }
 
 /// The prefix of the tenants that have a task with this own id.
 #[must_use]
 pub fn own_id(name: &str) -> Key {
-    key(b'N').name(name)
+    key(letter::OWN_ID).name(name)
 }
 
 /// The entry by which a task is found without its tenant.
@@ -224,12 +226,12 @@ pub fn own_id_entry(task: &Task) -> Option<Key> {
 /// The record of a result that followers share. With a zero byte behind it, the record of how many they are.
 #[must_use]
 pub fn shared_result(before: &Task) -> Key {
-    key(b'B').number(before.head.at).name(&*before.id)
+    key(letter::SHARED_RESULT).number(before.head.at).name(&*before.id)
 }
 
 /// The keys of merged classes. Each record is also an entry, so that it is deleted with its prefix.
 pub mod merged {
-    use super::{Fields, Key, key};
+    use super::{Fields, Key, key, letter};
 
     /// The number under which the next three records are.
     pub const DIRECTORY: u32 = 0;
@@ -255,7 +257,7 @@ pub mod merged {
     /// The prefix of all merged classes of an epoch.
     #[must_use]
     pub fn all(epoch: u64) -> Key {
-        key(b'm').number(epoch)
+        key(letter::MERGED).number(epoch)
     }
 
     /// The prefix of one of them.
@@ -274,19 +276,19 @@ pub fn member(worker: WorkerId) -> Key {
 /// The record of a worker's [`Session`](super::records::Session).
 #[must_use]
 pub fn session(worker: WorkerId) -> Key {
-    key(b'w').number(worker)
+    key(letter::SESSION).number(worker)
 }
 
 /// The record of the versions of a kind that a worker runs.
 #[must_use]
 pub fn served(worker: WorkerId, kind: &str) -> Key {
-    key(b'K').number(worker).then(kind)
+    key(letter::SERVED).number(worker).then(kind)
 }
 
 /// The record of a unique name.
 #[must_use]
 pub fn unique(spec: &Spec) -> Key {
-    key(b'n').name(&*spec.tenant).then(&*spec.unique)
+    key(letter::UNIQUE).name(&*spec.tenant).then(&*spec.unique)
 }
 
 /// The record of a key's line, and the prefix of the tasks in it.
@@ -311,7 +313,7 @@ pub fn name_and_tenant(entry: &[u8]) -> Option<(SmolStr, SmolStr)> {
 /// The prefix of all parts of a task. A part is a record and an entry with the same key.
 #[must_use]
 pub fn parts(task: &Task) -> Key {
-    key(b'q').number(task.head.order).name(&*task.id)
+    key(letter::PARTS).number(task.head.order).name(&*task.id)
 }
 
 /// The names of parts. Those that begin with [`TRANSIENT`](part::TRANSIENT) are deleted when the task is done or cancelled.
@@ -399,13 +401,13 @@ pub fn timer(at: u64, timer: Timer, subject: impl AsRef<[u8]>) -> Key {
 #[must_use]
 pub fn group_lane(group: &str) -> Key {
     let length = group.len() as u16 + 1;
-    Key::with_capacity(64).then(length.to_be_bytes()).then(b"g").then(group)
+    Key::with_capacity(64).then(length.to_be_bytes()).then([letter::GROUP_LANE]).then(group)
 }
 
 /// The lane of the tasks that only one worker may claim. Worker 0 has those whose kind no worker runs.
 #[must_use]
 pub fn worker_lane(worker: WorkerId) -> Key {
-    Key::new().name(key(b'w').number(worker))
+    Key::new().name(key(letter::WORKER_LANE).number(worker))
 }
 
 /// The mode of a class of residents. For tasks it is their [suspicion](Task::suspicion).
@@ -477,7 +479,7 @@ impl Class {
         let (lane, mode, kind) = (take_name(&mut rest)?, rest.try_get_u8().ok()?, take_name(&mut rest)?);
         let version = rest.try_get_u32().ok()?;
         let (worker, group) = match lane.split_first()? {
-            (b'w', worker) => (Some(split(b"", worker).0), SmolStr::default()),
+            (&letter::WORKER_LANE, worker) => (Some(split(b"", worker).0), SmolStr::default()),
             (_, group) => (None, text(group)),
         };
         let key = bytes[..bytes.len() - rest.len()].to_vec();
@@ -501,13 +503,13 @@ pub fn queue(class: &[u8], tenant: &str) -> Key {
 /// The prefix of the tenants that take turns in a class, or in all classes of a lane.
 #[must_use]
 pub fn turns(class: &[u8]) -> Key {
-    key(b't').then(class)
+    key(letter::TURNS).then(class)
 }
 
 /// The prefix of the queues and classes that wait for a limit.
 #[must_use]
 pub fn holds(limit: &[u8]) -> Key {
-    key(b'h').name(limit)
+    key(letter::HOLDS).name(limit)
 }
 
 /// The prefix of the tasks that wait for the limit of their key.
@@ -525,19 +527,19 @@ pub fn claims(worker: WorkerId) -> Key {
 /// The prefix of the tasks that a worker has to look at: they were cancelled, or have messages.
 #[must_use]
 pub fn signals(worker: WorkerId) -> Key {
-    key(b's').number(worker)
+    key(letter::SIGNALS).number(worker)
 }
 
 /// The prefix of the idle workers of a group, by load.
 #[must_use]
 pub fn idle(group: &str) -> Key {
-    key(b'i').name(group)
+    key(letter::IDLE).name(group)
 }
 
 /// The prefix of the tasks that wait for a task. Parents, and those that end a batch, are first.
 #[must_use]
 pub fn followers(id: &str) -> Key {
-    key(b'f').name(id)
+    key(letter::FOLLOWERS).name(id)
 }
 
 /// The one entry that a task has in the index of its state.

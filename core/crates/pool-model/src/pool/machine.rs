@@ -33,19 +33,12 @@ use bytes::Bytes;
 pub use self::merge::FEW_CLASSES;
 pub use self::retention::SWEPT;
 use super::command::{Add, Claim, Command, Notice, Open, Reply, Synced};
+use super::constants::EFFORT_PER_STEP;
 use super::keys::{self, Fields, Key, Timer};
 use super::records::{Extension, Header, Session, State, Task};
 use super::store::{Store, Table};
 use super::wire::Wire;
 use super::{BASE_FORMAT, FORMAT, NEVER};
-
-/// How many entries a step handles of a list that may be long.
-const PAGE: usize = 24;
-
-/// How many times a step may look at a class or hold a queue.
-const EFFORT: i64 = 512;
-
-const DAY: u64 = 86_400_000;
 
 /// How long after a write of 0.2.0 a call may shut that release out, if it cannot work without format 4.
 pub const QUIET: u64 = 60_000;
@@ -103,7 +96,7 @@ fn step<T>(
         touched: Vec::new(),
         freed: Vec::new(),
         reserved: Vec::new(),
-        effort: EFFORT,
+        effort: EFFORT_PER_STEP,
         synced: Synced::default(),
     };
     let replies = commands.iter().map(|command| run(&mut machine, command)).collect();
@@ -134,7 +127,7 @@ struct Machine<'a> {
     freed: Vec<Key>,
     /// Limits whose next start is left to a worker that was woken for a better task.
     reserved: Vec<Key>,
-    /// What is left of [`EFFORT`].
+    /// What is left of [`EFFORT_PER_STEP`].
     effort: i64,
     /// The reply to the sync in progress.
     synced: Synced,

@@ -3,15 +3,13 @@
 //! A queue is ordered by rank, so that task is the first of its priority. The search goes on until each priority has been seen, or is
 //! known to have no older task.
 
+use super::constants::PRIORITY_AGEING_MICROS;
 use super::records::Task;
-
-/// How much waiting one level of priority is worth, in microseconds. So a low priority does not starve.
-const AGEING: u64 = 30_000_000;
 
 /// The offset of a priority. A task's rank is this plus the time at which it became due.
 #[must_use]
 pub fn rank_offset(priority: u8) -> u64 {
-    u64::from(u8::MAX - priority) * AGEING
+    u64::from(u8::MAX - priority) * PRIORITY_AGEING_MICROS
 }
 
 /// A search in progress.

@@ -9,20 +9,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::{BufMut, Bytes};
 
 use super::assign::{self, Candidate};
-use super::keys::{Fields, Key, key, split};
+use super::keys::{Fields, Key, key, letter, split};
 use super::records::{Member, Spec};
 use super::wire::Wire;
 use super::{SlotId, WorkerId};
 
 /// The lowest and the highest version, and the number of their table.
-type Range = ((u32, u32), u64);
+pub(super) type Range = ((u32, u32), u64);
 
-fn kind_key(group: &str, kind: &str) -> Key {
-    key(b'k').name(group).then(kind)
+fn kind_routes(group: &str, kind: &str) -> Key {
+    key(letter::KIND_ROUTES).name(group).then(kind)
 }
 
-fn table_key(number: u64) -> Key {
-    key(b't').number(number)
+fn route_table(number: u64) -> Key {
+    key(letter::ROUTE_TABLE).number(number)
 }
 
 /// The rows of the table of routes, for the workers that are not draining.
@@ -32,7 +32,7 @@ pub fn compute(slots: SlotId, members: &[(WorkerId, Member)]) -> Vec<(Bytes, Byt
     for (worker, Member { group, weight, kinds: served, .. }) in members {
         let candidate = Candidate { node: *worker, weight: *weight };
         for each in served {
-            kinds.entry(kind_key(group, &each.kind)).or_default().push((
+            kinds.entry(kind_routes(group, &each.kind)).or_default().push((
                 candidate,
                 each.lowest,
                 each.highest,
@@ -61,7 +61,7 @@ pub fn compute(slots: SlotId, members: &[(WorkerId, Member)]) -> Vec<(Bytes, Byt
         rows.push((key.into(), ranges.encode()));
     }
     rows.extend(
-        (0..).zip(&tables).map(|(number, workers)| (table_key(number).into(), table(slots, workers))),
+        (0..).zip(&tables).map(|(number, workers)| (route_table(number).into(), table(slots, workers))),
     );
     rows
 }
@@ -79,10 +79,10 @@ fn table(slots: SlotId, workers: &[Candidate]) -> Bytes {
 
 /// The worker that has a task's key in a group. `get` reads the table of routes.
 pub fn owner(get: impl Fn(&[u8]) -> Option<Bytes>, group: &str, spec: &Spec) -> Option<WorkerId> {
-    let ranges = Vec::<Range>::decode(get(&kind_key(group, &spec.kind))?)?;
+    let ranges = Vec::<Range>::decode(get(&kind_routes(group, &spec.kind))?)?;
     let (_, number) =
         ranges.iter().find(|((lowest, highest), _)| (lowest..=highest).contains(&&spec.version))?;
-    let table = get(&table_key(*number))?;
+    let table = get(&route_table(*number))?;
     let short = |at: usize| Some(usize::from(u16::from_be_bytes(*table.get(at..)?.first_chunk()?)));
     let place = short(2 + 8 * short(0)? + 2 * spec.slot as usize)?;
     Some(split(b"", table.get(2 + 8 * place..)?).0)
@@ -92,7 +92,8 @@ pub fn owner(get: impl Fn(&[u8]) -> Option<Bytes>, group: &str, spec: &Spec) -> 
 #[must_use]
 pub fn slots_of(worker: WorkerId, rows: &[(Bytes, Bytes)]) -> usize {
     let count = |(key, table): &(Bytes, Bytes)| {
-        let (workers, rest) = table.split_first_chunk().filter(|_| key.starts_with(b"t"))?;
+        let (workers, rest) =
+            table.split_first_chunk().filter(|_| key.starts_with(&[letter::ROUTE_TABLE]))?;
         let (ids, places) = rest.split_at_checked(8 * usize::from(u16::from_be_bytes(*workers)))?;
         let place = ids.chunks(8).position(|id| id == worker.to_be_bytes())? as u16;
         Some(places.chunks(2).filter(|each| *each == place.to_be_bytes()).count())

@@ -36,17 +36,20 @@ pub fn is_id(text: &str) -> bool {
     text.len() <= LONGEST && text.split_once('.').is_some_and(|(prefix, _)| is_prefix(prefix))
 }
 
+/// What the id of a [`shadow`] begins with.
+pub(super) const SHADOW_MARK: char = '~';
+
 /// The id of the shadow of a run. A shadow is a hidden task that stands for a handler which has not returned although its run is
 /// over. Limits and its key count it.
 #[must_use]
 pub fn shadow(fence: u64) -> TaskId {
-    format_smolstr!("~{fence}")
+    format_smolstr!("{SHADOW_MARK}{fence}")
 }
 
 /// Whether this is the id of a shadow.
 #[must_use]
 pub fn is_shadow(id: &str) -> bool {
-    id.starts_with('~')
+    id.starts_with(SHADOW_MARK)
 }
 
 /// What a worker is signalled when a checkpoint of its task has an outcome. The id alone says that the task is cancelled.

@@ -7,6 +7,7 @@ use smol_str::SmolStr;
 use self::runs::{running, stuck, with_holders};
 use super::activity::Notes;
 use super::checkpoint::{Checkpoint, CheckpointKind};
+use super::keys::letter;
 use super::limit::Limit;
 use super::load::{Holders, Load};
 use super::records::{Account, Bounds, Member, Routing, State, Task};
@@ -345,7 +346,8 @@ impl LimitFacts {
     /// What it limits and the name of that; nothing for the pool.
     fn parts(&self) -> Option<(&'static str, SmolStr)> {
         let (letter, name) = keys::split_tenant(&self.name).0.split_first()?;
-        let nouns = [(b't', "tenant"), (b'k', "kind"), (b'y', "key")];
+        let nouns =
+            [(letter::TENANT_LIMIT, "tenant"), (letter::KIND_LIMIT, "kind"), (letter::KEY_LIMIT, "key")];
         nouns.iter().find(|(known, _)| known == letter).map(|(_, noun)| (*noun, keys::text(name)))
     }
 

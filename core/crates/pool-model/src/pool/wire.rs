@@ -13,8 +13,22 @@
 use bytes::{Buf, BufMut, Bytes};
 use smol_str::SmolStr;
 
+/// The layouts of single fields.
+pub(super) mod layout {
+    pub(crate) const BYTE: &str = "B";
+    pub(crate) const U16: &str = "I2";
+    pub(crate) const U32: &str = "I4";
+    pub(crate) const U64: &str = "I8";
+    pub(crate) const NAME: &str = "I2c0";
+    pub(crate) const BLOB: &str = "I4c0";
+    pub(crate) const WORKER: &str = "c8";
+}
+
 /// A value with this encoding.
 pub trait Wire: Sized {
+    /// For an enum, the name and the tag of each variant.
+    const TAGS: &[(&str, u8)] = &[];
+
     /// Appends the value.
     fn write(&self, out: &mut Vec<u8>);
     /// Takes a value from the front.
@@ -24,6 +38,12 @@ pub trait Wire: Sized {
     #[must_use]
     fn layout() -> String {
         String::new()
+    }
+
+    /// The name and the layout of each field of a struct, or of each variant's value.
+    #[must_use]
+    fn fields() -> Vec<(&'static str, String)> {
+        Vec::new()
     }
 
     /// The value as bytes.
@@ -42,7 +62,7 @@ pub trait Wire: Sized {
 
 /// The numbers of a script have 53 bits, so it takes the id of a worker as bytes.
 pub(super) fn field_layout<T: Wire>(type_name: &str) -> String {
-    if type_name == "WorkerId" { "c8".to_owned() } else { T::layout() }
+    if type_name == "WorkerId" { layout::WORKER.to_owned() } else { T::layout() }
 }
 
 /// Defines structs that are encoded as their fields, in order.
@@ -62,7 +82,11 @@ macro_rules! structs {
             }
 
             fn layout() -> String {
-                [$($crate::pool::wire::field_layout::<$type>(stringify!($type)),)*].concat()
+                Self::fields().into_iter().map(|(_, layout)| layout).collect()
+            }
+
+            fn fields() -> Vec<(&'static str, String)> {
+                vec![$((stringify!($field), $crate::pool::wire::field_layout::<$type>(stringify!($type))),)*]
             }
         }
     )*};
@@ -76,6 +100,12 @@ macro_rules! tagged {
         pub enum $name { $($(#[$doc])* $variant($type),)* }
 
         impl $crate::pool::wire::Wire for $name {
+            const TAGS: &[(&str, u8)] = &[$((stringify!($variant), $tag),)*];
+
+            fn fields() -> Vec<(&'static str, String)> {
+                vec![$((stringify!($variant), $crate::pool::wire::field_layout::<$type>(stringify!($type))),)*]
+            }
+
             fn write(&self, out: &mut Vec<u8>) {
                 match self {
                     $(Self::$variant(value) => {
@@ -99,6 +129,8 @@ macro_rules! tagged {
 macro_rules! codes {
     ($name:ident { $($variant:ident),* $(,)? }) => {
         impl $crate::pool::wire::Wire for $name {
+            const TAGS: &[(&str, u8)] = &[$((stringify!($variant), Self::$variant as u8),)*];
+
             fn write(&self, out: &mut Vec<u8>) {
                 out.push(*self as u8);
             }
@@ -109,7 +141,7 @@ macro_rules! codes {
             }
 
             fn layout() -> String {
-                "B".to_owned()
+                $crate::pool::wire::layout::BYTE.to_owned()
             }
         }
     };
@@ -118,7 +150,7 @@ macro_rules! codes {
 pub(super) use {codes, structs, tagged};
 
 macro_rules! numbers {
-    ($($type:ty: $put:ident, $get:ident, $layout:literal;)*) => {
+    ($($type:ty: $put:ident, $get:ident, $layout:expr;)*) => {
         $(impl Wire for $type {
             fn write(&self, out: &mut Vec<u8>) {
                 out.$put(*self);
@@ -136,9 +168,9 @@ macro_rules! numbers {
 }
 
 numbers! {
-    u8: put_u8, try_get_u8, "B";
-    u32: put_u32, try_get_u32, "I4";
-    u64: put_u64, try_get_u64, "I8";
+    u8: put_u8, try_get_u8, layout::BYTE;
+    u32: put_u32, try_get_u32, layout::U32;
+    u64: put_u64, try_get_u64, layout::U64;
 }
 
 impl Wire for () {
@@ -151,7 +183,7 @@ impl Wire for () {
 
 impl Wire for bool {
     fn layout() -> String {
-        "B".to_owned()
+        layout::BYTE.to_owned()
     }
 
     fn write(&self, out: &mut Vec<u8>) {
@@ -165,7 +197,7 @@ impl Wire for bool {
 
 impl Wire for SmolStr {
     fn layout() -> String {
-        "I2c0".to_owned()
+        layout::NAME.to_owned()
     }
 
     fn write(&self, out: &mut Vec<u8>) {
@@ -183,7 +215,7 @@ impl Wire for SmolStr {
 
 impl Wire for Bytes {
     fn layout() -> String {
-        "I4c0".to_owned()
+        layout::BLOB.to_owned()
     }
 
     fn write(&self, out: &mut Vec<u8>) {
@@ -233,6 +265,10 @@ impl<T: Wire> Wire for Option<T> {
 }
 
 impl<T: Wire, U: Wire> Wire for (T, U) {
+    fn layout() -> String {
+        T::layout() + &U::layout()
+    }
+
     fn write(&self, out: &mut Vec<u8>) {
         self.0.write(out);
         self.1.write(out);

@@ -5,14 +5,12 @@
 
 use super::super::WorkerId;
 use super::super::command::{Claimed, Sync};
+use super::super::constants::MAX_CLAIMED_BYTES;
 use super::super::keys::{self, Class, Fields, Key, RESIDENT};
 use super::super::records::{Cause, SUSPECTS, Session, State, Task};
 use super::super::wire::Wire;
 use super::fronts::Front;
 use super::{FEW_CLASSES, Machine, include};
-
-/// About the most bytes of the tasks in one reply.
-const BYTES: usize = 1 << 20;
 
 /// What a worker can still start.
 pub(super) struct Room {
@@ -56,7 +54,8 @@ impl Machine<'_> {
             let Some((_, tenant)) = turn.filter(|_| candidates.iter().any(|each| !each.is_foreign)) else {
                 return;
             };
-            let is_long = self.synced.claimed.len() >= self.store.tasks_per_sync() || bytes >= BYTES;
+            let is_long =
+                self.synced.claimed.len() >= self.store.tasks_per_sync() || bytes >= MAX_CLAIMED_BYTES;
             if is_long || self.effort <= 0 {
                 self.synced.more = true;
                 return;

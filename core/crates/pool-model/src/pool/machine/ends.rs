@@ -2,15 +2,13 @@
 
 use super::super::attempts::{self, Failure};
 use super::super::command::{End, Ending, Resume, Write};
+use super::super::constants::HEALTHY_RESIDENT_MS;
 use super::super::keys::{self, Fields, part};
 use super::super::records::{Cause, Head, Hold, State, Task};
 use super::super::task::{is_shadow, shadow};
 use super::super::wire::Wire;
 use super::super::{WorkerId, log};
 use super::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, Notice, Reply};
-
-/// A resident that has run for this long was healthy: earlier crashes are forgotten.
-const HEALTHY: u64 = 300_000;
 
 impl Machine<'_> {
     pub(super) fn end_run(&mut self, end: &End, state: State) -> Reply {
@@ -101,7 +99,7 @@ impl Machine<'_> {
         if !is_shadow(&task.id) {
             self.record_failure(&mut task, None);
         }
-        let was_healthy = task.is_resident() && self.now > task.head.at + HEALTHY;
+        let was_healthy = task.is_resident() && self.now > task.head.at + HEALTHY_RESIDENT_MS;
         task.head.crashes = if was_healthy { 1 } else { task.head.crashes + 1 };
         let pauses = task.is_resident() && (task.head.crashes > 1 || task.spec.crashes <= 2);
         let due = if pauses { self.now + resident_pause(&task) } else { 0 };

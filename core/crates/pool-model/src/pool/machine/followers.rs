@@ -1,14 +1,12 @@
 //! Tasks that wait for others, and the results that they get from them.
 
 use super::super::TaskId;
+use super::super::constants::{MIN_SHARED_RESULT_BYTES, OPTIONAL_UPGRADE_DELAY_MS, PAGE_ENTRIES};
 use super::super::keys::{self, Fields, part};
 use super::super::records::{Cause, InBatch, State, Task};
 use super::super::wire::Wire;
+use super::Machine;
 use super::children::PARENT;
-use super::{DAY, Machine, PAGE};
-
-/// From this size on, followers share one copy of a result.
-const SHARED: usize = 16 << 10;
 
 impl Machine<'_> {
     /// Stores a new task, behind those of its predecessors that have not ended.
@@ -68,7 +66,10 @@ impl Machine<'_> {
             let result = self.get(&keys::body(&*before.id)).unwrap_or_default();
             if result.is_empty() && before.head.discards {
                 return;
-            } else if result.len() < SHARED || task.spec.ends_batch() || !self.upgrade(DAY) {
+            } else if result.len() < MIN_SHARED_RESULT_BYTES
+                || task.spec.ends_batch()
+                || !self.upgrade(OPTIONAL_UPGRADE_DELAY_MS)
+            {
                 return self.put_part(task, part::INPUT.to_vec().number(position), result);
             }
             self.put(&shared, result);
@@ -93,7 +94,7 @@ impl Machine<'_> {
         let state = before.head.state;
         let all = keys::followers(&before.id);
         let stays = state == State::Dead && !is_dropped;
-        let entries = self.page(&all.clone().then(if stays { &[0][..] } else { &[] }), PAGE);
+        let entries = self.page(&all.clone().then(if stays { &[0][..] } else { &[] }), PAGE_ENTRIES);
         for entry in &entries {
             self.store.remove(entry);
             let (position, rest) = keys::split(&all.clone().then([0]), entry);
@@ -117,13 +118,13 @@ impl Machine<'_> {
             let due = task.head.at;
             self.unblock(task, due);
         }
-        if entries.len() < PAGE && !stays {
+        if entries.len() < PAGE_ENTRIES && !stays {
             before.head.has_followers = false;
             self.save(before);
             if before.head.discards {
                 self.delete(&keys::body(&*before.id));
             }
         }
-        entries.len() < PAGE
+        entries.len() < PAGE_ENTRIES
     }
 }

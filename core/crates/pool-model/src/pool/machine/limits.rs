@@ -5,18 +5,13 @@
 use bytes::Bytes;
 
 use super::super::NEVER;
+use super::super::constants::{LIMIT_RESERVATION_MS, MAX_RELEASED_ENTRIES};
 use super::super::keys::{self, Class, Fields, Key, Timer};
 use super::super::records::{Account, Bounds, Queue, State, Task};
 use super::super::tally::Tally;
 use super::super::task::is_shadow;
 use super::super::wire::Wire;
 use super::{CONFLICT, DONE, Machine, QUIET, Reply, Table, include};
-
-/// How long a limit is reserved for a worker that was woken.
-const RESERVATION: u64 = 25;
-
-/// How many queues, classes or tasks a limit releases at once.
-const RELEASED: usize = 16;
 
 impl Machine<'_> {
     /// A damaged limit pauses its tasks until it is set again: to start them without it could do harm.
@@ -96,7 +91,7 @@ impl Machine<'_> {
         } else if earliest > self.now * 1_000 {
             Some(earliest.div_ceil(1_000))
         } else {
-            self.reserved.iter().any(|reserved| reserved == name).then_some(self.now + RESERVATION)
+            self.reserved.iter().any(|reserved| reserved == name).then_some(self.now + LIMIT_RESERVATION_MS)
         }
     }
 
@@ -133,16 +128,16 @@ impl Machine<'_> {
     }
 
     fn release(&mut self, name: &[u8]) {
-        let is_key = name.first() == Some(&b'y');
+        let is_key = name.first() == Some(&keys::letter::KEY_LIMIT);
         let prefix = if is_key { keys::held(name) } else { keys::holds(name) };
         // The tasks of a key that cannot start would all be held again.
-        let most = self.bounds(name).filter(|_| is_key).map_or(RELEASED, |bounds| {
+        let most = self.bounds(name).filter(|_| is_key).map_or(MAX_RELEASED_ENTRIES, |bounds| {
             let room = if bounds.interval > 0 {
                 0
             } else {
                 bounds.running.saturating_sub(self.account(name).running)
             };
-            room.clamp(2, RELEASED as u64) as usize
+            room.clamp(2, MAX_RELEASED_ENTRIES as u64) as usize
         });
         let entries = self.page(&prefix, most);
         if let Some(until) = self.blocked(name) {
@@ -168,7 +163,7 @@ impl Machine<'_> {
         if class.is_merged() && self.get(&self.merged_key(class.version, keys::merged::STATE)).is_none() {
             return;
         }
-        if let Some(tenant) = name.strip_prefix(b"t") {
+        if let Some(tenant) = name.strip_prefix(&[keys::letter::TENANT_LIMIT]) {
             let key = self.queue_key(&class, &keys::text(tenant));
             let Some(queue) = self.record::<Queue>(&key).filter(|queue| queue.held) else { return };
             self.store.insert(self.turns_key(&class).number(queue.turn).then(tenant));

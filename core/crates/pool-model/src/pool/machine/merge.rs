@@ -10,6 +10,7 @@
 use bytes::Bytes;
 
 use super::super::WorkerId;
+use super::super::constants::{FILL_PAGE_ENTRIES, MERGE_DELAY_MS, MIN_MERGED_MS};
 use super::super::keys::{self, Class, Fields, Key, Timer, merged};
 use super::super::records::{Member, Merged, Seat, Share, State};
 use super::super::wire::Wire;
@@ -18,22 +19,13 @@ use super::{Machine, Notice};
 /// Up to how many classes a claim compares one by one.
 pub const FEW_CLASSES: usize = 4;
 
-/// How long after a write of 0.2.0 classes are merged again.
-const QUIET: u64 = 10_000;
-
-/// How long they stay merged at least, so that bursts do not build them again and again.
-const KEPT: u64 = 60_000;
-
-/// How many entries of the ready queues are read at once to fill a merged class.
-const FILLED: usize = 32;
-
 impl Machine<'_> {
     pub(super) const fn is_merged(&self) -> bool {
         self.extension.epoch > 0
     }
 
     pub(super) const fn may_merge(&self) -> bool {
-        self.extension.old_write + QUIET <= self.now
+        self.extension.old_write + MERGE_DELAY_MS <= self.now
     }
 
     /// A key of the merged class with this number, or of the [directory](merged::DIRECTORY).
@@ -53,7 +45,7 @@ impl Machine<'_> {
 
     /// Without a backlog, merged classes only add work.
     pub(super) fn unmerge_if_empty(&mut self) {
-        let is_due = self.is_merged() && self.extension.epoch / 1_000 + KEPT <= self.now;
+        let is_due = self.is_merged() && self.extension.epoch / 1_000 + MIN_MERGED_MS <= self.now;
         if is_due && self.page(&[State::Ready as u8], 1).is_empty() {
             self.unmerge();
         }
@@ -168,8 +160,8 @@ impl Machine<'_> {
         let prefix = keys::key(State::Ready as u8).then(into.lane()).then([0]);
         while !state.is_filled && self.effort > 0 {
             self.effort -= 8;
-            let entries = self.store.range(&prefix, &state.cursor, FILLED);
-            state.is_filled = entries.len() < FILLED;
+            let entries = self.store.range(&prefix, &state.cursor, FILL_PAGE_ENTRIES);
+            state.is_filled = entries.len() < FILL_PAGE_ENTRIES;
             // The prefix of the entries that need no look: the rest of a queue, or of a class that the worker does not run.
             let mut passed = Key::new();
             for entry in &entries {

@@ -5,11 +5,12 @@ use smol_str::SmolStr;
 
 use super::super::WorkerId;
 use super::super::command::Claim;
+use super::super::constants::{OPTIONAL_UPGRADE_DELAY_MS, PAGE_ENTRIES};
 use super::super::keys::{self, Class, Fields, Timer, part};
 use super::super::records::{Routing, Session, State};
 use super::super::task::DEFAULT_GROUP;
 use super::super::wire::Wire;
-use super::{CONFLICT, DAY, DONE, FENCED, Machine, Notice, PAGE, Reply, Table};
+use super::{CONFLICT, DONE, FENCED, Machine, Notice, Reply, Table};
 
 impl Machine<'_> {
     pub(super) fn group_of(&self, tenant: &str) -> SmolStr {
@@ -34,7 +35,7 @@ impl Machine<'_> {
         let group = self.group_of(&tenant);
         let ready = keys::key(State::Ready as u8);
         let mut from = subject.to_vec();
-        for _ in 0..PAGE {
+        for _ in 0..PAGE_ENTRIES {
             let next = self.store.range(&ready, &from, 1).pop();
             let Some(class) = next.and_then(|entry| Class::parse(&entry[1..])) else { return };
             // A lane belongs to one group, except that of the tasks without a worker. So each task is checked.
@@ -71,7 +72,9 @@ impl Machine<'_> {
         self.put_part(&mut task, part::DECLINED, declined.into());
         task.head.starts = task.head.starts.saturating_sub(1);
         let rank = super::states::rank(&task);
-        if matches!(task.spec.routing, Routing::Keyed | Routing::Resident) || self.upgrade(DAY) {
+        if matches!(task.spec.routing, Routing::Keyed | Routing::Resident)
+            || self.upgrade(OPTIONAL_UPGRADE_DELAY_MS)
+        {
             self.set_state(&mut task, State::Ready, rank, worker);
         } else {
             // Release 0.2.0 looks for such a task only in the lane of its group. So the other worker just gets a head start.

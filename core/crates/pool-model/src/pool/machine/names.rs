@@ -3,14 +3,12 @@
 use bytes::Bytes;
 
 use super::super::command::{Add, OnTaken};
+use super::super::constants::MERGED_ID_RETENTION_MS;
 use super::super::keys::{self, Timer};
 use super::super::records::{Cause, Hold, Holder, Spec, State, Task};
 use super::super::wire::Wire;
 use super::super::{NEVER, TaskId};
 use super::{CONFLICT, Machine, Reply};
-
-/// How long the own id of a merged call is known while no worker has declared a retention.
-const REMEMBERED: u64 = 600_000;
 
 impl Machine<'_> {
     /// The task that has this task's unique name, or that is the resident of its key.
@@ -124,7 +122,7 @@ impl Machine<'_> {
 
     /// A repeat of a merged call must not bring its payload back over a later one.
     fn remember_merged(&mut self, id: &str, task: &Task) {
-        let kept = self.stored_retention(task).map_or(REMEMBERED, |retention| retention.ids);
+        let kept = self.stored_retention(task).map_or(MERGED_ID_RETENTION_MS, |retention| retention.ids);
         let until = self.now.saturating_add(kept).min(NEVER);
         self.put(&keys::merged_id(id), Holder { until, id: task.id.clone() }.encode());
         self.set_timer(until, Timer::Name, keys::merged_id(id));

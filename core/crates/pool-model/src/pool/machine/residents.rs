@@ -6,17 +6,13 @@
 use bytes::Bytes;
 
 use super::super::command::{Accept, Post, Receive, Received};
+use super::super::constants::{
+    MAX_INBOX_BYTES, MAX_INBOX_MESSAGES, MAX_RECEIVED_BYTES, MAX_RECEIVED_MESSAGES,
+};
 use super::super::keys::{self, Fields, Key, part};
 use super::super::records::{Cause, Inbox, State, Task};
 use super::super::wire::Wire;
 use super::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, Reply};
-
-/// How many messages may wait for a resident, and how many bytes they may have.
-const MESSAGES: u64 = 10_000;
-const BYTES: u64 = 16 << 20;
-
-/// The most messages in one reply, and about the most bytes.
-const RECEIVED: (usize, usize) = (256, 1 << 20);
 
 fn message(task: &Task, number: u64) -> Key {
     keys::parts(task).then(part::MESSAGE).number(number)
@@ -50,7 +46,7 @@ impl Machine<'_> {
             inbox.stopping = true;
         } else if inbox.stopping {
             return CONFLICT;
-        } else if inbox.next - inbox.first >= MESSAGES || inbox.bytes + size > BYTES {
+        } else if inbox.next - inbox.first >= MAX_INBOX_MESSAGES || inbox.bytes + size > MAX_INBOX_BYTES {
             return Reply::Limited(Bytes::new());
         } else {
             self.put_listed(message(&task, inbox.next), post.message.clone());
@@ -78,7 +74,7 @@ impl Machine<'_> {
         }
         let (mut messages, mut bytes) = (Vec::new(), 0);
         for number in receive.from.max(inbox.first)..inbox.next {
-            if messages.len() >= RECEIVED.0 || bytes >= RECEIVED.1 {
+            if messages.len() >= MAX_RECEIVED_MESSAGES || bytes >= MAX_RECEIVED_BYTES {
                 break;
             }
             let message = self.get(&message(&task, number)).unwrap_or_default();

@@ -8,11 +8,12 @@ use bytes::Bytes;
 
 use super::super::NEVER;
 use super::super::command::Swept;
+use super::super::constants::PAGE_ENTRIES;
 use super::super::keys::{self, Fields, Key};
 use super::super::records::{AgeCursor, Hold, Holder, State, Task};
 use super::super::retention::Retention;
 use super::super::wire::Wire;
-use super::{CONFLICT, DONE, Machine, PAGE, Reply};
+use super::{CONFLICT, DONE, Machine, Reply};
 
 /// How many tasks a sweep counts, and how many it checks for their age. It deletes up to twice as many for their number.
 pub const SWEPT: usize = 64;
@@ -42,7 +43,7 @@ impl Machine<'_> {
         let dead = self.header.dead;
         let is_counted = self.sweep_by_count(own);
         let expiry = self.sweep_by_age(own);
-        self.forget_tokens(PAGE);
+        self.forget_tokens(PAGE_ENTRIES);
         let token = self.first(&keys::token("")).map_or(NEVER, |(at, _)| at);
         Reply::Swept(Swept {
             next: if is_counted { expiry.min(token) } else { 0 },

@@ -4,10 +4,10 @@ use bytes::Bytes;
 
 use super::super::NEVER;
 use super::super::command::{Declare, Tick};
+use super::super::constants::CHORE_TIMEOUT_MS;
 use super::super::keys::{self, Timer};
 use super::super::records::{Schedule, Task};
 use super::super::wire::Wire;
-use super::timers::CHORE;
 use super::{CONFLICT, DONE, Machine, NOT_FOUND, Reply};
 
 impl Machine<'_> {
@@ -49,7 +49,7 @@ impl Machine<'_> {
     /// Asks the worker that syncs to tick a schedule.
     pub(super) fn remind(&mut self, key: &[u8]) {
         if let Some(schedule) = self.record(key) {
-            self.save_schedule(key, schedule, self.now + CHORE);
+            self.save_schedule(key, schedule, self.now + CHORE_TIMEOUT_MS);
         }
         self.synced.schedules.push(Bytes::copy_from_slice(key));
     }

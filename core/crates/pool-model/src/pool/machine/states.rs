@@ -2,13 +2,14 @@
 
 use bytes::Bytes;
 
+use super::super::constants::PAGE_ENTRIES;
 use super::super::keys::{self, Class, Fields, Timer, part};
 use super::super::oldest::rank_offset;
 use super::super::records::{Cause, Line, Queue, Routing, State, Task};
 use super::super::task::is_shadow;
 use super::super::wire::Wire;
 use super::super::{TaskId, WorkerId, routes};
-use super::{Machine, Notice, PAGE, include};
+use super::{Machine, Notice, include};
 
 /// A task's place in a ready queue. Its wait counts from when it was due; the microseconds keep tasks of one moment in order.
 pub(super) fn rank(task: &Task) -> u64 {
@@ -239,7 +240,8 @@ impl Machine<'_> {
     /// Deletes a part, and lets go of the shared result or the child that it refers to.
     pub(super) fn delete_part(&mut self, key: &[u8]) {
         let mut name = Bytes::copy_from_slice(key);
-        let is_part = <(u8, (u64, TaskId))>::read(&mut name).is_some_and(|(letter, _)| letter == b'q');
+        let is_part =
+            <(u8, (u64, TaskId))>::read(&mut name).is_some_and(|(letter, _)| letter == keys::letter::PARTS);
         if is_part && name.starts_with(part::SHARED_INPUT) {
             self.release_result(key);
         } else if is_part
@@ -253,9 +255,9 @@ impl Machine<'_> {
 
     /// Deletes the parts with a prefix.
     pub(super) fn collect(&mut self, prefix: &[u8]) {
-        let parts = self.page(prefix, PAGE);
+        let parts = self.page(prefix, PAGE_ENTRIES);
         parts.iter().for_each(|part| self.delete_part(part));
-        if parts.len() == PAGE {
+        if parts.len() == PAGE_ENTRIES {
             self.set_timer(self.now, Timer::Garbage, prefix);
         }
     }

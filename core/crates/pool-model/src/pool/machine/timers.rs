@@ -3,13 +3,11 @@
 use bytes::Bytes;
 
 use super::super::NEVER;
+use super::super::constants::{CHORE_TIMEOUT_MS, PAGE_ENTRIES};
 use super::super::keys::{self, Fields, Timer};
 use super::super::records::{Cause, Holder, State, Task};
 use super::super::wire::Wire;
-use super::{Machine, PAGE, include};
-
-/// How long a worker has for a job that only a client can do, before another one gets it.
-pub(super) const CHORE: u64 = 1_000;
+use super::{Machine, include};
 
 /// The states in which a task waits for a time.
 const TIMED: [State; 4] = [State::Delayed, State::Retrying, State::Open, State::Waiting];
@@ -21,7 +19,7 @@ impl Machine<'_> {
             return;
         }
         // A timer may handle a whole page, so only a few of those run in one step.
-        let mut left = PAGE;
+        let mut left = PAGE_ENTRIES;
         while left > 0
             && let Some((at, rest)) = self.first(keys::TIMERS).filter(|(at, _)| *at <= now)
         {
@@ -31,11 +29,11 @@ impl Machine<'_> {
         }
         for state in TIMED {
             let prefix = [state as u8];
-            for _ in 0..PAGE {
+            for _ in 0..PAGE_ENTRIES {
                 let Some((at, id)) = self.first(&prefix).filter(|(at, _)| *at <= now) else { break };
                 let Some(mut task) = self.listed_task(&prefix, at, &id) else { continue };
                 if state == State::Open {
-                    self.set_state(&mut task, State::Open, now + CHORE, 0);
+                    self.set_state(&mut task, State::Open, now + CHORE_TIMEOUT_MS, 0);
                     self.synced.overdue.push(task.id);
                 } else {
                     self.enter(task);
@@ -65,7 +63,7 @@ impl Machine<'_> {
                 let task = self.task(subject).filter(|task| task.head.state.has_ended());
                 if task.is_some_and(|mut task| !self.settle(&mut task, false)) {
                     self.set_timer(now, timer, subject);
-                    return PAGE;
+                    return PAGE_ENTRIES;
                 }
             }
             Timer::Limit => include(&mut self.freed, subject),
@@ -82,7 +80,7 @@ impl Machine<'_> {
             Timer::Worker => self.reclaim(keys::split(b"", subject).0, subject.get(8) == Some(&1)),
         }
         if matches!(timer, Timer::Garbage | Timer::Regroup | Timer::Reroute | Timer::Worker) {
-            PAGE
+            PAGE_ENTRIES
         } else {
             1
         }
@@ -93,7 +91,7 @@ impl Machine<'_> {
         if self.header.passes == 0 {
             return;
         }
-        let entries = self.store.range(keys::ROUTED, &self.header.cursor, PAGE);
+        let entries = self.store.range(keys::ROUTED, &self.header.cursor, PAGE_ENTRIES);
         for id in entries.iter().filter_map(|entry| keys::task_of(entry)) {
             let is_misrouted =
                 |task: &Task| task.head.state == State::Ready && self.route(task) != task.head.worker;
@@ -103,7 +101,7 @@ impl Machine<'_> {
             }
         }
         self.header.cursor =
-            entries.get(PAGE - 1).map(|last| last.clone().then([0])).unwrap_or_default().into();
+            entries.get(PAGE_ENTRIES - 1).map(|last| last.clone().then([0])).unwrap_or_default().into();
         self.header.passes -= u8::from(self.header.cursor.is_empty());
         if self.header.passes > 0 {
             self.set_timer(self.now, Timer::Reroute, "");

@@ -3,16 +3,14 @@
 use bytes::Bytes;
 
 use super::super::command::{Claim, End, Leave, Sync, Synced};
+use super::super::constants::{MAX_TIMER_DELAY_MS, PAGE_ENTRIES};
 use super::super::keys::{self, Class, Fields, RESIDENT, Timer};
 use super::super::records::{Member, Served, Session, State};
 use super::super::task::shadow;
 use super::super::wire::Wire;
 use super::super::{NEVER, WorkerId};
 use super::claim::Room;
-use super::{CONFLICT, DONE, FENCED, Machine, Notice, PAGE, Reply, Table};
-
-/// How late a timer may be before another worker becomes the timekeeper.
-const LATE: u64 = 200;
+use super::{CONFLICT, DONE, FENCED, Machine, Notice, Reply, Table};
 
 impl Machine<'_> {
     pub(super) fn notify(&mut self, notice: Notice) {
@@ -95,15 +93,15 @@ impl Machine<'_> {
 
     /// Returns some claims of a worker that is gone to their queues.
     pub(super) fn reclaim(&mut self, worker: WorkerId, crashed: bool) {
-        let (prefix, signals) = (keys::claims(worker), self.page(&keys::signals(worker), PAGE));
+        let (prefix, signals) = (keys::claims(worker), self.page(&keys::signals(worker), PAGE_ENTRIES));
         signals.iter().for_each(|signal| self.store.remove(signal));
-        let claims = self.page(&prefix, PAGE);
+        let claims = self.page(&prefix, PAGE_ENTRIES);
         for claim in &claims {
             let (fence, id) = keys::split(&prefix, claim);
             let Some(task) = self.listed_task(&prefix, fence, id) else { continue };
             if crashed { self.crash(task) } else { self.requeue(task, 0) }
         }
-        if claims.len().max(signals.len()) == PAGE {
+        if claims.len().max(signals.len()) == PAGE_ENTRIES {
             self.set_timer(self.now, Timer::Worker, Vec::new().number(worker).then([u8::from(crashed)]));
         } else if crashed {
             self.delete(&keys::place(worker));
@@ -145,7 +143,7 @@ impl Machine<'_> {
         self.set_busy(worker, &mut session);
         sync.ends.iter().for_each(|end| self.end_synced_run(end));
         if !session.draining {
-            if self.header.timekeeper == 0 || self.header.due + LATE <= self.now {
+            if self.header.timekeeper == 0 || self.header.due + MAX_TIMER_DELAY_MS <= self.now {
                 self.header.timekeeper = worker;
             }
             self.run_timers();
@@ -201,7 +199,7 @@ impl Machine<'_> {
     /// Adds the worker's signals to the reply. A signal stays until the worker has confirmed a reply with it.
     fn read_signals(&mut self, sync: &Sync) {
         let prefix = keys::signals(sync.worker);
-        let signals = self.page(&prefix, 4 * PAGE);
+        let signals = self.page(&prefix, 4 * PAGE_ENTRIES);
         for signal in &signals {
             match keys::split(&prefix, signal) {
                 (stamp, _) if stamp <= sync.signalled => self.store.remove(signal),
@@ -211,7 +209,7 @@ impl Machine<'_> {
                 }
             }
         }
-        self.synced.more |= signals.len() == 4 * PAGE;
+        self.synced.more |= signals.len() == 4 * PAGE_ENTRIES;
     }
 
     pub(super) fn serves(&self, worker: WorkerId, class: &Class) -> bool {

@@ -3,18 +3,18 @@
 -- A list of names, and the position behind it.
 function machine.read_names(bytes, at)
   local names, count = {}, nil
-  count, at = read('>I4', bytes, at)
-  for index = 1, count do names[index], at = read('>I2c0', bytes, at) end
+  count, at = read('<Layout.U32>', bytes, at)
+  for index = 1, count do names[index], at = read('<Layout.NAME>', bytes, at) end
   return names, at
 end
 
 function machine.read_add(bytes, from)
   local parent, fence, spec, due, deadline, on_taken, span, held, token, _, at = read('<Add>', bytes, from)
   local after, ids, bodies, count = nil, {}, {}, nil
-  after, at = machine.read_names(bytes, at - 4)
-  count, at = read('>I4', bytes, at)
-  for index = 1, count do ids[index], bodies[index], at = read('>I2c0I4c0', bytes, at) end
-  local last, last_spec, last_body, last_due, last_deadline, behind = read('>I2c0I4c0I4c0I8I8', bytes, at)
+  after, at = machine.read_names(bytes, at - <Size.U32>)
+  count, at = read('<Layout.U32>', bytes, at)
+  for index = 1, count do ids[index], bodies[index], at = read('<Layout.NAME_AND_BLOB>', bytes, at) end
+  local last, last_spec, last_body, last_due, last_deadline, behind = read('<Layout.ADD_LAST_TASK>', bytes, at)
   return {
     parent = parent, fence = fence, spec = spec, due = due, deadline = deadline, on_taken = on_taken, span = span, held = held,
     token = token, after = after, ids = ids, bodies = bodies, last = last, last_spec = last_spec, last_body = last_body,
@@ -23,16 +23,16 @@ function machine.read_add(bytes, from)
 end
 
 local function key_limit(spec)
-  if spec.routing == SHARED then return 0 end
-  if header.format == FORMAT and account('y' .. spec.key .. '\255' .. spec.tenant).bounds then return 2 end
-  return account('y' .. spec.key).bounds and 1 or 0
+  if spec.routing == SHARED then return <KeyLimit.None> end
+  if header.format == FORMAT and account('<Key.KEY_LIMIT>' .. spec.key .. '<Key.SEPARATOR>' .. spec.tenant).bounds then return <KeyLimit.OfTenant> end
+  return account('<Key.KEY_LIMIT>' .. spec.key).bounds and <KeyLimit.Shared> or <KeyLimit.None>
 end
 
 local function new_task(spec, deadline)
   return {
     id = '', state = NEW, at = 0, order = 0, since = 0, fence = 0, worker = NOBODY, deadline = deadline, size = 0, starts = 0, failures = 0,
     crashes = 0, pending = 0, failed = 0, cause = FAILED, cancelled = 0, holds_key = 0, has_parts = 0, has_followers = 0,
-    discards = 0, for_key = key_limit(spec), for_pool = account('p').bounds and 1 or 0, group = group_of(spec.tenant), spec = spec,
+    discards = 0, for_key = key_limit(spec), for_pool = account('<Key.POOL>').bounds and 1 or 0, group = group_of(spec.tenant), spec = spec,
   }
 end
 
@@ -40,15 +40,15 @@ local function has_name(spec) return spec.routing == RESIDENT or spec.hold ~= NO
 
 local function repeated_add(add, spec, id)
   local task, final = task_by(id), add.ids[#add.ids]
-  if not spec.has_own_id or not task then return '\1' .. name(id) end
+  if not spec.has_own_id or not task then return '<Reply.Existing>' .. name(id) end
   local old = task.spec
   local is_same = (old.batch == NO_BATCH) == (spec.batch == NO_BATCH) and (old.routing == RESIDENT) == (spec.routing == RESIDENT)
   if old.has_own_id and old.batch ~= NO_BATCH then
-    is_same = is_same and sub(old.bytes, -9) == sub(spec.bytes, -9)
+    is_same = is_same and sub(old.bytes, -<Size.BATCH_FINGERPRINT_AND_MARK>) == sub(spec.bytes, -<Size.BATCH_FINGERPRINT_AND_MARK>)
   else
     is_same = is_same and old.kind == spec.kind and (not final or exists(final))
   end
-  return is_same and '\1' .. name(id) or CONFLICT
+  return is_same and '<Reply.Existing>' .. name(id) or CONFLICT
 end
 
 local function check(add, template, is_limited)
@@ -56,14 +56,14 @@ local function check(add, template, is_limited)
   local ids = add.ids
   if #ids > 1 then
     local keys = {}
-    for at = 1, #ids do keys[at] = 'j' .. ids[at] end
+    for at = 1, #ids do keys[at] = '<Key.HEAD>' .. ids[at] end
     prefetch(keys)
   end
   for at = 1, add.last == '' and #ids or #ids + 1 do
     local id = ids[at] or add.last
     if exists(id) then return repeated_add(add, template.spec, id) end
-    local old = header.has_aliases == 1 and get('A' .. id)
-    if old then return '\1' .. name(old) end
+    local old = header.has_aliases == 1 and get('<Key.ALIAS>' .. id)
+    if old then return '<Reply.Existing>' .. name(old) end
   end
   local reply = add.on_taken ~= REFUSE and (repeated(add.token) or machine.merged_before(add))
   if reply then return reply end
@@ -75,7 +75,7 @@ local function check(add, template, is_limited)
   local all = machine.accounts_of(template)
   for at = 1, is_limited and #all or 0 do
     local each = all[at]
-    if each.bounds and each.waiting + #ids > each.bounds.waiting then return '\8' .. blob(each.name) end
+    if each.bounds and each.waiting + #ids > each.bounds.waiting then return '<Reply.Limited>' .. blob(each.name) end
   end
 end
 
@@ -107,4 +107,4 @@ function machine.add_tasks(add, is_limited)
   return OK
 end
 
-commands[2] = function(command) return machine.add_tasks(machine.read_add(command, 2), true) end
+commands[<Command.Add>] = function(command) return machine.add_tasks(machine.read_add(command, <Offset.BEHIND_TAG>), true) end

@@ -2,31 +2,31 @@
 
 -- A failure has 33 bytes and the error that it has replaced.
 local function append_failure(stored, failure)
-  local count, all, at = read('>I4', stored) + 1, stored .. failure, 5
-  while count > 20 or #all - at + 1 - 33 * count > 32768 do
-    count, at = count - 1, at + 33 + read('>I4', all, at + 29)
+  local count, all, at = read('<Layout.U32>', stored) + 1, stored .. failure, <Offset.BEHIND_U32>
+  while count > <MAX_ATTEMPTS_KEPT> or #all - at + 1 - <Size.EMPTY_FAILURE> * count > <MAX_ATTEMPTS_BYTES> do
+    count, at = count - 1, at + <Size.EMPTY_FAILURE> + read('<Layout.U32>', all, at + <Size.FAILURE_BEFORE_REPLACED>)
   end
-  return pack('>I4', count) .. sub(all, at)
+  return pack('<Layout.U32>', count) .. sub(all, at)
 end
 
 function machine.record_failure(task, error)
   local parts = parts_of(task)
-  local before, stored = task.has_parts == 1 and get(parts .. 'e'), task.has_parts == 1 and get(parts .. 'f')
+  local before, stored = task.has_parts == 1 and get(parts .. '<Part.ERROR>'), task.has_parts == 1 and get(parts .. '<Part.FAILURES>')
   local replaced = error and error ~= before and before or ''
   local failure = pack('<Failure>', task.starts, task.fence, now, task.worker, error and 0 or 1, #replaced, replaced)
-  put_part(task, 'f', stored and fields(pcall(append_failure, stored, failure)) or '\0\0\0\1' .. failure)
-  local place = not error and get('W' .. task.worker)
-  if error then put_part(task, 'e', error) end
-  if place then put_part(task, pack('>c1B', 'h', task.starts % 20), pack('>I4', task.starts) .. place) end
-  machine.tally(task.spec.kind, error and 12 or 13, 1)
+  put_part(task, '<Part.FAILURES>', stored and fields(pcall(append_failure, stored, failure)) or '\0\0\0\1' .. failure)
+  local place = not error and get('<Key.PLACE>' .. task.worker)
+  if error then put_part(task, '<Part.ERROR>', error) end
+  if place then put_part(task, pack('<Layout.PLACE_PART>', '<Part.PLACE>', task.starts % <MAX_ATTEMPTS_KEPT>), pack('<Layout.U32>', task.starts) .. place) end
+  machine.tally(task.spec.kind, error and <Tally.failed_total> or <Tally.crashed_total>, 1)
 end
 
 function machine.append_log(stored, text)
-  if not stored or #stored < 4 then stored = '\0\0\0\0' end
-  local dropped, line, at = read('>I4', stored), blob(text), 5
-  local all = string.find(stored, line, 5, true) and stored or stored .. line
+  if not stored or #stored < <Size.U32> then stored = '\0\0\0\0' end
+  local dropped, line, at = read('<Layout.U32>', stored), blob(text), <Offset.BEHIND_U32>
+  local all = string.find(stored, line, <Offset.BEHIND_U32>, true) and stored or stored .. line
   while #all - at + 1 > <LOG_BYTES> do
-    dropped, at = min(dropped + 1, 0xffffffff), at + 4 + read('>I4', all, at)
+    dropped, at = min(dropped + 1, 0xffffffff), at + <Size.U32> + read('<Layout.U32>', all, at)
   end
-  return pack('>I4', dropped) .. sub(all, at)
+  return pack('<Layout.U32>', dropped) .. sub(all, at)
 end

@@ -1,7 +1,7 @@
 -- The twin of model/pool/machine/checkpoints.rs. A checkpoint is a table that also has its value.
 
-local ONCE, SIGNAL, PENDING, SUCCEEDED = 0, 2, 0, 1
-local OLD_RELEASE = '\13'
+local ONCE, SIGNAL, PENDING, SUCCEEDED = <CheckpointKind.Once>, <CheckpointKind.Signal>, <CheckpointState.Pending>, <CheckpointState.Done>
+local OLD_RELEASE = '<Reply.OldRelease>'
 
 local function new_checkpoint(kind, state, order, began, ended, due, failures, cause, child, error, among, value)
   return kind and {
@@ -17,25 +17,25 @@ local function encode(each)
     #each.child, each.child, #each.error, each.error, #each.among, each.among)
 end
 
-function machine.stored_reply(each) return '\12' .. encode(each) .. blob(each.value) end
+function machine.stored_reply(each) return '<Reply.Stored>' .. encode(each) .. blob(each.value) end
 
 function machine.checkpoint(task, title)
   if task.has_parts == 0 then return end
   local parts = parts_of(task)
-  prefetch({ parts .. 'tr' .. title, parts .. 'ts' .. title, parts .. 'tq' })
-  local found, value = new_checkpoint(record('<Checkpoint>', get(parts .. 'tr' .. title))), get(parts .. 'ts' .. title)
+  prefetch({ parts .. '<Part.CHECKPOINT>' .. title, parts .. '<Part.STEP>' .. title, parts .. '<Part.SUMMARY>' })
+  local found, value = new_checkpoint(record('<Checkpoint>', get(parts .. '<Part.CHECKPOINT>' .. title))), get(parts .. '<Part.STEP>' .. title)
   found = found or value and new_checkpoint(ONCE, SUCCEEDED, 0, 0, 0, 0, 0, FAILED, '', '', '')
   if found then found.value = found.state == SUCCEEDED and value or '' end
   return found
 end
 
 function machine.summary(task)
-  local count, bytes, news, keeps = record('<Summary>', task.has_parts == 1 and get(parts_of(task) .. 'tq'))
+  local count, bytes, news, keeps = record('<Summary>', task.has_parts == 1 and get(parts_of(task) .. '<Part.SUMMARY>'))
   return { count = count or 0, bytes = bytes or 0, news = news or 0, keeps = keeps or 0 }
 end
 
 local function put_summary(task, summary)
-  put_part(task, 'tq', pack('<Summary>', summary.count, summary.bytes, summary.news, summary.keeps))
+  put_part(task, '<Part.SUMMARY>', pack('<Summary>', summary.count, summary.bytes, summary.news, summary.keeps))
 end
 
 function machine.put_checkpoint(task, title, new)
@@ -51,8 +51,8 @@ function machine.put_checkpoint(task, title, new)
   summary.bytes = summary.bytes + #new.value
   summary.keeps = new.keeps or summary.keeps
   put_summary(task, summary)
-  put_part(task, 'tr' .. title, encode(new))
-  if new.state == SUCCEEDED then put_part(task, 'ts' .. title, new.value) end
+  put_part(task, '<Part.CHECKPOINT>' .. title, encode(new))
+  if new.state == SUCCEEDED then put_part(task, '<Part.STEP>' .. title, new.value) end
 end
 
 function machine.put_recorded(task, title, new)
@@ -63,7 +63,7 @@ end
 
 -- The running task, the name and the checkpoint of a `Record`, and the position behind it.
 function machine.read_record(command)
-  local parts = { read('<Record>', command, 2) }
+  local parts = { read('<Record>', command, <Offset.BEHIND_TAG>) }
   local new = new_checkpoint(unpack(parts, 4, 15))
   new.replaces, new.keeps = parts[16], parts[17]
   return claimed(parts[1], parts[2], RUNNING), parts[3], new, parts[18]
@@ -73,7 +73,7 @@ local function may_become(old, new)
   return old.kind == new.kind and old.state == PENDING and (new.state ~= PENDING or new.failures > old.failures)
 end
 
-commands[30] = function(command)
+commands[<Command.Record>] = function(command)
   local task, title, new = machine.read_record(command)
   if not task then return FENCED end
   local old = machine.checkpoint(task, title)
@@ -91,19 +91,19 @@ function machine.announce(task)
   if task.state == WAITING then
     enter(task)
   elseif task.state == RUNNING then
-    machine.signal(task, '+')
+    machine.signal(task, '<Task.NEWS>')
   end
 end
 
-commands[31] = function(command)
-  local token, id, title, value = read('<Signal>', command, 2)
+commands[<Command.Signal>] = function(command)
+  local token, id, title, value = read('<Signal>', command, <Offset.BEHIND_TAG>)
   local reply, task = repeated(token), task_by(id)
   if reply or not task then return reply or NOT_FOUND end
   if ENDED[task.state] or task.spec.routing == RESIDENT then return CONFLICT end
   local old, summary = machine.checkpoint(task, title), machine.summary(task)
   local new = new_signal(old and old.due or 0, value)
   if old and (not may_become(old, new) or old.due <= now) then return machine.stored_reply(old) end
-  if summary.count + (old and 0 or 1) > <MAX_CHECKPOINTS> or summary.bytes + #value > <MAX_BYTES> then return '\8' .. blob('') end
+  if summary.count + (old and 0 or 1) > <MAX_CHECKPOINTS> or summary.bytes + #value > <MAX_BYTES> then return '<Reply.Limited>' .. blob('') end
   if not upgrade(<QUIET>) then return OLD_RELEASE end
   reply = note(token, task)
   machine.put_checkpoint(task, title, new)
@@ -128,7 +128,7 @@ function machine.begin_again(task, restart)
   task.order, task.has_parts, task.crashes = stamp(), 0, 0
   put_body(task, body)
   for _ = 1, signals do
-    local title, value, behind = read('>I2c0I4c0', restart, at)
+    local title, value, behind = read('<Layout.NAME_AND_BLOB>', restart, at)
     machine.put_checkpoint(task, title, new_signal(0, value))
     at = behind
   end
@@ -138,7 +138,7 @@ end
 function machine.forget(task, title)
   local old = machine.checkpoint(task, title)
   if not old then return end
-  for _, part in ipairs({ 'tp', 'tr', 'ts' }) do delete_part(parts_of(task) .. part .. title) end
+  for _, part in ipairs({ '<Part.CHILD>', '<Part.CHECKPOINT>', '<Part.STEP>' }) do delete_part(parts_of(task) .. part .. title) end
   if old.order > 0 then
     local summary = machine.summary(task)
     summary.count, summary.bytes = max(0, summary.count - 1), max(0, summary.bytes - #old.value)

@@ -1,25 +1,25 @@
 -- The twin of model/pool/machine/children.rs.
 
-local PENDING, SUCCEEDED, HAS_FAILED, WAS_CANCELLED = 0, 1, 2, 3
+local PENDING, SUCCEEDED, HAS_FAILED, WAS_CANCELLED = <CheckpointState.Pending>, <CheckpointState.Done>, <CheckpointState.Failed>, <CheckpointState.Cancelled>
 
 local function take_outcome(checkpoint, child)
   if child.state == DONE then
-    checkpoint.state, checkpoint.value = SUCCEEDED, get('b' .. child.id) or ''
+    checkpoint.state, checkpoint.value = SUCCEEDED, get('<Key.BODY>' .. child.id) or ''
   else
     checkpoint.state, checkpoint.value = child.state == DEAD and HAS_FAILED or WAS_CANCELLED, ''
-    checkpoint.failures, checkpoint.cause, checkpoint.error = child.failures, child.cause, get(parts_of(child) .. 'e') or ''
+    checkpoint.failures, checkpoint.cause, checkpoint.error = child.failures, child.cause, get(parts_of(child) .. '<Part.ERROR>') or ''
   end
 end
 
-commands[32] = function(command)
+commands[<Command.Call>] = function(command)
   local parent, title, new, at = machine.read_record(command)
   if not parent then return FENCED end
   local old = machine.checkpoint(parent, title)
   if old then return machine.stored_reply(old) end
-  if not upgrade(<QUIET>) then return '\13' end
+  if not upgrade(<QUIET>) then return '<Reply.OldRelease>' end
   local reply = machine.add_tasks(machine.read_add(command, at), true)
-  if byte(reply) > 1 then return reply end
-  if reply ~= OK then new.child = sub(reply, 4) end
+  if byte(reply) > <Reply.Existing> then return reply end
+  if reply ~= OK then new.child = sub(reply, <Offset.ID_IN_REPLY>) end
   if new.child == parent.id then return CONFLICT end
   local child = task_by(new.child)
   if not child then return NOT_FOUND end
@@ -27,28 +27,28 @@ commands[32] = function(command)
   if ENDED[child.state] then
     take_outcome(new, child)
   else
-    insert('f' .. name(child.id) .. pack('>BI8I8', 0, NEVER, parent.order) .. name(parent.id) .. title)
+    insert('<Key.FOLLOWERS>' .. name(child.id) .. pack('<Layout.FOLLOWER>', 0, NEVER, parent.order) .. name(parent.id) .. title)
     child.has_followers = 1
     save(child)
-    if reply == OK then put_part(parent, 'tp' .. title, number(child.order) .. child.id) end
+    if reply == OK then put_part(parent, '<Part.CHILD>' .. title, number(child.order) .. child.id) end
   end
   machine.put_recorded(parent, title, new)
   return machine.stored_reply(machine.checkpoint(parent, title))
 end
 
 function machine.tell_parent(child, order, link)
-  local id, at = read('>I2c0', link)
+  local id, at = read('<Layout.NAME>', link)
   local parent, title = task_by(id), sub(link, at)
   if not parent or parent.order ~= order or parent.state == DONE or parent.state == CANCELLED then return end
   local checkpoint = machine.checkpoint(parent, title)
   if not checkpoint or checkpoint.state ~= PENDING or checkpoint.child ~= child.id then return end
-  delete_listed(parts_of(parent) .. 'tp' .. title)
+  delete_listed(parts_of(parent) .. '<Part.CHILD>' .. title)
   take_outcome(checkpoint, child)
   machine.put_checkpoint(parent, title, checkpoint)
   machine.announce(parent)
 end
 
 function machine.cancel_orphan(subject)
-  local child = task_by(sub(subject, 9))
-  if child and child.order == read('>I8', subject) then machine.cancel(child.id) end
+  local child = task_by(sub(subject, <Offset.BEHIND_U64>))
+  if child and child.order == read('<Layout.U64>', subject) then machine.cancel(child.id) end
 end

@@ -2,15 +2,15 @@
 
 local function single_classes(worker, group)
   local found = {}
-  for _, lane in ipairs({ 'w' .. worker, 'g' .. group }) do
-    local prefix = 't' .. name(lane)
+  for _, lane in ipairs({ '<Key.WORKER_LANE>' .. worker, '<Key.GROUP_LANE>' .. group }) do
+    local prefix = '<Key.TURNS>' .. name(lane)
     local entry = range(prefix, '1', extension.epoch > 0 and prefix .. '\1')[1]
     while entry do
-      if #found == <FEW_CLASSES> and extension.epoch == 0 and extension.old_write + 10000 <= now then
+      if #found == <FEW_CLASSES> and extension.epoch == 0 and extension.old_write + <MERGE_DELAY_MS> <= now then
         machine.merge()
         return single_classes(worker, group)
       end
-      local class = parse_class(entry, 2)
+      local class = parse_class(entry, <Offset.BEHIND_TAG>)
       report(found, class)
       entry = range(prefix, '1', class.turns .. '\255')[1]
     end
@@ -94,7 +94,7 @@ local function give_way(class, kind, tenant, limits)
   end
   touched = others
   machine.wake_for(class)
-  for _, limit in ipairs({ 't' .. tenant, 'k' .. kind }) do reserved[limit] = reserved[limit] or limits[limit] end
+  for _, limit in ipairs({ '<Key.TENANT_LIMIT>' .. tenant, '<Key.KIND_LIMIT>' .. kind }) do reserved[limit] = reserved[limit] or limits[limit] end
 end
 
 local function start(task, worker)
@@ -112,7 +112,7 @@ local function start(task, worker)
 end
 
 local function use_turns(candidates, at, class, tenant)
-  if candidates[at].mode == MERGED and account('k' .. class.kind).bounds then machine.use_turn(class, tenant) end
+  if candidates[at].mode == MERGED and account('<Key.KIND_LIMIT>' .. class.kind).bounds then machine.use_turn(class, tenant) end
   for _, each in ipairs(candidates) do
     machine.use_turn(each, tenant)
     if each.mode == MERGED then machine.resume_next(each) end
@@ -125,7 +125,7 @@ function machine.claim(worker, profile, session, room)
   while true do
     local tenant = next_tenant(candidates, room)
     if not tenant then return end
-    if #synced.claimed >= CLAIMS or bytes >= 1048576 or effort <= 0 then
+    if #synced.claimed >= CLAIMS or bytes >= <MAX_CLAIMED_BYTES> or effort <= 0 then
       synced.more = true
       return
     end
@@ -139,7 +139,7 @@ function machine.claim(worker, profile, session, room)
       give_way(table.remove(candidates, at), class.kind, tenant, limits)
     else
       local each = queue(class, tenant)
-      local task = listed_task(each.key, pack('>c0I8c0', each.key, rank, id), id)
+      local task = listed_task(each.key, pack('<Layout.ENTRY>', each.key, rank, id), id)
       local size = task and start(task, worker)
       if not task then shrink_queue(each, rank, id) end
       if size then

@@ -3,7 +3,7 @@
 
 local function add_stored(each, stored)
   local waiting, running, next = 0, 0, 0
-  if stored and #stored >= 24 then waiting, running, next = read('<Account>', stored) end
+  if stored and #stored >= <Size.ACCOUNT> then waiting, running, next = read('<Account>', stored) end
   return max(0, each.waiting + waiting), max(0, each.running + running), next
 end
 
@@ -25,11 +25,11 @@ end
 -- The accounts that count a task.
 function machine.accounts_of(task)
   local spec = task.spec
-  spec.accounts = spec.accounts or { account('t' .. spec.tenant), account('k' .. spec.kind) }
+  spec.accounts = spec.accounts or { account('<Key.TENANT_LIMIT>' .. spec.tenant), account('<Key.KIND_LIMIT>' .. spec.kind) }
   if task.for_key + task.for_pool == 0 then return spec.accounts end
   local all = { unpack(spec.accounts) }
   if task.for_key > 0 then report(all, account(key_limit_of(task))) end
-  if task.for_pool == 1 then report(all, account('p')) end
+  if task.for_pool == 1 then report(all, account('<Key.POOL>')) end
   return all
 end
 
@@ -48,13 +48,13 @@ end
 machine.tally = tally
 
 -- The fields of a tally that count the tasks in a state (the first for all others), and those that count entries into it.
-local IN_STATE = { [RUNNING] = 2, [OPEN] = 2, [DONE] = 3, [DELAYED] = 7, [RETRYING] = 8, [PARKED] = 9, [DEAD] = 10, [CANCELLED] = 11 }
-local INTO_STATE, ENQUEUED = { [RUNNING] = 5, [DONE] = 6, [DEAD] = 14 }, 4
+local IN_STATE = { [RUNNING] = <Tally.running>, [OPEN] = <Tally.running>, [DONE] = <Tally.done>, [DELAYED] = <Tally.delayed>, [RETRYING] = <Tally.retrying>, [PARKED] = <Tally.parked>, [DEAD] = <Tally.dead>, [CANCELLED] = <Tally.cancelled> }
+local INTO_STATE, ENQUEUED = { [RUNNING] = <Tally.started_total>, [DONE] = <Tally.done_total>, [DEAD] = <Tally.dead_total> }, <Tally.enqueued_total>
 
 local function count_state(task, state, change)
   local spec = task.spec
-  if state ~= WAITING then return tally(spec.kind, IN_STATE[state] or 1, change) end
-  local each = account('v' .. name(spec.kind) .. name(task.group) .. pack('>I4', spec.version))
+  if state ~= WAITING then return tally(spec.kind, IN_STATE[state] or <Tally.queued>, change) end
+  local each = account('<Key.SUSPENDED>' .. name(spec.kind) .. name(task.group) .. pack('<Layout.U32>', spec.version))
   each.waiting = each.waiting + change
   insert(each.name)
 end
@@ -82,17 +82,17 @@ function machine.count(task, from, to)
 end
 
 local function changed_tally(key, changes, stored)
-  if not stored or #stored < 112 then
+  if not stored or #stored < <Size.TALLY> then
     insert(key)
-    stored = string.rep('\0', 112)
+    stored = string.rep('\0', <Size.TALLY>)
   end
   local count = #changes
   local layout = sub('<Tally>', 1, 1 + 2 * count)
   for field = 1, count do
-    local value = changes[field] + read('>I8', stored, 8 * field - 7)
+    local value = changes[field] + read('<Layout.U64>', stored, 8 * field - 7)
     changes[field] = value > 0 and value or 0
   end
-  return pack(layout, unpack(changes)) .. sub(stored, 8 * count + 1, 112)
+  return pack(layout, unpack(changes)) .. sub(stored, <Size.U64> * count + 1, <Size.TALLY>)
 end
 
 local function encode_account(waiting, running, next)
@@ -112,7 +112,7 @@ function machine.flush_counts()
       unread[#unread + 1] = key
     end
   end
-  for kind in pairs(tallies) do unread[#unread + 1] = 'T' .. kind end
+  for kind in pairs(tallies) do unread[#unread + 1] = '<Key.TALLY>' .. kind end
   for from = 0, #unread - 1, 2000 do
     local values = call('HMGET', ACCOUNTS, unpack(unread, from + 1, min(from + 2000, #unread)))
     for at = 1, #values do
@@ -120,7 +120,7 @@ function machine.flush_counts()
       if accounts[key] then
         write(key, encode_account(add_stored(accounts[key], values[at])))
       else
-        write(key, changed_tally(key, tallies[sub(key, 2)], values[at]))
+        write(key, changed_tally(key, tallies[sub(key, <Offset.BEHIND_TAG>)], values[at]))
       end
     end
   end

@@ -2,9 +2,9 @@
 --
 -- KEYS: all its keys, the records first. Returns whether there was a pool.
 
-local history = redis.pcall('HGET', KEYS[1], '#')
-if type(history) == 'string' and #history >= 24 then
-  local generation = struct.unpack('>I8', history, 9)
+local history = redis.pcall('HGET', KEYS[1], '<History.KEY>')
+if type(history) == 'string' and #history >= <Size.HISTORY_START> then
+  local generation = struct.unpack('<Layout.U64>', history, <Offset.BEHIND_U64>)
 --TOMBSTONE
 end
 local deleted = 0

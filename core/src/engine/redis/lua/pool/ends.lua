@@ -1,7 +1,7 @@
 -- The twin of model/pool/machine/ends.rs.
 
 function machine.succeed(task, result)
-  put('b' .. task.id, #result > 0 and (task.discards == 0 or task.has_followers == 1) and result)
+  put('<Key.BODY>' .. task.id, #result > 0 and (task.discards == 0 or task.has_followers == 1) and result)
   finish(task, DONE, FAILED)
 end
 
@@ -23,7 +23,7 @@ end
 function machine.crash(task)
   if not is_shadow(task) then machine.record_failure(task) end
   local is_resident = task.spec.routing == RESIDENT
-  task.crashes = is_resident and now > task.at + 300000 and 1 or task.crashes + 1
+  task.crashes = is_resident and now > task.at + <HEALTHY_RESIDENT_MS> and 1 or task.crashes + 1
   if not is_resident or (task.crashes == 1 and task.spec.crashes > 2) then return machine.requeue(task, 0) end
   local spare = math.max(task.spec.crashes - task.crashes, 0)
   local hash = 0
@@ -36,13 +36,13 @@ end
 function machine.cast_shadow(task)
   local copy = {}
   for field, value in pairs(task) do copy[field] = value end
-  copy.id, copy.state, copy.has_parts, copy.has_followers = string.format('~%.0f', task.fence), NEW, 0, 0
+  copy.id, copy.state, copy.has_parts, copy.has_followers = string.format('<Task.SHADOW_MARK>%.0f', task.fence), NEW, 0, 0
   take_key(copy)
   set_state(copy, RUNNING, task.at, task.worker)
 end
 
 function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
-  local REQUEUE, UNSTARTED, SUCCEEDED, DISCARD, GIVE_UP, LEFT_OPEN, WAIT, AGAIN = 0, 1, 2, 3, 4, 5, 6, 7
+  local REQUEUE, UNSTARTED, SUCCEEDED, DISCARD, GIVE_UP, LEFT_OPEN, WAIT, AGAIN = <Ending.Requeue>, <Ending.Unstarted>, <Ending.Done>, <Ending.Discard>, <Ending.GiveUp>, <Ending.Open>, <Ending.Wait>, <Ending.Again>
   local task = claimed(id, fence, state)
   if not task then return FENCED end
   if is_shadow(task) then return machine.requeue(task, 0) or OK end
@@ -74,19 +74,19 @@ end
 
 function machine.signal(task, mark)
   header.woken = stamp()
-  insert('s' .. task.worker .. number(header.woken) .. (mark or '') .. task.id)
-  include(notices, '\1' .. task.worker)
+  insert('<Key.SIGNALS>' .. task.worker .. number(header.woken) .. (mark or '') .. task.id)
+  include(notices, '<Notice.Wake>' .. task.worker)
 end
 
 function machine.cancel(id)
   local task = task_by(id)
   if not task then
     local is_there = exists(id)
-    put('j' .. id, false)
-    put('b' .. id, false)
+    put('<Key.HEAD>' .. id, false)
+    put('<Key.BODY>' .. id, false)
     return is_there and OK or NOT_FOUND
   end
-  if task.state == RUNNING and not get('w' .. task.worker) then
+  if task.state == RUNNING and not get('<Key.SESSION>' .. task.worker) then
     task.cancelled = 1
     machine.crash(task)
   elseif task.state == RUNNING then
@@ -95,34 +95,34 @@ function machine.cancel(id)
       save(task)
       machine.signal(task)
     end
-    return '\1' .. name(id)
+    return '<Reply.Existing>' .. name(id)
   elseif not ENDED[task.state] then
     finish(task, CANCELLED, FAILED)
   end
   return OK
 end
 
-commands[4] = function(command) return machine.end_run(RUNNING, read('<End>', command, 2)) end
-commands[5] = function(command) return machine.end_run(OPEN, read('<End>', command, 2)) end
-commands[7] = function(command) return machine.cancel((read('>I2c0', command, 2))) end
+commands[<Command.End>] = function(command) return machine.end_run(RUNNING, read('<End>', command, <Offset.BEHIND_TAG>)) end
+commands[<Command.Complete>] = function(command) return machine.end_run(OPEN, read('<End>', command, <Offset.BEHIND_TAG>)) end
+commands[<Command.Cancel>] = function(command) return machine.cancel((read('<Arguments.Cancel>', command, <Offset.BEHIND_TAG>))) end
 
-commands[6] = function(command)
-  local id, fence, part, value = read('<Write>', command, 2)
+commands[<Command.Write>] = function(command)
+  local id, fence, part, value = read('<Write>', command, <Offset.BEHIND_TAG>)
   local task = claimed(id, fence, RUNNING)
   if not task then return FENCED end
-  put_part(task, part, part == 'l' and machine.append_log(get(parts_of(task) .. 'l'), value) or value)
+  put_part(task, part, part == '<Part.LOG>' and machine.append_log(get(parts_of(task) .. '<Part.LOG>'), value) or value)
   save(task)
-  if part == 'g' then report(changes, '\5' .. name(id)) end
+  if part == '<Part.PROGRESS>' then report(changes, '<Notice.Changed>' .. name(id)) end
   return OK
 end
 
 local function can_begin_anew(task)
   local has_followed = task.pending > 0 or task.cause == PREDECESSOR
-  return not range(parts_of(task) .. 't', 1)[1] and not has_followed and task.spec.routing ~= RESIDENT
+  return not range(parts_of(task) .. '<Part.TRANSIENT>', 1)[1] and not has_followed and task.spec.routing ~= RESIDENT
 end
 
-commands[8] = function(command)
-  local token, id, body, names, at = read('<Resume>', command, 2)
+commands[<Command.Resume>] = function(command)
+  local token, id, body, names, at = read('<Resume>', command, <Offset.BEHIND_TAG>)
   local reply, task = repeated(token), task_by(id)
   if reply or not task then return reply or NOT_FOUND end
   if task.state == CANCELLED and not can_begin_anew(task) then return CONFLICT end
@@ -137,7 +137,7 @@ commands[8] = function(command)
   task.cancelled = 0
   if ENDED[task.state] then machine.rejoin_batch(task) end
   for _ = 1, names do
-    local title, behind = read('>I2c0', command, at)
+    local title, behind = read('<Layout.NAME>', command, at)
     machine.forget(task, title)
     at = behind
   end

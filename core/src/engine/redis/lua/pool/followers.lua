@@ -5,22 +5,22 @@ local function unblock(task, due)
 end
 
 local function link(before, task, position)
-  insert('f' .. name(before.id) .. pack('>BI8I8', task.spec.batch == ENDS_BATCH and 0 or 1, position, task.order) .. task.id)
+  insert('<Key.FOLLOWERS>' .. name(before.id) .. pack('<Layout.FOLLOWER>', task.spec.batch == ENDS_BATCH and 0 or 1, position, task.order) .. task.id)
   task.pending, before.has_followers = task.pending + 1, 1
   save(before)
 end
 
 local function copy_result(before, task, position)
-  local shared = 'B' .. number(before.at) .. name(before.id)
-  local holders = header.format == FORMAT and record('>I8', get(shared .. '\0')) or 0
+  local shared = '<Key.SHARED_RESULT>' .. number(before.at) .. name(before.id)
+  local holders = header.format == FORMAT and record('<Layout.U64>', get(shared .. '\0')) or 0
   if holders == 0 then
-    local result = get('b' .. before.id) or ''
+    local result = get('<Key.BODY>' .. before.id) or ''
     if result == '' and before.discards == 1 then return end
-    if #result < 16384 or task.spec.batch == ENDS_BATCH or not upgrade(DAY) then return put_part(task, 'ti' .. number(position), result) end
+    if #result < <MIN_SHARED_RESULT_BYTES> or task.spec.batch == ENDS_BATCH or not upgrade(DAY) then return put_part(task, '<Part.INPUT>' .. number(position), result) end
     put(shared, result)
   end
   put(shared .. '\0', number(holders + 1))
-  put_part(task, 'tj' .. number(position), shared)
+  put_part(task, '<Part.SHARED_INPUT>' .. number(position), shared)
 end
 
 function machine.follow(task, after, due)
@@ -41,12 +41,12 @@ function machine.follow(task, after, due)
 end
 
 function machine.settle(before, is_dropped)
-  local state, all = before.state, 'f' .. name(before.id)
+  local state, all = before.state, '<Key.FOLLOWERS>' .. name(before.id)
   local stays = state == DEAD and not is_dropped
   local entries = range(stays and all .. '\0' or all, PAGE)
   for _, entry in ipairs(entries) do
     remove(entry)
-    local position, order, rest = read('>I8I8', entry, #all + 2)
+    local position, order, rest = read('<Layout.FOLLOWER_POSITION_AND_ORDER>', entry, #all + <Offset.BEHIND_TAG>)
     local task = position ~= NEVER and task_by(sub(entry, rest))
     if position == NEVER then
       machine.tell_parent(before, order, sub(entry, rest))
@@ -63,7 +63,7 @@ function machine.settle(before, is_dropped)
   if #entries < PAGE and not stays then
     before.has_followers = 0
     save(before)
-    if before.discards == 1 then put('b' .. before.id, false) end
+    if before.discards == 1 then put('<Key.BODY>' .. before.id, false) end
   end
   return #entries < PAGE
 end
@@ -71,7 +71,7 @@ end
 function machine.rejoin_batch(member)
   local batch, position = string.match(member.id, '^(.*)%-(%d+)$')
   local last = batch and member.spec.batch == IN_BATCH and task_by(batch .. '-then')
-  if not last or last.state ~= BLOCKED or last.failed == 0 or range('f' .. name(member.id) .. '\0', '1')[1] then return end
+  if not last or last.state ~= BLOCKED or last.failed == 0 or range('<Key.FOLLOWERS>' .. name(member.id) .. '\0', '1')[1] then return end
   last.failed = last.failed - 1
   link(member, last, tonumber(position))
   save(last)
@@ -80,7 +80,7 @@ end
 function machine.release_result(key)
   local shared = get(key)
   if not shared then return end
-  local holders = record('>I8', get(shared .. '\0')) or 0
+  local holders = record('<Layout.U64>', get(shared .. '\0')) or 0
   put(shared .. '\0', holders > 1 and number(holders - 1))
   if holders <= 1 then put(shared, false) end
 end

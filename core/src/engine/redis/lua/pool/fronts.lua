@@ -4,7 +4,7 @@
 local by_number, covers = {}, {}
 
 function machine.merged_class(lane, serial)
-  by_number[serial] = by_number[serial] or class_by(pack('>I2c0BI2I4', #lane, lane, MERGED, 0, serial))
+  by_number[serial] = by_number[serial] or class_by(pack('<Layout.MERGED_CLASS>', #lane, lane, MERGED, 0, serial))
   return by_number[serial]
 end
 
@@ -22,23 +22,23 @@ local function covering(class)
     return found
   end
   local shares = get(machine.shares_key(class.group, class.kind)) or ''
-  for at = 5, #shares - 11, 12 do
+  for at = <Offset.BEHIND_U32>, #shares - 11, <Size.SHARE> do
     local serial, lowest, highest = read('<Share>', shares, at)
     if lowest <= class.version and class.version <= highest then report(found, machine.merged_class(class.lane, serial)) end
   end
   return found
 end
 
-function machine.seat(worker) return record('<Seat>', get(merged_key(0, 'w') .. worker)) end
+function machine.seat(worker) return record('<Seat>', get(merged_key(0, '<MergedKey.SEAT>') .. worker)) end
 
-function machine.shares_key(group, kind) return pack('>c0I2c0c0', merged_key(0, 'k'), #group, group, kind) end
+function machine.shares_key(group, kind) return pack('<Layout.SHARES_KEY>', merged_key(0, '<MergedKey.SHARES>'), #group, group, kind) end
 
-local function fronts_key(merged, tenant) return pack('>c0c1I2c0', merged.prefix, 'r', #tenant, tenant) end
+local function fronts_key(merged, tenant) return pack('<Layout.FRONTS_PREFIX>', merged.prefix, '<MergedKey.FRONTS>', #tenant, tenant) end
 
 -- The entry of a front, and its prefix.
 local function front_entry(merged, class, tenant, rank, id)
   local prefix = fronts_key(merged, tenant)
-  return pack('>c0I8c0c0', prefix, rank, class.key, id), prefix
+  return pack('<Layout.FRONT_ENTRY>', prefix, rank, class.key, id), prefix
 end
 
 local function insert_front(merged, class, tenant, rank, id, resumed)
@@ -79,11 +79,11 @@ function machine.after_unqueueing(each, rank, id)
 end
 
 function machine.resume_queue(merged, class)
-  local suspended = merged.prefix .. 's' .. class.key
+  local suspended = merged.prefix .. '<MergedKey.SUSPENDED>' .. class.key
   local turn, tenant, entry = first(suspended)
   if not turn then return end
-  local time = blocked(account('k' .. class.kind))
-  if time then return hold('k' .. class.kind, time, turn, merged.key .. class.key) end
+  local time = blocked(account('<Key.KIND_LIMIT>' .. class.kind))
+  if time then return hold('<Key.KIND_LIMIT>' .. class.kind, time, turn, merged.key .. class.key) end
   remove(entry, suspended)
   local each = queue(class, tenant)
   local rank, id = head_of(each)
@@ -92,7 +92,7 @@ function machine.resume_queue(merged, class)
 end
 
 local function suspend(merged, class, tenant)
-  local suspended = merged.prefix .. 's' .. class.key
+  local suspended = merged.prefix .. '<MergedKey.SUSPENDED>' .. class.key
   local is_first = not first(suspended)
   insert(suspended .. number(queue(class, tenant).turn or 0) .. tenant, suspended)
   if is_first then machine.resume_queue(merged, class) end
@@ -106,7 +106,7 @@ function machine.next_task(merged, tenant)
     local rank, rest, entry = first(fronts)
     if not rank then return end
     local class, behind = parse_class(rest, 1)
-    class.account = class.account or account('k' .. class.kind)
+    class.account = class.account or account('<Key.KIND_LIMIT>' .. class.kind)
     if not blocked(class.account) then return rank, sub(rest, behind), class end
     effort = effort - 4
     remove(entry, fronts)

@@ -1,21 +1,21 @@
 -- The twin of model/pool/machine/import.rs.
 
-commands[21] = function(command)
-  local id, head, at = read('>I2c0I4c0', command, 2)
+commands[<Command.Import>] = function(command)
+  local id, head, at = read('<Layout.IMPORTED_TASK>', command, <Offset.BEHIND_TAG>)
   if header.migrating == 0 or exists(id) then return OK end
   local after, count
   after, at = machine.read_names(command, at)
-  count, at = read('>I4', command, at)
+  count, at = read('<Layout.U32>', command, at)
   for _ = 1, count do
     local table, key, value
     table, key, value, at = read('<Row>', command, at)
-    if table == 0 then put(key, value) else call('HSET', KEYS[table + 1], key, value) end
+    if table == <Table.Records> then put(key, value) else call('HSET', KEYS[table + 1], key, value) end
     if KEYS[table + 1] == LIMITS then machine.set_bounds(account(key), value) end
   end
-  count, at = read('>I4', command, at)
+  count, at = read('<Layout.U32>', command, at)
   for _ = 1, count do
     local entry
-    entry, at = read('>I4c0', command, at)
+    entry, at = read('<Layout.BLOB>', command, at)
     insert(entry)
   end
   header.due = min(header.due, now)

@@ -6,18 +6,18 @@ local function blocked(each)
   if not bounds then return end
   if bounds.paused or each.running >= bounds.running then return NEVER end
   if each.next - bounds.tolerance > now * 1000 then return math.ceil((each.next - bounds.tolerance) / 1000) end
-  return reserved[each.name] and now + 25
+  return reserved[each.name] and now + <LIMIT_RESERVATION_MS>
 end
 
 local function retry_at(limit, time)
-  if time < NEVER then set_timer(time, 'L' .. limit) end
+  if time < NEVER then set_timer(time, '<Timer.Limit>' .. limit) end
 end
 
 local function release_class(limit, subject)
   local class, behind = parse_class(subject, 1)
-  if class.mode == MERGED and not get(merged_key(class.version, 'v')) then return end
-  if sub(limit, 1, 1) == 't' then
-    local each = queue(class, sub(limit, 2))
+  if class.mode == MERGED and not get(merged_key(class.version, '<MergedKey.STATE>')) then return end
+  if sub(limit, 1, 1) == '<Key.TENANT_LIMIT>' then
+    local each = queue(class, sub(limit, <Offset.BEHIND_TAG>))
     if each.size == 0 or each.held == 0 then return end
     insert(turn_of(each), class.turns)
     each.held, each.is_changed = 0, true
@@ -28,14 +28,14 @@ local function release_class(limit, subject)
 end
 
 local function release(limit)
-  local is_key = sub(limit, 1, 1) == 'y'
-  local prefix = (is_key and 'k' or 'h') .. name(limit)
-  local each, most = account(limit), 16
+  local is_key = sub(limit, 1, 1) == '<Key.KEY_LIMIT>'
+  local prefix = (is_key and '<State.Held>' or '<Key.HOLDS>') .. name(limit)
+  local each, most = account(limit), <MAX_RELEASED_ENTRIES>
   if is_key and each.bounds then most = max(2, min(each.bounds.interval > 0 and 0 or each.bounds.running - each.running, most)) end
   local entries, time = range(prefix, most), blocked(each)
   if time then return retry_at(limit, #entries == 0 and NEVER or time) end
   for _, entry in ipairs(entries) do
-    local subject = sub(entry, #prefix + 9)
+    local subject = sub(entry, #prefix + <Offset.BEHIND_U64>)
     if is_key then
       local task = listed_task(prefix, entry, subject)
       if task then make_ready(task, task.at) end
@@ -55,18 +55,18 @@ local function release_freed()
 end
 
 local function hold(limit, time, turn, subject)
-  insert('h' .. name(limit) .. number(turn) .. subject)
+  insert('<Key.HOLDS>' .. name(limit) .. number(turn) .. subject)
   retry_at(limit, time)
 end
 
 -- The commands by their numbers. Each gets its bytes, whose fields begin at 2.
 local commands = {}
 
-commands[16] = function(command)
-  local limit, bounds = read('>I4c0I4c0', command, 2)
+commands[<Command.Limit>] = function(command)
+  local limit, bounds = read('<Arguments.Limit>', command, <Offset.BEHIND_TAG>)
   local each = account(limit)
   if (each.limit or false) == (#bounds > 0 and bounds) then return OK end
-  if string.find(limit, '\255', 1, true) and not upgrade(<QUIET>) then return CONFLICT end
+  if string.find(limit, '<Key.SEPARATOR>', 1, true) and not upgrade(<QUIET>) then return CONFLICT end
   if #bounds > 0 then call('HSET', LIMITS, limit, bounds) else call('HDEL', LIMITS, limit) end
   machine.set_bounds(each, #bounds > 0 and bounds)
   local rate = each.bounds

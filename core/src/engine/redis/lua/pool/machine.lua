@@ -28,19 +28,19 @@ local function encode_header()
     header.cursor)
 end
 
-commands[1] = function(command)
+commands[<Command.Open>] = function(command)
   if header.format == 0 then
     -- If the server has lost the records alone, these keys speak of tasks and workers that are gone.
     if call('EXISTS', RECORDS) == 0 then call('UNLINK', ACCOUNTS, ROUTES, INDEX, HEARTBEATS) end
-    local migrating = byte(command, 2)
+    local migrating = byte(command, <Offset.BEHIND_TAG>)
     load_header(pack('<Header>', BASE_FORMAT, migrating, migrating, 0, NEVER, 0, 0, 0, 0, 0, NOBODY, 0, 0, ''))
-    put('C', sub(command, 3))
+    put('<Key.SETTINGS>', sub(command, 3))
   end
-  local slots, lease, codec = record('<Settings>', get('C'))
-  return slots and '\2' .. pack('<Open>', header.migrating, slots, lease, #codec, codec) or DAMAGED
+  local slots, lease, codec = record('<Settings>', get('<Key.SETTINGS>'))
+  return slots and '<Reply.Opened>' .. pack('<Open>', header.migrating, slots, lease, #codec, codec) or DAMAGED
 end
 
-commands[29] = function()
+commands[<Command.OldWrite>] = function()
   extension.old_write = max(1, min(floor(header.stamp / 1000), now))
   if extension.epoch > 0 then
     machine.unmerge()
@@ -49,7 +49,7 @@ commands[29] = function()
   return OK
 end
 
-commands[22] = function()
+commands[<Command.Migrated>] = function()
   header.migrating = 0
   return OK
 end
@@ -57,8 +57,8 @@ end
 local function publish()
   local channel, all = ARGV[1], {}
   for _, notice in ipairs(notices) do
-    if byte(notice) <= 2 then
-      redis.pcall('PUBLISH', channel .. string.format('-%08x%08x', read('>I4I4', notice, 2)), notice)
+    if byte(notice) <= <Notice.Standby> then
+      redis.pcall('PUBLISH', channel .. string.format('-%08x%08x', read('<Layout.WORKER_HALVES>', notice, <Offset.BEHIND_TAG>)), notice)
     else
       report(all, notice)
     end
@@ -69,24 +69,24 @@ end
 
 local function is_readable() return header.format == BASE_FORMAT or header.format == FORMAT end
 
-prefetch({ 'H', 'X', '#', '=' })
-local stored, replies = get('H'), {}
+prefetch({ '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>' })
+local stored, replies = get('<Key.HEADER>'), {}
 load_header(stored)
 do
-  local old_write, epoch, merged = record('<Extension>', get('X'))
+  local old_write, epoch, merged = record('<Extension>', get('<Key.EXTENSION>'))
   extension.old_write, extension.epoch, extension.merged = old_write or 0, epoch or 0, merged or 0
 end
 local function encode_extension() return pack('<Extension>', extension.old_write, extension.epoch, extension.merged) end
 local extension_before = encode_extension()
 -- To open a pool is no write.
-local is_write = ARGV[4] or byte(ARGV[3]) ~= 1
+local is_write = ARGV[4] or byte(ARGV[3]) ~= <Command.Open>
 local due, refusal = header.due, nil
-if stored and not is_readable() then refusal = pack('BB', 10, (byte(stored) or 0) > FORMAT and byte(stored) or 0) end
-if is_write and header.format == BASE_FORMAT and get('#') ~= get('=') then commands[29]() end
+if stored and not is_readable() then refusal = pack('<Layout.TAG_AND_BYTE>', <Reply.Unreadable>, (byte(stored) or 0) > FORMAT and byte(stored) or 0) end
+if is_write and header.format == BASE_FORMAT and get('<History.KEY>') ~= get('<History.COPY>') then commands[<Command.OldWrite>]() end
 for at = 3, #ARGV do
   local kind = byte(ARGV[at])
-  local is_closed = kind ~= 1 and (header.format == 0 or (header.migrating == 1 and kind ~= 21 and kind ~= 22))
-  replies[at - 2] = refusal or is_closed and '\9' or commands[kind](ARGV[at])
+  local is_closed = kind ~= <Command.Open> and (header.format == 0 or (header.migrating == 1 and kind ~= <Command.Import> and kind ~= <Command.Migrated>))
+  replies[at - 2] = refusal or is_closed and '<Reply.Closed>' or commands[kind](ARGV[at])
 end
 if not is_readable() then return replies end
 release_freed()
@@ -94,15 +94,15 @@ for _, key in ipairs(touched) do
   local class = class_by(key)
   if machine.idle_workers(class, 1)[1] and machine.front(class) then machine.wake_for(class) end
 end
-if header.due < due then report(notices, '\4' .. number(header.due)) end
+if header.due < due then report(notices, '<Notice.Due>' .. number(header.due)) end
 local encoded = encode_header()
-if encoded ~= sub(stored or '', 1, #encoded) then put('H', encoded) end
-if encode_extension() ~= extension_before then put('X', encode_extension()) end
+if encoded ~= sub(stored or '', 1, #encoded) then put('<Key.HEADER>', encoded) end
+if encode_extension() ~= extension_before then put('<Key.EXTENSION>', encode_extension()) end
 if is_write then
-  local history = next_history(get('#'))
+  local history = next_history(get('<History.KEY>'))
   report(replies, history)
-  put('#', history)
-  put('=', history)
+  put('<History.KEY>', history)
+  put('<History.COPY>', history)
 end
 flush()
 publish()

@@ -1,6 +1,6 @@
 -- The twin of model/pool/machine/names.rs.
 
-local UNTIL_START, UNTIL_END, DEBOUNCE = 1, 2, 2
+local UNTIL_START, UNTIL_END, DEBOUNCE = <Hold.Start>, <Hold.End>, <OnTaken.Debounce>
 
 -- See `bound_name` in model/pool/records.rs.
 local function bound_name(spec)
@@ -35,7 +35,7 @@ function machine.take_names(task, held)
     put_listed(resident_of(spec), task.id)
   elseif spec.hold ~= NO_NAME then
     put(unique_of(spec), pack('<Holder>', held, #task.id, task.id))
-    if held > 0 then set_timer(held, 'N' .. unique_of(spec)) end
+    if held > 0 then set_timer(held, '<Timer.Name>' .. unique_of(spec)) end
   end
 end
 
@@ -58,22 +58,22 @@ end
 
 local function remember_merged(id, task)
   local retention = machine.stored_retention(task)
-  local held = min(now + (retention and retention.ids or 600000), NEVER)
-  put('D' .. id, pack('<Holder>', held, #task.id, task.id))
-  set_timer(held, 'ND' .. id)
+  local held = min(now + (retention and retention.ids or <MERGED_ID_RETENTION_MS>), NEVER)
+  put('<Key.MERGED_ID>' .. id, pack('<Holder>', held, #task.id, task.id))
+  set_timer(held, '<Timer.Name><Key.MERGED_ID>' .. id)
 end
 
 function machine.merged_before(add)
-  local _, id = record('<Holder>', add.ids[1] and get('D' .. add.ids[1]))
-  return id and '\1' .. name(id)
+  local _, id = record('<Holder>', add.ids[1] and get('<Key.MERGED_ID>' .. add.ids[1]))
+  return id and '<Reply.Existing>' .. name(id)
 end
 
 local function take_options(task, template)
   local old, new = task.spec, template.spec
   local bytes = pack('<Spec>', #new.kind, new.kind, new.version, #new.tenant, new.tenant, new.priority, new.crashes, new.parks,
     new.batch, new.routing, #new.key, new.key, new.slot, new.at_once, old.hold, #old.unique, old.unique, #old.alias, old.alias)
-  task.spec = spec_of(old.has_own_id and bytes .. '\255' or bytes)
-  if task.deadline > 0 then remove('z' .. number(task.deadline) .. 'E' .. task.id, 'z') end
+  task.spec = spec_of(old.has_own_id and bytes .. '<Spec.OWN_ID>' or bytes)
+  if task.deadline > 0 then remove('<Key.TIMERS>' .. number(task.deadline) .. '<Timer.Deadline>' .. task.id, '<Key.TIMERS>') end
   task.deadline = template.deadline
   watch_deadline(task)
 end

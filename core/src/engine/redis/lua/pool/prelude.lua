@@ -13,11 +13,11 @@ local RECORDS, ACCOUNTS, LIMITS, ROUTES, INDEX, HEARTBEATS = KEYS[1], KEYS[2], K
 local now = tonumber(ARGV[2])
 
 local BASE_FORMAT, FORMAT = <BASE_FORMAT>, <FORMAT>
-local NOBODY, READY, RUNNING, DONE = '\0\0\0\0\0\0\0\0', byte('ruo', 1, -1)
+local NOBODY, READY, RUNNING, DONE = '\0\0\0\0\0\0\0\0', byte('<State.Ready><State.Running><State.Done>', 1, -1)
 -- The most tasks that a sync claims.
-local CLAIMS = 24
+local CLAIMS = <TASKS_PER_SYNC>
 -- Sorts behind every entry of a prefix.
-local LAST = '\255\255\255\255\255\255\255\255\255'
+local LAST = '<Key.LAST>'
 
 -- The header of the pool. The fast path and the whole machine each load it before they use it.
 local header
@@ -37,5 +37,5 @@ end
 -- See `own_id_entry` in model/pool/keys.rs.
 local function own_id_entry(id, tenant)
   local dot = tenant ~= '' and string.find(id, '.', 1, true)
-  return dot and pack('>c1I2c0c0', 'N', #id - dot, sub(id, dot + 1), tenant)
+  return dot and pack('<Layout.OWN_ID_ENTRY>', '<Key.OWN_ID>', #id - dot, sub(id, dot + 1), tenant)
 end

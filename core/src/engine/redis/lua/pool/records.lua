@@ -1,25 +1,25 @@
 -- The keys and records of model/pool/keys.rs and records.rs. Flags are 0 or 1, and the id of a worker is its eight bytes.
 -- Tasks, queues and accounts are decoded once, and encoded when the step ends.
 
-local NEVER, PAGE, DAY = 2 ^ 51, 24, 86400000
-local NEW, BLOCKED, DELAYED, RETRYING, IN_LINE, HELD = byte('nbdylk', 1, -1)
-local OPEN, PARKED, CANCELLED, DEAD, WAITING = byte('apcxw', 1, -1)
+local NEVER, PAGE, DAY = 2 ^ <NEVER_EXPONENT>, <PAGE_ENTRIES>, <OPTIONAL_UPGRADE_DELAY_MS>
+local NEW, BLOCKED, DELAYED, RETRYING, IN_LINE, HELD = byte('<State.New><State.Blocked><State.Delayed><State.Retrying><State.InLine><State.Held>', 1, -1)
+local OPEN, PARKED, CANCELLED, DEAD, WAITING = byte('<State.Open><State.Parked><State.Cancelled><State.Dead><State.Waiting>', 1, -1)
 local WAITS = { [BLOCKED] = 1, [DELAYED] = 1, [RETRYING] = 1, [IN_LINE] = 1, [HELD] = 1, [READY] = 1, [PARKED] = 1 }
 local TIMED = { [DELAYED] = true, [RETRYING] = true, [WAITING] = true }
 local RUNS, ENDED = { [RUNNING] = 1, [OPEN] = 1 }, { [DONE] = true, [CANCELLED] = true, [DEAD] = true }
-local FAILED, CRASHED, EXPIRED, PREDECESSOR = 0, 1, 2, 3
-local SHARED, ORDERED, KEYED, RESIDENT = 0, 1, 2, 3
-local NO_NAME, FOR_TIME, REFUSE = 0, 3, 0
-local NO_BATCH, ENDS_BATCH, IN_BATCH = 0, 1, 2
-local SUSPECTS, RESIDENTS, MERGED = 16, 200, 255
-local OK, FENCED, CONFLICT, NOT_FOUND, DAMAGED = '\0', '\5', '\6', '\7', '\10\0'
+local FAILED, CRASHED, EXPIRED, PREDECESSOR = <Cause.Failed>, <Cause.Crashed>, <Cause.Expired>, <Cause.Predecessor>
+local SHARED, ORDERED, KEYED, RESIDENT = <Routing.Shared>, <Routing.Ordered>, <Routing.Keyed>, <Routing.Resident>
+local NO_NAME, FOR_TIME, REFUSE = <Hold.None>, <Hold.Time>, <OnTaken.Refuse>
+local NO_BATCH, ENDS_BATCH, IN_BATCH = <InBatch.No>, <InBatch.Last>, <InBatch.Member>
+local SUSPECTS, RESIDENTS, MERGED = <SUSPECTS>, <Mode.RESIDENT>, <Mode.MERGED>
+local OK, FENCED, CONFLICT, NOT_FOUND, DAMAGED = '<Reply.Done>', '<Reply.Fenced>', '<Reply.Conflict>', '<Reply.NotFound>', '<Reply.Unreadable>\0'
 
 -- The functions that more than one file calls.
 local machine = {}
 
-local function number(value) return pack('>I8', value) end
-local function name(text) return pack('>I2c0', #text, text) end
-local function blob(bytes) return pack('>I4c0', #bytes, bytes) end
+local function number(value) return pack('<Layout.U64>', value) end
+local function name(text) return pack('<Layout.NAME>', #text, text) end
+local function blob(bytes) return pack('<Layout.BLOB>', #bytes, bytes) end
 
 -- The fields of a record; nothing if it is missing or damaged.
 local function fields(is_read, ...)
@@ -31,7 +31,7 @@ local function record(format, value)
 end
 
 local function set_timer(at, subject)
-  insert('z' .. number(at) .. subject, 'z')
+  insert('<Key.TIMERS>' .. number(at) .. subject, '<Key.TIMERS>')
   if at < header.due then header.due = at end
 end
 
@@ -47,7 +47,7 @@ local limit_rows = { lookups = 0 }
 -- The bounds and the pause of a limit, as they are stored.
 local function rows_of(limit)
   local all = limit_rows.all
-  if all then return all[limit], all['!' .. limit] end
+  if all then return all[limit], all['<Key.PAUSE>' .. limit] end
   limit_rows.lookups = limit_rows.lookups + 1
   -- An ACL that was written for an earlier release may lack this command.
   if limit_rows.lookups == 8 then limit_rows.count = tonumber(redis.pcall('HLEN', LIMITS)) end
@@ -56,7 +56,7 @@ local function rows_of(limit)
     limit_rows.all = {}
     for at = 1, #rows, 2 do limit_rows.all[rows[at]] = rows[at + 1] end
   end
-  return unpack(call('HMGET', LIMITS, limit, '!' .. limit))
+  return unpack(call('HMGET', LIMITS, limit, '<Key.PAUSE>' .. limit))
 end
 
 -- An account, with the bounds of its limit. Only a limit needs the stored counts, so without one it has just the changes of this call.
@@ -78,22 +78,22 @@ local function upgrade(quiet)
   return header.format == FORMAT
 end
 
-local function merged_key(serial, letter) return pack('>c1I8I4c0', 'm', extension.epoch, serial, letter) end
+local function merged_key(serial, letter) return pack('<Layout.MERGED_KEY>', '<Key.MERGED>', extension.epoch, serial, letter) end
 
 local classes, queues = {}, {}
 
 local function class_by(key)
   local class = classes[key]
   if class then return class end
-  local lane, mode, kind, version = read('>I2c0BI2c0I4', key)
-  local owner, is_routed = sub(lane, 2), byte(lane) == 119
+  local lane, mode, kind, version = read('<Layout.CLASS>', key)
+  local owner, is_routed = sub(lane, <Offset.BEHIND_TAG>), byte(lane) == <Key.WORKER_LANE>
   class = {
-    key = key, turns = 't' .. key, lane = lane, mode = mode, kind = kind, version = version, queues = {},
+    key = key, turns = '<Key.TURNS>' .. key, lane = lane, mode = mode, kind = kind, version = version, queues = {},
     worker = is_routed and owner, group = not is_routed and owner,
   }
   if mode == MERGED then
     class.prefix = merged_key(version, '')
-    class.turns, class.resuming = class.prefix .. 't', class.prefix .. 'o'
+    class.turns, class.resuming = class.prefix .. '<MergedKey.TURNS>', class.prefix .. '<MergedKey.RESUMING>'
   end
   classes[key] = class
   return class
@@ -101,8 +101,8 @@ end
 
 -- The class at this position of a string, and the position behind it.
 local function parse_class(bytes, from)
-  local kind_at = from + 3 + read('>I2', bytes, from)
-  local behind = kind_at + 6 + read('>I2', bytes, kind_at)
+  local kind_at = from + <Size.NAME_LENGTH_AND_BYTE> + read('<Layout.U16>', bytes, from)
+  local behind = kind_at + <Size.NAME_LENGTH_AND_U32> + read('<Layout.U16>', bytes, kind_at)
   return class_by(sub(bytes, from, behind - 1)), behind
 end
 
@@ -110,7 +110,7 @@ end
 local function queue(class, tenant)
   local found = class.queues[tenant]
   if found then return found end
-  local key = class.prefix and class.prefix .. 'q' .. tenant or pack('>c1c0I2c0', 'r', class.key, #tenant, tenant)
+  local key = class.prefix and class.prefix .. '<MergedKey.QUEUE>' .. tenant or pack('<Layout.QUEUE_KEY>', '<State.Ready>', class.key, #tenant, tenant)
   local size, turn, used, held = record('<Queue>', get(key))
   found = { key = key, class = class, tenant = tenant, size = size or 0, turn = turn, used = used, held = held, is_changed = false }
   class.queues[tenant], queues[#queues + 1] = found, found
@@ -124,11 +124,11 @@ local function spec_of(bytes)
   if spec then return spec end
   local kind, version, tenant, priority, crashes, parks, batch, routing, key, slot, at_once, hold, unique, alias =
     record('<Spec>', bytes)
-  if not kind or routing > RESIDENT or hold > 3 or batch > 2 then return end
+  if not kind or routing > RESIDENT or hold > <Hold.Time> or batch > <InBatch.Member> then return end
   spec = {
     bytes = bytes, kind = kind, version = version, tenant = tenant, priority = priority, crashes = crashes, parks = parks,
     batch = batch, routing = routing, key = key, slot = slot, at_once = at_once, hold = hold, unique = unique, alias = alias,
-    has_own_id = byte(bytes, -1) == 255,
+    has_own_id = byte(bytes, -1) == <Spec.OWN_ID>,
   }
   specs[bytes] = spec
   return spec
@@ -140,7 +140,7 @@ local tasks, saved = {}, {}
 local function decode_task(id, is_read, state, at, order, since, fence, worker, deadline, size, starts, failures, crashes,
                            pending, failed, cause, cancelled, holds_key, has_parts, has_followers, discards, for_key, for_pool, group, spec)
   local is_known = is_read and (WAITS[state] or RUNS[state] or ENDED[state] or state == WAITING)
-  spec = is_known and cause <= PREDECESSOR and for_key <= 2 and spec_of(spec)
+  spec = is_known and cause <= PREDECESSOR and for_key <= <KeyLimit.OfTenant> and spec_of(spec)
   return spec and {
     id = id, state = state, at = at, order = order, since = since, fence = fence, worker = worker, deadline = deadline, size = size,
     starts = starts, failures = failures, crashes = crashes, pending = pending, failed = failed, cause = cause,
@@ -152,7 +152,7 @@ end
 local function task_by(id)
   local task = tasks[id]
   if task == nil then
-    local head = get('j' .. id)
+    local head = get('<Key.HEAD>' .. id)
     task = head and decode_task(id, pcall(read, '<Head>', head))
     tasks[id] = task
   end
@@ -179,15 +179,15 @@ end
 -- The queue of a ready task.
 local function queue_of(task)
   local spec = task.spec
-  local lane = (spec.routing >= KEYED or task.worker ~= NOBODY) and 'w' .. task.worker or 'g' .. task.group
-  return queue(class_by(pack('>I2c0BI2c0I4', #lane, lane, suspicion(task), #spec.kind, spec.kind, spec.version)), spec.tenant)
+  local lane = (spec.routing >= KEYED or task.worker ~= NOBODY) and '<Key.WORKER_LANE>' .. task.worker or '<Key.GROUP_LANE>' .. task.group
+  return queue(class_by(pack('<Layout.CLASS>', #lane, lane, suspicion(task), #spec.kind, spec.kind, spec.version)), spec.tenant)
 end
 
-local function line_of(spec) return 'l' .. name(spec.tenant) .. name(spec.key) end
-local function unique_of(spec) return 'n' .. name(spec.tenant) .. spec.unique end
-local function resident_of(spec) return 'R' .. name(spec.key) .. spec.tenant end
-local function key_limit_of(task) return 'y' .. task.spec.key .. (task.for_key == 2 and '\255' .. task.spec.tenant or '') end
-local function parts_of(task) return 'q' .. number(task.order) .. name(task.id) end
+local function line_of(spec) return '<State.InLine>' .. name(spec.tenant) .. name(spec.key) end
+local function unique_of(spec) return '<Key.UNIQUE>' .. name(spec.tenant) .. spec.unique end
+local function resident_of(spec) return '<Key.RESIDENTS>' .. name(spec.key) .. spec.tenant end
+local function key_limit_of(task) return '<Key.KEY_LIMIT>' .. task.spec.key .. (task.for_key == <KeyLimit.OfTenant> and '<Key.SEPARATOR>' .. task.spec.tenant or '') end
+local function parts_of(task) return '<Key.PARTS>' .. number(task.order) .. name(task.id) end
 
 -- The entry of a task in the index of its state, and the prefix of that entry. `ready` is its queue, if it is in one.
 local function entry_of(task, ready)
@@ -195,15 +195,15 @@ local function entry_of(task, ready)
   if state == READY then
     prefix = ready.key
   elseif state == RUNNING then
-    prefix, at = 'u' .. task.worker, task.fence
+    prefix, at = '<State.Running>' .. task.worker, task.fence
   elseif state == IN_LINE then
     prefix, at = line_of(task.spec), task.order
   elseif state == HELD then
-    prefix = 'k' .. name(key_limit_of(task))
+    prefix = '<State.Held>' .. name(key_limit_of(task))
   else
     prefix, at = string.char(state), state == BLOCKED and task.order or at
   end
-  return pack('>c0I8c0', prefix, at, task.id), prefix
+  return pack('<Layout.ENTRY>', prefix, at, task.id), prefix
 end
 
 local function put_part(task, part, value)
@@ -213,21 +213,21 @@ end
 
 local function put_body(task, body)
   task.size = #body
-  put('b' .. task.id, body)
+  put('<Key.BODY>' .. task.id, body)
 end
 
-local function exists(id) return tasks[id] or get('j' .. id) end
+local function exists(id) return tasks[id] or get('<Key.HEAD>' .. id) end
 
 local function watch_deadline(task)
-  if task.deadline > 0 then set_timer(task.deadline, 'E' .. task.id) end
+  if task.deadline > 0 then set_timer(task.deadline, '<Timer.Deadline>' .. task.id) end
 end
 
-local function is_shadow(task) return byte(task.id) == 126 end
+local function is_shadow(task) return byte(task.id) == <Task.SHADOW_MARK> end
 local function is_fresh(task) return task.starts == 0 and WAITS[task.state] end
 local function is_between_runs(task) return task.state == RETRYING or (task.state == DELAYED and task.starts > 0) end
 
 local function flush()
-  for id, task in pairs(saved) do put('j' .. id, encode_task(task)) end
+  for id, task in pairs(saved) do put('<Key.HEAD>' .. id, encode_task(task)) end
   for _, each in ipairs(queues) do
     -- The queue of a merged class may have been deleted as garbage meanwhile.
     if each.is_changed and not changed[each.key] then
@@ -241,7 +241,7 @@ local function flush()
 end
 
 -- What a step collects: see `Machine` in model/pool/machine.rs. Notices are encoded, and `changes` are those for callers.
-local touched, freed, reserved, notices, changes, effort = {}, {}, {}, {}, {}, 512
+local touched, freed, reserved, notices, changes, effort = {}, {}, {}, {}, {}, <EFFORT_PER_STEP>
 
 local function new_reply()
   return { signalled = 0, claimed = {}, signals = {}, overdue = {}, schedules = {}, given_up = {} }
@@ -262,24 +262,24 @@ end
 -- The task of a run, if that run still counts.
 local function claimed(id, fence, state)
   local task = task_by(id)
-  return task and task.state == state and task.fence == fence and (state == OPEN or get('w' .. task.worker)) and task
+  return task and task.state == state and task.fence == fence and (state == OPEN or get('<Key.SESSION>' .. task.worker)) and task
 end
 
 local function repeated(token)
-  local id = get('O' .. token)
-  return id and '\1' .. name(id)
+  local id = get('<Key.TOKEN>' .. token)
+  return id and '<Reply.Existing>' .. name(id)
 end
 
 local function forget_tokens(most)
   for _ = 1, most do
-    local at, _, entry = first('O')
+    local at, _, entry = first('<Key.TOKEN>')
     if not at or at > now then return end
-    delete_listed(entry, 'O')
+    delete_listed(entry, '<Key.TOKEN>')
   end
 end
 
 local function note(token, task)
   forget_tokens(2)
-  put_listed('O' .. token, task.id, 'O')
-  return '\1' .. name(task.id)
+  put_listed('<Key.TOKEN>' .. token, task.id, '<Key.TOKEN>')
+  return '<Reply.Existing>' .. name(task.id)
 end

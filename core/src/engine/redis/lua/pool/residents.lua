@@ -1,7 +1,7 @@
 -- The twin of model/pool/machine/residents.rs.
 
 local function inbox_of(task)
-  local stored = get(parts_of(task) .. 'tx') or string.rep('\0', 34)
+  local stored = get(parts_of(task) .. '<Part.INBOX>') or string.rep('\0', <Size.INBOX>)
   local from, next, bytes, turns, stopping, signalled = record('<Inbox>', stored)
   return from and { first = from, next = next, bytes = bytes, turns = turns, stopping = stopping, signalled = signalled }
 end
@@ -11,19 +11,19 @@ local function encode_inbox(inbox)
 end
 
 local function save_inbox(task, inbox)
-  put_part(task, 'tx', encode_inbox(inbox))
+  put_part(task, '<Part.INBOX>', encode_inbox(inbox))
   save(task)
 end
 
-local function message_of(task, at) return parts_of(task) .. 'tm' .. number(at) end
+local function message_of(task, at) return parts_of(task) .. '<Part.MESSAGE>' .. number(at) end
 
 function machine.has_stopped(task)
   local inbox = task.spec.routing == RESIDENT and inbox_of(task)
   return inbox and inbox.stopping == 1 and inbox.first == inbox.next
 end
 
-commands[9] = function(command)
-  local token, resident, stop, message = read('<Post>', command, 2)
+commands[<Command.Post>] = function(command)
+  local token, resident, stop, message = read('<Post>', command, <Offset.BEHIND_TAG>)
   local reply, id = repeated(token), get(resident)
   local task = id and task_by(id)
   if reply or not task then return reply or NOT_FOUND end
@@ -33,8 +33,8 @@ commands[9] = function(command)
     inbox.stopping = 1
   elseif inbox.stopping == 1 then
     return CONFLICT
-  elseif inbox.next - inbox.first >= 10000 or inbox.bytes + #message > 16777216 then
-    return '\8' .. blob('')
+  elseif inbox.next - inbox.first >= <MAX_INBOX_MESSAGES> or inbox.bytes + #message > <MAX_INBOX_BYTES> then
+    return '<Reply.Limited>' .. blob('')
   else
     put_listed(message_of(task, inbox.next), message)
     inbox.next, inbox.bytes = inbox.next + 1, inbox.bytes + #message
@@ -51,8 +51,8 @@ commands[9] = function(command)
   return reply
 end
 
-commands[10] = function(command)
-  local id, fence, from, is_first = read('<Receive>', command, 2)
+commands[<Command.Receive>] = function(command)
+  local id, fence, from, is_first = read('<Receive>', command, <Offset.BEHIND_TAG>)
   local task = claimed(id, fence, RUNNING)
   if not task then return FENCED end
   local inbox, messages, bytes = inbox_of(task), {}, 0
@@ -62,17 +62,17 @@ commands[10] = function(command)
     save_inbox(task, inbox)
   end
   for at = max(from, inbox.first), inbox.next - 1 do
-    if #messages >= 256 or bytes >= 1048576 then break end
+    if #messages >= <MAX_RECEIVED_MESSAGES> or bytes >= <MAX_RECEIVED_BYTES> then break end
     local message = get(message_of(task, at)) or ''
     messages[#messages + 1], bytes = blob(message), bytes + #message
   end
-  local kept = is_first == 1 and get(parts_of(task) .. 'tk')
+  local kept = is_first == 1 and get(parts_of(task) .. '<Part.KEPT>')
   kept = kept and '\0\0\0\1' .. blob(kept) or '\0\0\0\0'
-  return pack('BB', 4, task.cancelled) .. encode_inbox(inbox) .. kept .. pack('>I4', #messages) .. concat(messages)
+  return pack('<Layout.TAG_AND_BYTE>', <Reply.Received>, task.cancelled) .. encode_inbox(inbox) .. kept .. pack('<Layout.U32>', #messages) .. concat(messages)
 end
 
-commands[11] = function(command)
-  local id, fence, turn, messages, bytes, keeps, at = read('<Accept>', command, 2)
+commands[<Command.Accept>] = function(command)
+  local id, fence, turn, messages, bytes, keeps, at = read('<Accept>', command, <Offset.BEHIND_TAG>)
   local task = claimed(id, fence, RUNNING)
   if not task then return FENCED end
   local inbox = inbox_of(task)
@@ -80,7 +80,7 @@ commands[11] = function(command)
   if turn ~= inbox.turns or inbox.first + messages > inbox.next then return CONFLICT end
   for each = inbox.first, inbox.first + messages - 1 do delete_listed(message_of(task, each)) end
   inbox.first, inbox.turns, inbox.bytes = inbox.first + messages, inbox.turns + 1, max(0, inbox.bytes - bytes)
-  if keeps > 0 then put_part(task, 'tk', (read('>I4c0', command, at))) end
+  if keeps > 0 then put_part(task, '<Part.KEPT>', (read('<Layout.BLOB>', command, at))) end
   task.crashes = 0
   save_inbox(task, inbox)
   return OK

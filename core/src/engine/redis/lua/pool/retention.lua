@@ -1,6 +1,6 @@
 -- The twin of model/pool/machine/retention.rs. A state is its letter here.
 
-local SWEPT, FINAL = <SWEPT>, { 'c', 'x', 'o' }
+local SWEPT, FINAL = <SWEPT>, { '<State.Cancelled>', '<State.Dead>', '<State.Done>' }
 
 local retentions = {}
 
@@ -14,36 +14,36 @@ local function decode_retention(stored)
 end
 
 function machine.stored_retention(task)
-  return decode_retention(get('g' .. name(task.group) .. task.spec.kind)) or decode_retention(get('g'))
+  return decode_retention(get('<Key.OTHER_RETENTION>' .. name(task.group) .. task.spec.kind)) or decode_retention(get('<Key.OTHER_RETENTION>'))
 end
 
 local function retention_of(task)
   return machine.stored_retention(task) or decode_retention(string.rep(number(NEVER), 6))
 end
 
-local function counter_of(state) return state == 'x' and 'dead' or 'done' end
+local function counter_of(state) return state == '<State.Dead>' and 'dead' or 'done' end
 
 local function ended_task(state, entry)
-  local task = listed_task(state, entry, sub(entry, 10))
+  local task = listed_task(state, entry, sub(entry, <Offset.BEHIND_TAG_AND_U64>))
   if not task then header[counter_of(state)] = max(0, header[counter_of(state)] - 1) end
   return task
 end
 
 local function prefetch_heads(entries, count)
   local keys = {}
-  for at = 1, count do keys[at] = 'j' .. sub(entries[at], 10) end
+  for at = 1, count do keys[at] = '<Key.HEAD>' .. sub(entries[at], <Offset.BEHIND_TAG_AND_U64>) end
   prefetch(keys)
 end
 
 local function shelf_of(task)
   local spec, group = task.spec, task.group
-  return pack('>c1BBI2c0I2c0I2c0', 'e', task.state == DEAD and 1 or 0, spec.has_own_id and 1 or 0, #group, group, #spec.kind, spec.kind,
+  return pack('<Layout.SHELF_KEY>', '<Key.SHELF>', task.state == DEAD and 1 or 0, spec.has_own_id and 1 or 0, #group, group, #spec.kind, spec.kind,
     #spec.tenant, spec.tenant)
 end
 
 local function size_of(shelf)
   local stored = get(shelf)
-  return stored and #stored >= 8 and read('>I8', stored) or 0
+  return stored and #stored >= <Size.U64> and read('<Layout.U64>', stored) or 0
 end
 
 local function resize_shelf(shelf, change)
@@ -52,29 +52,29 @@ local function resize_shelf(shelf, change)
 end
 
 function machine.unshelve(task)
-  local last = get('F' .. string.char(task.state))
-  if not last or #last < 9 or task.at > read('>I8', last, 2) then return end
+  local last = get('<Key.SHELVED>' .. string.char(task.state))
+  if not last or #last < <Size.TAG_AND_U64> or task.at > read('<Layout.U64>', last, <Offset.BEHIND_TAG>) then return end
   local shelf = shelf_of(task)
-  remove(pack('>c0I8c0', shelf, task.at, task.id), shelf)
+  remove(pack('<Layout.ENTRY>', shelf, task.at, task.id), shelf)
   resize_shelf(shelf, -1)
 end
 
 function machine.remove_task(task)
   if task.has_followers == 1 and not machine.settle(task, true) then return false end
   set_state(task, NEW, 0)
-  put('b' .. task.id, false)
+  put('<Key.BODY>' .. task.id, false)
   if task.has_parts == 1 then collect(parts_of(task)) end
   local spec = task.spec
   local entry = spec.has_own_id and own_id_entry(task.id, spec.tenant)
   if entry then remove(entry) end
   if spec.hold ~= NO_NAME and get(unique_of(spec)) == number(0) .. name(task.id) then put(unique_of(spec), false) end
-  if spec.alias ~= '' and get('A' .. spec.alias) == task.id then put('A' .. spec.alias, false) end
+  if spec.alias ~= '' and get('<Key.ALIAS>' .. spec.alias) == task.id then put('<Key.ALIAS>' .. spec.alias, false) end
   return true
 end
 
 local function trim_shelf(shelf, state, retention)
   local surplus = size_of(shelf) - retention[state].count
-  if surplus <= 0 and (state == 'x' or header.done <= retention.ceiling) then return false end
+  if surplus <= 0 and (state == '<State.Dead>' or header.done <= retention.ceiling) then return false end
   local time, id, entry = first(shelf, max(1, min(surplus, SWEPT)))
   if not time then return false end
   local task = task_by(id)
@@ -90,15 +90,15 @@ end
 local function sweep_by_count(own)
   local left, shelves = SWEPT, {}
   for _, state in ipairs(FINAL) do
-    local entries = header[counter_of(state)] > own[state].count and left > 0 and range(state, left, get('F' .. state)) or {}
+    local entries = header[counter_of(state)] > own[state].count and left > 0 and range(state, left, get('<Key.SHELVED>' .. state)) or {}
     left = left - #entries
     prefetch_heads(entries, #entries)
-    if entries[1] then put('F' .. state, entries[#entries] .. '\0') end
+    if entries[1] then put('<Key.SHELVED>' .. state, entries[#entries] .. '\0') end
     for _, entry in ipairs(entries) do
       local task = ended_task(state, entry)
       if task then
         local shelf = shelf_of(task)
-        insert(shelf .. sub(entry, 2), shelf)
+        insert(shelf .. sub(entry, <Offset.BEHIND_TAG>), shelf)
         resize_shelf(shelf, 1)
         if not shelves[shelf] then report(shelves, { shelf, state, retention_of(task) }) end
         shelves[shelf] = true
@@ -113,8 +113,8 @@ local function sweep_by_count(own)
 end
 
 local function decode_cursors(stored)
-  local cursors, at = {}, 5
-  for index = 1, read('>I4', stored) do
+  local cursors, at = {}, <Offset.BEHIND_U32>
+  for index = 1, read('<Layout.U32>', stored) do
     local state, age, from, behind = read('<AgeCursor>', stored, at)
     cursors[index], at = { state = string.char(state), age = age, from = from }, behind
   end
@@ -128,7 +128,7 @@ local function add_cursor(cursors, state, age)
   report(cursors, { state = state, age = age, from = '' })
 end
 
-local function ended_at(entry) return floor(read('>I8', entry, 2) / 1000) end
+local function ended_at(entry) return floor(read('<Layout.U64>', entry, <Offset.BEHIND_TAG>) / 1000) end
 
 -- `cursors.left` is how many tasks may still be checked.
 local function advance_cursor(cursors, cursor)
@@ -156,7 +156,7 @@ local function advance_cursor(cursors, cursor)
 end
 
 local function sweep_by_age(own)
-  local cursors = get('G') and fields(pcall(decode_cursors, get('G'))) or {}
+  local cursors = get('<Key.AGE_CURSORS>') and fields(pcall(decode_cursors, get('<Key.AGE_CURSORS>'))) or {}
   for _, state in ipairs(FINAL) do add_cursor(cursors, state, own[state].age) end
   cursors.left = SWEPT
   local next, encoded = NEVER, {}
@@ -165,26 +165,26 @@ local function sweep_by_age(own)
     next = min(next, advance_cursor(cursors, cursor))
     encoded[at] = pack('<AgeCursor>', byte(cursor.state), cursor.age, #cursor.from, cursor.from)
   end
-  put('G', pack('>I4', #encoded) .. concat(encoded))
+  put('<Key.AGE_CURSORS>', pack('<Layout.U32>', #encoded) .. concat(encoded))
   return next
 end
 
-commands[26] = function(command)
-  local members, count, at = read('>I8I4', command, 2)
+commands[<Command.Retain>] = function(command)
+  local members, count, at = read('<Arguments.Retain>', command, <Offset.BEHIND_TAG>)
   if members ~= header.members then return CONFLICT end
   for _ = 1, count do
-    local key, value, behind = read('>I4c0I4c0', command, at)
+    local key, value, behind = read('<Layout.KEY_AND_VALUE>', command, at)
     put(key, value)
     at = behind
   end
-  put('G', false)
+  put('<Key.AGE_CURSORS>', false)
   return OK
 end
 
-commands[27] = function(command)
-  local own, dead = decode_retention(sub(command, 2)), header.dead
+commands[<Command.Sweep>] = function(command)
+  local own, dead = decode_retention(sub(command, <Offset.BEHIND_TAG>)), header.dead
   local is_counted = sweep_by_count(own)
   local expiry = sweep_by_age(own)
   forget_tokens(PAGE)
-  return '\11' .. pack('<Swept>', is_counted and min(expiry, first('O') or NEVER) or 0, max(0, dead - header.dead))
+  return '<Reply.Swept>' .. pack('<Swept>', is_counted and min(expiry, first('<Key.TOKEN>') or NEVER) or 0, max(0, dead - header.dead))
 end

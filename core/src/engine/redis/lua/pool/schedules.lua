@@ -9,8 +9,8 @@ local function schedule_of(key)
 end
 
 local function save_schedule(key, each, timer)
-  remove('z' .. number(each.timer) .. 'S' .. key, 'z')
-  if timer < NEVER then set_timer(timer, 'S' .. key) end
+  remove('<Key.TIMERS>' .. number(each.timer) .. '<Timer.Schedule>' .. key, '<Key.TIMERS>')
+  if timer < NEVER then set_timer(timer, '<Timer.Schedule>' .. key) end
   local encoded = pack('<Schedule>', each.version, each.revision, each.due, timer, each.missed, #each.last, each.last,
     #each.plan, each.plan, #each.timing, each.timing, #each.template, each.template)
   put_listed(key, encoded .. each.paused)
@@ -26,12 +26,12 @@ end
 
 function machine.remind(key)
   local each = schedule_of(key)
-  if each then save_schedule(key, each, now + 1000) end
+  if each then save_schedule(key, each, now + <CHORE_TIMEOUT_MS>) end
   report(synced.schedules, blob(key))
 end
 
-commands[18] = function(command)
-  local key, version, due, plan, timing, template = read('<Declare>', command, 2)
+commands[<Command.Declare>] = function(command)
+  local key, version, due, plan, timing, template = read('<Declare>', command, <Offset.BEHIND_TAG>)
   local each = schedule_of(key) or { version = 0, timer = 0, missed = 0, last = '', paused = '' }
   if version < each.version then return CONFLICT end
   if version == each.version and timing == each.timing and template == each.template then return OK end
@@ -41,8 +41,8 @@ commands[18] = function(command)
   return OK
 end
 
-commands[19] = function(command)
-  local key, revision, due, plan, missed, cancels, count, at = read('<Tick>', command, 2)
+commands[<Command.Tick>] = function(command)
+  local key, revision, due, plan, missed, cancels, count, at = read('<Tick>', command, <Offset.BEHIND_TAG>)
   local each = schedule_of(key)
   if not each or each.revision ~= revision then return CONFLICT end
   if cancels == 1 then machine.cancel(each.last) end
@@ -53,8 +53,8 @@ commands[19] = function(command)
     local reply = machine.add_tasks(add, false)
     if reply == OK and add.ids[1] then
       each.last = add.ids[1]
-    elseif byte(reply) == 1 then
-      each.last = sub(reply, 4)
+    elseif byte(reply) == <Reply.Existing> then
+      each.last = sub(reply, <Offset.ID_IN_REPLY>)
     else
       each.missed = each.missed + 1
     end
@@ -64,13 +64,13 @@ commands[19] = function(command)
   return OK
 end
 
-commands[20] = function(command)
-  local key = read('>I4c0', command, 2)
+commands[<Command.Unschedule>] = function(command)
+  local key = read('<Arguments.Unschedule>', command, <Offset.BEHIND_TAG>)
   if not get(key) then return NOT_FOUND end
   local each = schedule_of(key)
   delete_listed(key)
   if each then
-    remove('z' .. number(each.timer) .. 'S' .. key, 'z')
+    remove('<Key.TIMERS>' .. number(each.timer) .. '<Timer.Schedule>' .. key, '<Key.TIMERS>')
     local last = task_by(each.last)
     if last and is_fresh(last) then machine.cancel(each.last) end
   end

@@ -1,12 +1,12 @@
 -- The twin of model/pool/machine/states.rs.
 
 local function rank_of(task)
-  return max(task.order, task.since * 1000 + task.order % 1000) + (255 - task.spec.priority) * 30000000
+  return max(task.order, task.since * 1000 + task.order % 1000) + (255 - task.spec.priority) * <PRIORITY_AGEING_MICROS>
 end
 
 local function has_line(task) return task.spec.routing == ORDERED or task.spec.routing == KEYED end
-local function turn_of(each) return pack('>c0I8c0', each.class.turns, each.turn, each.tenant) end
-local function group_of(tenant) return get('a' .. tenant) or 'default' end
+local function turn_of(each) return pack('<Layout.ENTRY>', each.class.turns, each.turn, each.tenant) end
+local function group_of(tenant) return get('<Key.ASSIGNMENT>' .. tenant) or '<Task.DEFAULT_GROUP>' end
 
 local function touch(class)
   if extension.epoch == 0 or class.mode ~= 0 then include(touched, class.key) end
@@ -46,12 +46,12 @@ local function set_state(task, state, at, worker)
   task.state, task.at, task.worker = state, at, worker or NOBODY
   if state == NEW then
     tasks[task.id], saved[task.id] = false, nil
-    return put('j' .. task.id, false)
+    return put('<Key.HEAD>' .. task.id, false)
   elseif state == READY then
     task.group = group_of(task.spec.tenant)
     ready = queue_of(task)
     grow_queue(ready, at, task.id)
-    if task.spec.priority > 0 then insert(pack('>c1Bc0', 'P', task.spec.priority, task.spec.kind)) end
+    if task.spec.priority > 0 then insert(pack('<Layout.PRIORITY_ENTRY>', '<Key.PRIORITIES>', task.spec.priority, task.spec.kind)) end
   elseif state == DEAD then
     header.dead = header.dead + 1
   elseif ENDED[state] then
@@ -73,13 +73,13 @@ end
 -- See `owner` in model/pool/routes.rs.
 local function owner(task)
   local spec = task.spec
-  local ranges, version = route_row('k' .. name(group_of(spec.tenant)) .. spec.kind), spec.version
-  for at = 5, ranges and #ranges or 0, 16 do
-    local lowest, highest, table = read('>I4I4c8', ranges, at)
+  local ranges, version = route_row('<Key.KIND_ROUTES>' .. name(group_of(spec.tenant)) .. spec.kind), spec.version
+  for at = <Offset.BEHIND_U32>, ranges and #ranges or 0, <Size.ROUTE_RANGE> do
+    local lowest, highest, table = read('<Layout.ROUTE_RANGE>', ranges, at)
     if lowest <= version and version <= highest then
-      table = route_row('t' .. table)
-      local place = read('>I2', table, 3 + 8 * read('>I2', table) + 2 * spec.slot)
-      return (read('c8', table, 3 + 8 * place))
+      table = route_row('<Key.ROUTE_TABLE>' .. table)
+      local place = read('<Layout.U16>', table, <Offset.BEHIND_U16> + <Size.WORKER> * read('<Layout.U16>', table) + <Size.U16> * spec.slot)
+      return (read('<Layout.WORKER>', table, <Offset.BEHIND_U16> + <Size.WORKER> * place))
     end
   end
 end
@@ -93,7 +93,7 @@ local function take_key(task)
   local key = line_of(task.spec)
   local holders, last = record('<Line>', get(key))
   local rank = max(rank_of(task), (last or 0) + 1)
-  put(key, pack('<Line>', (holders or 0) + 1, rank) .. (is_shadow(task) and sub(get(key) or '', 13) or name(task.id)))
+  put(key, pack('<Line>', (holders or 0) + 1, rank) .. (is_shadow(task) and sub(get(key) or '', <Offset.LINE_LAST>) or name(task.id)))
   task.holds_key = 1
   return rank
 end
@@ -117,7 +117,7 @@ local function release_key(task)
   if task.state ~= NEW then save(task) end
   local key = line_of(task.spec)
   local holders = record('<Line>', get(key))
-  put(key, (holders or 0) > 1 and pack('>I4', holders - 1) .. sub(get(key), 5))
+  put(key, (holders or 0) > 1 and pack('<Layout.U32>', holders - 1) .. sub(get(key), <Offset.LINE_RANK>))
   advance_line(key)
 end
 
@@ -139,12 +139,12 @@ local function enter(task)
 end
 
 local function delete_part(key)
-  local letter, _, _, behind = record('>c1I8I2c0', header.format == FORMAT and key)
-  local part = letter == 'q' and sub(key, behind, behind + 1)
-  if part == 'tj' then
+  local letter, _, _, behind = record('<Layout.PARTS_PREFIX>', header.format == FORMAT and key)
+  local part = letter == '<Key.PARTS>' and sub(key, behind, behind + 1)
+  if part == '<Part.SHARED_INPUT>' then
     machine.release_result(key)
-  elseif part == 'tp' and get(key) then
-    set_timer(now, 'O' .. get(key))
+  elseif part == '<Part.CHILD>' and get(key) then
+    set_timer(now, '<Timer.Orphan>' .. get(key))
   end
   delete_listed(key)
 end
@@ -152,11 +152,11 @@ end
 local function collect(prefix)
   local parts = range(prefix, PAGE)
   for _, part in ipairs(parts) do delete_part(part) end
-  if #parts == PAGE then set_timer(now, 'G' .. prefix) end
+  if #parts == PAGE then set_timer(now, '<Timer.Garbage>' .. prefix) end
 end
 
 local function finish(task, state, cause)
-  if task.deadline > 0 then remove('z' .. number(task.deadline) .. 'E' .. task.id, 'z') end
+  if task.deadline > 0 then remove('<Key.TIMERS>' .. number(task.deadline) .. '<Timer.Deadline>' .. task.id, '<Key.TIMERS>') end
   task.cause = cause
   set_state(task, state, stamp(), state == DONE and task.worker)
   if state == DONE and task.holds_key == 1 and task.has_followers == 1 then machine.settle(task, false) end
@@ -165,11 +165,11 @@ local function finish(task, state, cause)
   if state == DEAD then
     report(synced.given_up, name(task.id))
   elseif task.has_parts == 1 then
-    local _, _, _, keeps = record('<Summary>', get(parts_of(task) .. 'tq'))
-    collect(parts_of(task) .. (keeps == 1 and 'tp' or 't'))
+    local _, _, _, keeps = record('<Summary>', get(parts_of(task) .. '<Part.SUMMARY>'))
+    collect(parts_of(task) .. (keeps == 1 and '<Part.CHILD>' or '<Part.TRANSIENT>'))
   end
-  if task.has_followers == 1 then set_timer(now, 'F' .. task.id) end
-  changes[#changes + 1] = pack('>BI2c0', 5, #task.id, task.id)
+  if task.has_followers == 1 then set_timer(now, '<Timer.Followers>' .. task.id) end
+  changes[#changes + 1] = pack('<Layout.TAG_AND_NAME>', <Notice.Changed>, #task.id, task.id)
 end
 
 local function activate(task, due, waiting)

@@ -85,9 +85,9 @@ end
 
 -- Puts an entry into a page by its number. Returns false if that does not decide its place.
 local function place(page, entry, offset)
-  local number = read('>I8', entry, offset)
+  local number = read('<Layout.U64>', entry, offset)
   for at = #page, page.at - 1, -1 do
-    local other = at >= page.at and read('>I8', page[at], offset)
+    local other = at >= page.at and read('<Layout.U64>', page[at], offset)
     if other == number then return page[at] == entry end
     if not other or other < number then
       if at < #page or page.is_whole then table.insert(page, at + 1, entry) end
@@ -142,13 +142,13 @@ local function first(prefix, tasks)
     pages[letter][prefix] = page
     if tasks and #page > 1 then
       local keys = {}
-      for at = 1, #page do keys[at] = 'j' .. sub(page[at], #prefix + 9) end
+      for at = 1, #page do keys[at] = '<Key.HEAD>' .. sub(page[at], #prefix + <Offset.BEHIND_U64>) end
       prefetch(keys)
     end
   end
   local entry = page[page.at]
   if not entry then return end
-  local number, rest = read('>I8', entry, #prefix + 1)
+  local number, rest = read('<Layout.U64>', entry, #prefix + 1)
   return number, sub(entry, rest), entry
 end
 

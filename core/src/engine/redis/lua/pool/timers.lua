@@ -2,44 +2,44 @@
 
 function machine.reroute()
   if header.passes == 0 then return end
-  local entries = range('r\0\9w', PAGE, header.cursor ~= '' and header.cursor)
+  local entries = range('<Key.ROUTED>', PAGE, header.cursor ~= '' and header.cursor)
   for _, entry in ipairs(entries) do
-    local _, behind = parse_class(entry, 2)
-    local task = task_by(sub(entry, behind + 10 + read('>I2', entry, behind)))
+    local _, behind = parse_class(entry, <Offset.BEHIND_TAG>)
+    local task = task_by(sub(entry, behind + <Size.NAME_LENGTH_AND_U64> + read('<Layout.U16>', entry, behind)))
     if task and task.state == READY and route(task) ~= task.worker then make_ready(task, task.at) end
   end
   header.cursor = entries[PAGE] and entries[PAGE] .. '\0' or ''
   if header.cursor == '' then header.passes = header.passes - 1 end
-  if header.passes > 0 then set_timer(now, 'R') end
+  if header.passes > 0 then set_timer(now, '<Timer.Reroute>') end
 end
 
 local function fire(timer, subject)
-  if timer == 'E' then
+  if timer == '<Timer.Deadline>' then
     local task = task_by(subject)
     local waits = task and (WAITS[task.state] or task.state == WAITING) and task.state ~= PARKED
     if waits and task.deadline > 0 and task.deadline <= now then
       finish(task, DEAD, EXPIRED)
     end
-  elseif timer == 'F' then
+  elseif timer == '<Timer.Followers>' then
     local task = task_by(subject)
     if task and ENDED[task.state] and not machine.settle(task, false) then return set_timer(now, timer .. subject) or PAGE end
-  elseif timer == 'L' then
+  elseif timer == '<Timer.Limit>' then
     include(freed, subject)
-  elseif timer == 'N' then
+  elseif timer == '<Timer.Name>' then
     local held = record('<Holder>', get(subject))
     if held and held > 0 and held <= now then put(subject, false) end
-  elseif timer == 'O' then
+  elseif timer == '<Timer.Orphan>' then
     machine.cancel_orphan(subject)
-  elseif timer == 'S' then
+  elseif timer == '<Timer.Schedule>' then
     machine.remind(subject)
-  elseif timer == 'G' then
+  elseif timer == '<Timer.Garbage>' then
     return collect(subject) or PAGE
-  elseif timer == 'A' then
+  elseif timer == '<Timer.Regroup>' then
     return machine.regroup(subject) or PAGE
-  elseif timer == 'R' then
+  elseif timer == '<Timer.Reroute>' then
     return machine.reroute() or PAGE
-  elseif timer == 'W' then
-    return machine.reclaim(sub(subject, 1, 8), byte(subject, 9) == 1) or PAGE
+  elseif timer == '<Timer.Worker>' then
+    return machine.reclaim(sub(subject, 1, <Size.WORKER>), byte(subject, <Offset.BEHIND_U64>) == 1) or PAGE
   end
   return 1
 end
@@ -47,25 +47,25 @@ end
 function machine.run_timers()
   local left = PAGE
   while left > 0 do
-    local at, rest, entry = first('z')
+    local at, rest, entry = first('<Key.TIMERS>')
     if not at or at > now then break end
-    remove(entry, 'z')
-    left = left - fire(sub(rest, 1, 1), sub(rest, 2))
+    remove(entry, '<Key.TIMERS>')
+    left = left - fire(sub(rest, 1, 1), sub(rest, <Offset.BEHIND_TAG>))
   end
-  local states = { 'd', 'y', 'a', header.format == FORMAT and 'w' or nil }
+  local states = { '<State.Delayed>', '<State.Retrying>', '<State.Open>', header.format == FORMAT and '<State.Waiting>' or nil }
   for _, prefix in ipairs(states) do
     for _ = 1, PAGE do
       local at, id, entry = first(prefix)
       if not at or at > now then break end
       local task = listed_task(prefix, entry, id)
-      if task and prefix == 'a' then
-        set_state(task, OPEN, now + 1000)
+      if task and prefix == '<State.Open>' then
+        set_state(task, OPEN, now + <CHORE_TIMEOUT_MS>)
         report(synced.overdue, name(id))
       elseif task then
         enter(task)
       end
     end
   end
-  header.due = min(first('z') or NEVER, NEVER)
+  header.due = min(first('<Key.TIMERS>') or NEVER, NEVER)
   for _, prefix in ipairs(states) do header.due = min(header.due, first(prefix) or NEVER) end
 end

@@ -1,9 +1,9 @@
 -- The twin of model/pool/machine/turns.rs.
 
 local function blocking(class)
-  if account('p').paused then return 'p', NEVER end
+  if account('<Key.POOL>').paused then return '<Key.POOL>', NEVER end
   if class.mode == MERGED then return end
-  class.account = class.account or account('k' .. class.kind)
+  class.account = class.account or account('<Key.KIND_LIMIT>' .. class.kind)
   local time = blocked(class.account)
   return time and class.account.name, time
 end
@@ -15,7 +15,7 @@ function machine.front(class)
       local limit, time = blocking(class)
       if limit then return hold(limit, time, turn, class.key) end
       if effort <= 0 then return turn, tenant end
-      time = blocked(account('t' .. tenant))
+      time = blocked(account('<Key.TENANT_LIMIT>' .. tenant))
       if not time and (class.mode ~= MERGED or machine.next_task(class, tenant)) then return turn, tenant end
       effort = effort - 4
       remove(entry, class.turns)
@@ -23,7 +23,7 @@ function machine.front(class)
       each.is_changed = true
       if time and each.size > 0 then
         each.held = 1
-        hold('t' .. tenant, time, turn, class.key)
+        hold('<Key.TENANT_LIMIT>' .. tenant, time, turn, class.key)
       else
         each.size = 0
         remove(each.key, UNREAD)
@@ -39,7 +39,7 @@ end
 function machine.use_turn(class, tenant)
   local each = queue(class, tenant)
   if each.size == 0 or each.held == 1 then return end
-  local bounds = account('t' .. tenant).bounds
+  local bounds = account('<Key.TENANT_LIMIT>' .. tenant).bounds
   each.used, each.is_changed = each.used + 1, true
   if each.used < (bounds and bounds.share or 1) then return end
   remove(turn_of(each), class.turns)

@@ -1,7 +1,7 @@
 -- The twin of model/pool/machine/workers.rs.
 
 local function session_of(worker)
-  local last, draining, suspects, group, idle = record('<Session>', get('w' .. worker))
+  local last, draining, suspects, group, idle = record('<Session>', get('<Key.SESSION>' .. worker))
   return last and { number = last, draining = draining, suspects = suspects, group = group, idle = idle }
 end
 
@@ -11,7 +11,7 @@ local first_idle = {}
 local function save_session(worker, session)
   if next(first_idle) then first_idle = {} end
   local group, idle = session.group, session.idle
-  put('w' .. worker, pack('<Session>', session.number, session.draining, session.suspects, #group, group, #idle, idle))
+  put('<Key.SESSION>' .. worker, pack('<Session>', session.number, session.draining, session.suspects, #group, group, #idle, idle))
 end
 
 local function set_busy(worker, session)
@@ -23,7 +23,7 @@ end
 local function change_members(worker)
   header.members = stamp()
   if header.timekeeper == worker then header.timekeeper = NOBODY end
-  include(notices, '\3')
+  include(notices, '<Notice.Members>')
 end
 
 -- Calls `visit` with each kind of a member and its record.
@@ -41,12 +41,12 @@ function machine.serves(worker, class)
     local own, shared = machine.seat(worker)
     return class.version == own or class.version == shared
   end
-  local _, lowest, highest = record('<Served>', get('K' .. worker .. class.kind))
+  local _, lowest, highest = record('<Served>', get('<Key.SERVED>' .. worker .. class.kind))
   return lowest and lowest <= class.version and class.version <= highest
 end
 
 local function can_start(worker, class)
-  local session = get('w' .. worker) and machine.serves(worker, class) and session_of(worker)
+  local session = get('<Key.SESSION>' .. worker) and machine.serves(worker, class) and session_of(worker)
   if not session then return false end
   if class.mode == RESIDENTS then return session.draining == 0 end
   return session.idle ~= '' and (class.mode == MERGED or class.mode <= session.suspects)
@@ -54,12 +54,12 @@ end
 
 function machine.idle_workers(class, most)
   if class.worker then return can_start(class.worker, class) and { class.worker } or {} end
-  local prefix, found, from = 'i' .. name(class.group), {}, nil
+  local prefix, found, from = '<Key.IDLE>' .. name(class.group), {}, nil
   first_idle[prefix] = first_idle[prefix] or range(prefix, '8')
   repeat
     local entries = from and range(prefix, '8', from) or first_idle[prefix]
     for at = 1, #entries do
-      local worker = sub(entries[at], -8)
+      local worker = sub(entries[at], -<Size.WORKER>)
       if #found < most and can_start(worker, class) then report(found, worker) end
     end
     from = #found < most and entries[8] and entries[8] .. '\0'
@@ -72,38 +72,38 @@ function machine.wake_for(class)
   if not worker then return end
   if class.mode ~= RESIDENTS then set_busy(worker, session_of(worker)) end
   header.woken = stamp()
-  include(notices, '\1' .. worker)
-  if standby then include(notices, '\2' .. standby) end
+  include(notices, '<Notice.Wake>' .. worker)
+  if standby then include(notices, '<Notice.Standby>' .. standby) end
 end
 
 function machine.reclaim(worker, crashed)
-  local prefix, signals = 'u' .. worker, range('s' .. worker, PAGE)
+  local prefix, signals = '<State.Running>' .. worker, range('<Key.SIGNALS>' .. worker, PAGE)
   for _, entry in ipairs(signals) do remove(entry) end
   local claims = range(prefix, PAGE)
   for _, entry in ipairs(claims) do
-    local task = listed_task(prefix, entry, sub(entry, #prefix + 9))
+    local task = listed_task(prefix, entry, sub(entry, #prefix + <Offset.BEHIND_U64>))
     if task and crashed then machine.crash(task) elseif task then machine.requeue(task, 0) end
   end
   if max(#claims, #signals) == PAGE then
-    set_timer(now, 'W' .. worker .. (crashed and '\1' or '\0'))
+    set_timer(now, '<Timer.Worker>' .. worker .. (crashed and '\1' or '\0'))
   elseif crashed then
-    put('W' .. worker, false)
+    put('<Key.PLACE>' .. worker, false)
   end
 end
 
-commands[12] = function(command)
-  local worker, member = sub(command, 2, 9), sub(command, 10)
+commands[<Command.Join>] = function(command)
+  local worker, member = sub(command, <Offset.BEHIND_TAG>, <Size.TAG_AND_U64>), sub(command, <Offset.BEHIND_TAG_AND_U64>)
   if session_of(worker) then return OK end
-  save_session(worker, { number = 0, draining = 0, suspects = 0, group = read('>I2c0', member), idle = '' })
-  put_listed('M' .. worker, member)
-  machine.each_kind(member, function(kind, served) put('K' .. worker .. kind, served) end)
+  save_session(worker, { number = 0, draining = 0, suspects = 0, group = read('<Layout.NAME>', member), idle = '' })
+  put_listed('<Key.MEMBERS>' .. worker, member)
+  machine.each_kind(member, function(kind, served) put('<Key.SERVED>' .. worker .. kind, served) end)
   call('ZADD', HEARTBEATS, ARGV[2], worker)
   change_members(worker)
   return OK
 end
 
-commands[13] = function(command)
-  local worker = sub(command, 2, 9)
+commands[<Command.Drain>] = function(command)
+  local worker = sub(command, <Offset.BEHIND_TAG>, <Size.TAG_AND_U64>)
   local session = session_of(worker)
   if session and session.draining == 0 then
     session.draining = 1
@@ -113,35 +113,35 @@ commands[13] = function(command)
   return OK
 end
 
-commands[14] = function(command)
-  local worker, seen, crashed, place = read('<Leave>', command, 2)
+commands[<Command.Leave>] = function(command)
+  local worker, seen, crashed, place = read('<Leave>', command, <Offset.BEHIND_TAG>)
   local beat = call('ZSCORE', HEARTBEATS, worker)
   if not beat then return OK end
   if seen ~= NEVER and seen ~= tonumber(beat) then return CONFLICT end
   call('ZREM', HEARTBEATS, worker)
   local session = session_of(worker)
   if session and session.idle ~= '' then remove(session.idle) end
-  pcall(machine.each_kind, get('M' .. worker) or '', function(kind) put('K' .. worker .. kind, false) end)
+  pcall(machine.each_kind, get('<Key.MEMBERS>' .. worker) or '', function(kind) put('<Key.SERVED>' .. worker .. kind, false) end)
   if extension.epoch > 0 then machine.leave_seat(worker) end
-  put('w' .. worker, false)
-  delete_listed('M' .. worker)
+  put('<Key.SESSION>' .. worker, false)
+  delete_listed('<Key.MEMBERS>' .. worker)
   change_members(worker)
-  if crashed == 1 and place ~= '' then put('W' .. worker, place) end
-  if crashed == 1 then set_timer(now, 'W' .. worker .. '\1') else machine.reclaim(worker, false) end
+  if crashed == 1 and place ~= '' then put('<Key.PLACE>' .. worker, place) end
+  if crashed == 1 then set_timer(now, '<Timer.Worker>' .. worker .. '\1') else machine.reclaim(worker, false) end
   return OK
 end
 
-commands[15] = function(command)
-  local members, count, at = read('>I8I4', command, 2)
+commands[<Command.Route>] = function(command)
+  local members, count, at = read('<Arguments.Route>', command, <Offset.BEHIND_TAG>)
   if members ~= header.members then return CONFLICT end
   if members == header.routed then return OK end
   local rows = {}
-  for index = 1, 2 * count do rows[index], at = read('>I4c0', command, at) end
+  for index = 1, 2 * count do rows[index], at = read('<Layout.BLOB>', command, at) end
   call('UNLINK', ROUTES)
   call_with('HSET', ROUTES, rows)
   routes, header.routed, header.passes = {}, members, header.cursor == '' and 1 or 2
   machine.reroute()
-  include(notices, '\3')
+  include(notices, '<Notice.Members>')
   return OK
 end
 
@@ -149,29 +149,29 @@ local function end_runs(command, at, count)
   local ends, keys = {}, {}
   for index = 1, count do
     local each = { read('<End>', command, at) }
-    ends[index], keys[index], at = each, 'j' .. each[1], each[8]
+    ends[index], keys[index], at = each, '<Key.HEAD>' .. each[1], each[8]
   end
   prefetch(keys)
   for index = 1, count do
     local fence, lingers = ends[index][2], ends[index][6]
     if machine.end_run(RUNNING, unpack(ends[index])) == FENCED and lingers == 0 then
-      machine.end_run(RUNNING, string.format('~%.0f', fence), fence)
+      machine.end_run(RUNNING, string.format('<Task.SHADOW_MARK>%.0f', fence), fence)
     end
   end
 end
 
 local function recover(worker, seen)
-  local prefix = 'u' .. worker
+  local prefix = '<State.Running>' .. worker
   for _, entry in ipairs(range(prefix, CLAIMS, prefix .. number(seen + 1))) do
-    report(synced.claimed, listed_task(prefix, entry, sub(entry, #prefix + 9)))
+    report(synced.claimed, listed_task(prefix, entry, sub(entry, #prefix + <Offset.BEHIND_U64>)))
   end
   synced.more = true
 end
 
 local function read_signals(worker, signalled)
-  local signals = range('s' .. worker, 4 * PAGE)
+  local signals = range('<Key.SIGNALS>' .. worker, 4 * PAGE)
   for _, entry in ipairs(signals) do
-    local time, rest = read('>I8', entry, 10)
+    local time, rest = read('<Layout.U64>', entry, <Offset.BEHIND_TAG_AND_U64>)
     if time <= signalled then
       remove(entry)
     else
@@ -184,24 +184,24 @@ end
 
 local function encode_synced(keeps_time, draining)
   local reply, keys = synced, {}
-  local out = { '\3' .. pack('<Synced>', header.stamp, reply.signalled, header.due, header.members, header.routed,
+  local out = { '<Reply.Synced>' .. pack('<Synced>', header.stamp, reply.signalled, header.due, header.members, header.routed,
     header.done, header.dead, keeps_time and 1 or 0, draining, reply.more and 1 or 0, #reply.claimed) }
-  for at, task in ipairs(reply.claimed) do keys[at] = 'b' .. task.id end
+  for at, task in ipairs(reply.claimed) do keys[at] = '<Key.BODY>' .. task.id end
   prefetch(keys)
   for at, task in ipairs(reply.claimed) do
     local head, body = encode_task(task), get(keys[at]) or ''
-    out[2 * at], out[2 * at + 1] = pack('>I2c0I4c0I4', #task.id, task.id, #head, head, #body), body
+    out[2 * at], out[2 * at + 1] = pack('<Layout.CLAIMED_BEFORE_BODY>', #task.id, task.id, #head, head, #body), body
   end
   for _, list in ipairs({ reply.signals, reply.overdue, reply.schedules, reply.given_up }) do
-    report(out, pack('>I4', #list) .. concat(list))
+    report(out, pack('<Layout.U32>', #list) .. concat(list))
   end
   synced = new_reply()
   return concat(out)
 end
 
-commands[3] = function(command)
+commands[<Command.Sync>] = function(command)
   local worker, serial, confirmed, seen, signalled, recovers, free, suspects, residents, running, weight, profile, ends, at =
-    read('<Sync>', command, 2)
+    read('<Sync>', command, <Offset.BEHIND_TAG>)
   local session = session_of(worker)
   if not session or session.number < confirmed then return FENCED end
   if serial <= session.number then return CONFLICT end
@@ -209,7 +209,7 @@ commands[3] = function(command)
   set_busy(worker, session)
   end_runs(command, at, ends)
   if session.draining == 0 then
-    if header.timekeeper == NOBODY or header.due + 200 <= now then header.timekeeper = worker end
+    if header.timekeeper == NOBODY or header.due + <MAX_TIMER_DELAY_MS> <= now then header.timekeeper = worker end
     if header.due <= now then machine.run_timers() end
   end
   local room = { tasks = free, suspects = suspects, residents = residents == 1 }
@@ -218,12 +218,12 @@ commands[3] = function(command)
   machine.claim(worker, profile, session, room)
   if room.tasks > 0 and not synced.more then
     local load = floor((running + free - room.tasks) * 1000 / max(weight, 1))
-    session.idle, session.suspects = 'i' .. name(session.group) .. pack('>I8I8', load, stamp()) .. worker, room.suspects
+    session.idle, session.suspects = '<Key.IDLE>' .. name(session.group) .. pack('<Layout.IDLE_LOAD_AND_STAMP>', load, stamp()) .. worker, room.suspects
     insert(session.idle)
     save_session(worker, session)
   end
-  local may_unmerge = extension.epoch > 0 and floor(extension.epoch / 1000) + 60000 <= now
-  if may_unmerge and #synced.claimed == 0 and not range('r', '1')[1] then machine.unmerge() end
+  local may_unmerge = extension.epoch > 0 and floor(extension.epoch / 1000) + <MIN_MERGED_MS> <= now
+  if may_unmerge and #synced.claimed == 0 and not range('<State.Ready>', '1')[1] then machine.unmerge() end
   read_signals(worker, signalled)
   return encode_synced(header.timekeeper == worker, session.draining)
 end

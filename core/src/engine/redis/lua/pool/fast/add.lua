@@ -5,10 +5,10 @@ local function read_adds()
   local ids, bodies, specs, seen, count = {}, {}, {}, {}, 0
   for place = 3, #ARGV do
     local command = ARGV[place]
-    local kind, parent, _, spec, due, deadline, on_taken, _, _, _, after, tasks, at = read('>BI2I8I4c0I8I8BI8I8I4c0I4I4', command)
-    if kind ~= 2 or due > now or parent + deadline + on_taken + after > 0 or count + tasks > 1000 then return end
+    local kind, parent, _, spec, due, deadline, on_taken, _, _, _, after, tasks, at = read('<Layout.PLAIN_ADD>', command)
+    if kind ~= <Command.Add> or due > now or parent + deadline + on_taken + after > 0 or count + tasks > 1000 then return end
     for _ = 1, tasks do
-      local id, body, behind = read('>I2c0I4c0', command, at)
+      local id, body, behind = read('<Layout.NAME_AND_BLOB>', command, at)
       if seen[id] then return end
       count, at, seen[id] = count + 1, behind, true
       ids[count], bodies[count], specs[count] = id, body, spec
@@ -30,46 +30,46 @@ end
 
 -- The shape of new tasks with this spec, with their queue.
 local function shape_for(spec, queues)
-  local _, _, tenant, _, routing = read('>I2c0c4I2c0c7B', spec)
-  local group = routing == 0 and (call('HGET', RECORDS, 'a' .. tenant) or 'default')
-  local shape = group and new_shape(pack('>c0I2c0I4c0', CLEAR, #group, group, #spec, spec))
+  local _, _, tenant, _, routing = read('<Layout.SPEC_UP_TO_ROUTING>', spec)
+  local group = routing == <Routing.Shared> and (call('HGET', RECORDS, '<Key.ASSIGNMENT>' .. tenant) or '<Task.DEFAULT_GROUP>')
+  local shape = group and new_shape(pack('<Layout.NEW_HEAD_END>', CLEAR, #group, group, #spec, spec))
   if not shape then return end
-  local class = pack('>I2c1c0BI2c0c4', #group + 1, 'g', group, 0, #shape.kind, shape.kind, shape.version)
-  local key = pack('>c1c0I2c0', 'r', class, #tenant, tenant)
+  local class = pack('<Layout.GROUP_CLASS>', #group + 1, '<Key.GROUP_LANE>', group, 0, #shape.kind, shape.kind, shape.version)
+  local key = pack('<Layout.QUEUE_KEY>', '<State.Ready>', class, #tenant, tenant)
   if not queues[key] then
     local size, turn, used, held = read(QUEUE, call('HGET', RECORDS, key) or CLEAR .. '\0')
     if held == 1 then return end
     queues[key] = { class = class, size = size, turn = turn, used = used }
   end
   if not ready[class] then ready[#ready + 1], ready[class] = class, true end
-  if shape.priority > 0 then insert(pack('>c1Bc0', 'P', shape.priority, shape.kind)) end
+  if shape.priority > 0 then insert(pack('<Layout.PRIORITY_ENTRY>', '<Key.PRIORITIES>', shape.priority, shape.kind)) end
   shape.key, shape.queue = key, queues[key]
   return shape
 end
 
 function plan()
   local ids, bodies, specs = read_adds()
-  if not ids or not load_header(unpack(call('HMGET', RECORDS, 'H', 'X', '#', '='))) then return end
-  if exists('j', ids) or (header.has_aliases == 1 and exists('A', ids)) then return end
+  if not ids or not load_header(unpack(call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>'))) then return end
+  if exists('<Key.HEAD>', ids) or (header.has_aliases == 1 and exists('<Key.ALIAS>', ids)) then return end
   local by_spec, queues, replies = {}, {}, {}
   for at = 1, #ids do
     local id, body, spec = ids[at], bodies[at], specs[at]
     local shape = by_spec[spec] or shape_for(spec, queues)
     if not shape then return end
     local order, queue = stamp(), shape.queue
-    local rank = order + (255 - shape.priority) * 30000000
-    set('j' .. id, pack(HEAD, READY, rank, order, floor(order / 1000), 0, NOBODY, 0, #body, 0, 0, shape.rest))
-    set('b' .. id, body)
-    insert(pack('>c0I8c0', shape.key, rank, id))
-    local by_own_id = byte(spec, -1) == 255 and own_id_entry(id, shape.tenant)
+    local rank = order + (255 - shape.priority) * <PRIORITY_AGEING_MICROS>
+    set('<Key.HEAD>' .. id, pack(HEAD, READY, rank, order, floor(order / 1000), 0, NOBODY, 0, #body, 0, 0, shape.rest))
+    set('<Key.BODY>' .. id, body)
+    insert(pack('<Layout.ENTRY>', shape.key, rank, id))
+    local by_own_id = byte(spec, -1) == <Spec.OWN_ID> and own_id_entry(id, shape.tenant)
     if by_own_id then insert(by_own_id) end
     if queue.size == 0 then
       queue.turn, queue.used = stamp(), 0
-      insert(pack('>c1c0I8c0', 't', queue.class, queue.turn, shape.tenant))
+      insert(pack('<Layout.TURN_ENTRY>', '<Key.TURNS>', queue.class, queue.turn, shape.tenant))
     end
     by_spec[spec], shape.added, queue.size = shape, shape.added + 1, queue.size + 1
   end
   for key, queue in pairs(queues) do set(key, pack(QUEUE, queue.size, queue.turn, queue.used, 0)) end
-  for at = 1, #ARGV - 2 do replies[at] = '\0' end
+  for at = 1, #ARGV - 2 do replies[at] = '<Reply.Done>' end
   return replies
 end

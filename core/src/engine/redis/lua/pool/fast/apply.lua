@@ -5,7 +5,7 @@ local function count_tasks()
   local names, moves = {}, {}
   for _, shape in pairs(shapes) do
     for side = 1, shape.added + shape.claimed + shape.ended > 0 and 3 or 0 do
-      local name = side == 1 and 'T' .. shape.kind or side == 2 and 'k' .. shape.kind or 't' .. shape.tenant
+      local name = side == 1 and '<Key.TALLY>' .. shape.kind or side == 2 and '<Key.KIND_LIMIT>' .. shape.kind or '<Key.TENANT_LIMIT>' .. shape.tenant
       local move = moves[name]
       if not move then names[#names + 1] = name end
       moves[name] = move and {
@@ -18,16 +18,16 @@ local function count_tasks()
     local name, value = names[at], stored[at]
     local move = moves[name]
     local added, claimed, ended = move.added, move.claimed, move.ended
-    if byte(name) == 84 then
-      if not value or #value < 112 then
-        value = string.rep('\0', 112)
+    if byte(name) == <Key.TALLY> then
+      if not value or #value < <Size.TALLY> then
+        value = string.rep('\0', <Size.TALLY>)
         call('ZADD', INDEX, '0', name)
       end
-      local queued, running, done, all_added, all_started, all_done, rest = read('>I8I8I8I8I8I8c64', value)
-      value = pack('>I8I8I8I8I8I8c64', max(0, queued + added - claimed), max(0, running - ended) + claimed,
+      local queued, running, done, all_added, all_started, all_done, rest = read('<Layout.PLAIN_TALLY>', value)
+      value = pack('<Layout.PLAIN_TALLY>', max(0, queued + added - claimed), max(0, running - ended) + claimed,
         done + ended, all_added + added, all_started + claimed, all_done + ended, rest)
     else
-      local waiting, running, next = read('<Account>', value and #value >= 24 and value or CLEAR .. CLEAR)
+      local waiting, running, next = read('<Account>', value and #value >= <Size.ACCOUNT> and value or CLEAR .. CLEAR)
       waiting, running = max(0, waiting + added - claimed), max(0, running - ended) + claimed
       value = waiting + running + next > 0 and pack('<Account>', waiting, running, next)
     end
@@ -39,7 +39,7 @@ end
 
 -- What `wake` needs of a worker's session, if the worker is idle and serves this kind.
 local function idle_session(worker, kind, version)
-  local records = call('HMGET', RECORDS, 'K' .. worker .. kind, 'w' .. worker)
+  local records = call('HMGET', RECORDS, '<Key.SERVED>' .. worker .. kind, '<Key.SESSION>' .. worker)
   local _, lowest, highest = read('<Served>', records[1] or CLEAR)
   if not records[1] or version < lowest or highest < version then return end
   local last, draining, suspects, group, idle = read(SESSION, records[2])
@@ -48,24 +48,24 @@ end
 
 -- See `wake_for` in workers.lua. `notified` keeps a worker from getting a notice twice.
 local function wake(class, notified)
-  local lane, _, kind, version = read('>I2c0BI2c0I4', class)
-  local prefix, found, from = pack('>c1I2c0', 'i', #lane - 1, sub(lane, 2)), 0, nil
+  local lane, _, kind, version = read('<Layout.CLASS>', class)
+  local prefix, found, from = pack('<Layout.IDLE_PREFIX>', '<Key.IDLE>', #lane - 1, sub(lane, <Offset.BEHIND_TAG>)), 0, nil
   repeat
     local entries = stored_range(prefix, '2', from)
     for at = 1, #entries do
-      local worker = sub(entries[at], -8)
+      local worker = sub(entries[at], -<Size.WORKER>)
       local is_read, busy, idle = pcall(idle_session, worker, kind, version)
       if is_read and busy then
         found = found + 1
         if found == 1 then
           call('ZREM', INDEX, idle)
-          set('w' .. worker, busy)
+          set('<Key.SESSION>' .. worker, busy)
           header.woken = stamp()
         end
-        local notice = pack('Bc8', found, worker)
+        local notice = pack('<Layout.TAG_AND_WORKER>', found, worker)
         if not notified[notice] then
           notified[notice] = true
-          redis.pcall('PUBLISH', ARGV[1] .. string.format('-%08x%08x', read('>I4I4', worker)), notice)
+          redis.pcall('PUBLISH', ARGV[1] .. string.format('-%08x%08x', read('<Layout.WORKER_HALVES>', worker)), notice)
         end
         if found == 2 then return end
       end
@@ -82,10 +82,10 @@ if is_read and replies then
   count_tasks()
   local notified = {}
   for at = 1, #ready do wake(ready[at], notified) end
-  set('H', pack('<Header>', header.format, 0, header.has_aliases, header.stamp, header.due, header.members, header.routed,
+  set('<Key.HEADER>', pack('<Header>', header.format, 0, header.has_aliases, header.stamp, header.due, header.members, header.routed,
     header.woken, header.done, header.dead, header.timekeeper, header.passes, #header.cursor, header.cursor))
-  set('#', history)
-  set('=', history)
+  set('<History.KEY>', history)
+  set('<History.COPY>', history)
   replies[#replies + 1] = history
   call('HSET', RECORDS, unpack(sets))
   if deletes[1] then call('HDEL', RECORDS, unpack(deletes)) end

@@ -11,8 +11,8 @@ local kind, plan = byte(ARGV[3]), nil
 
 local QUEUE, SESSION = '<Queue>', '<Session>'
 -- A head is read in two parts. The second is the same for all plain tasks of a kind, tenant and priority: its counters and flags are 0.
-local HEAD_START, CLEAR = '>BI8I8I8I8c8I8I4I4I4', '\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0'
-local HEAD = HEAD_START .. 'c0'
+local HEAD_START, CLEAR = '<Layout.HEAD_START>', '\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0'
+local HEAD = HEAD_START .. '<Layout.RAW>'
 
 -- The plan: records to set and to delete, entries to add and to remove, changes for callers, and the classes that have ready tasks.
 local sets, deletes, adds, removes, changes, ready = {}, {}, {}, {}, {}, {}
@@ -42,12 +42,12 @@ local function load_header(stored, extension, history, own_history)
 end
 
 -- The second part of a head, with this value of the flag `has_parts`.
-local function with_parts(rest, flag) return sub(rest, 1, 15) .. flag .. sub(rest, 17) end
+local function with_parts(rest, flag) return sub(rest, 1, <Size.HEAD_END_BEFORE_HAS_PARTS>) .. flag .. sub(rest, <Offset.HEAD_END_HAS_FOLLOWERS>) end
 
 -- The shape of the tasks whose heads end with these bytes, if they are plain.
 local function new_shape(rest)
   local counters, discards, flags, _, _, kind, version, tenant, priority, _, _, _, routing, _, _, _, hold, _, alias =
-    read('>c17Bc2I2c0c4I2c0c4I2c0BI4BBBI2c0I4I4BI2c0I2c0', rest)
+    read('<Layout.PLAIN_HEAD_END>', rest)
   if counters .. '\0' .. flags ~= CLEAR or routing + hold + #alias > 0 then return end
   shapes[rest] = {
     rest = rest, discards = discards, kind = kind, version = version, tenant = tenant, priority = priority,

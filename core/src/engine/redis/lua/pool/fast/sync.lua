@@ -3,31 +3,31 @@
 local function plan_ends(command, at, count, worker)
   local ids, keys, starts = {}, {}, {}
   for index = 1, count do
-    local id, _, ending, _, _, lingers, size, behind = read('>I2c0I8BI8I4BI4', command, at)
+    local id, _, ending, _, _, lingers, size, behind = read('<Layout.END_BEFORE_VALUE>', command, at)
     -- Only success, with a result that is kept (2) or discarded (3); and no shadow, whose id begins with a tilde.
-    if ending < 2 or ending > 3 or lingers == 1 or byte(id) == 126 then return end
-    ids[index], keys[index], starts[index], at = id, 'j' .. id, at + 2 + #id, behind + size
+    if ending < <Ending.Done> or ending > <Ending.Discard> or lingers == 1 or byte(id) == <Task.SHADOW_MARK> then return end
+    ids[index], keys[index], starts[index], at = id, '<Key.HEAD>' .. id, at + <Size.U16> + #id, behind + size
   end
-  local heads, prefix = call('HMGET', RECORDS, unpack(keys)), 'u' .. worker
+  local heads, prefix = call('HMGET', RECORDS, unpack(keys)), '<State.Running>' .. worker
   for index = 1, count do
     local id, head = ids[index], heads[index]
-    local claim, ending, _, failures, _, result = read('>I8BI8I4BI4c0', command, starts[index])
+    local claim, ending, _, failures, _, result = read('<Layout.END_BEHIND_ID>', command, starts[index])
     local state, _, order, since, fence, holder, deadline, size, runs, _, behind = read(HEAD_START, head)
     local rest = sub(head, behind)
     local plain = rest
-    if byte(rest, 16) == 1 then
+    if byte(rest, <Offset.HEAD_END_HAS_PARTS>) == 1 then
       -- A log stays when its task ends. Checkpoints, whose names begin with t, have to be collected.
-      if stored_range(pack('>c1I8I2c0c1', 'q', order, #id, id, 't'), '1')[1] then return end
+      if stored_range(pack('<Layout.PART_KEY>', '<Key.PARTS>', order, #id, id, '<Part.TRANSIENT>'), '1')[1] then return end
       plain = with_parts(rest, '\0')
     end
     local shape = shapes[plain] or new_shape(plain)
     if not shape or state ~= RUNNING or fence ~= claim or holder ~= worker or deadline + shape.discards > 0 then return end
-    if ending == 3 then rest = sub(rest, 1, 17) .. '\1' .. sub(rest, 19) end
-    if ending == 2 and #result > 0 then set('b' .. id, result) else deletes[#deletes + 1] = 'b' .. id end
+    if ending == <Ending.Discard> then rest = sub(rest, 1, <Size.HEAD_END_BEFORE_DISCARDS>) .. '\1' .. sub(rest, <Offset.HEAD_END_KEY_LIMIT>) end
+    if ending == <Ending.Done> and #result > 0 then set('<Key.BODY>' .. id, result) else deletes[#deletes + 1] = '<Key.BODY>' .. id end
     local time = stamp()
     set(keys[index], pack(HEAD, DONE, time, order, since, fence, worker, 0, size, runs, failures, rest))
-    insert(pack('>BI8c0', DONE, time, id))
-    removes[#removes + 1], changes[index] = pack('>c0I8c0', prefix, fence, id), pack('>BI2c0', 5, #id, id)
+    insert(pack('<Layout.STATE_ENTRY>', DONE, time, id))
+    removes[#removes + 1], changes[index] = pack('<Layout.ENTRY>', prefix, fence, id), pack('<Layout.TAG_AND_NAME>', <Notice.Changed>, #id, id)
     shape.ended = shape.ended + 1
   end
   header.done = header.done + count
@@ -36,19 +36,19 @@ end
 
 -- The ready queues that the worker serves, in the order of their classes. With many, a sync could run out of effort.
 local function served_queues(worker, group)
-  local entries, queues, keys = stored_range(pack('>c1I2c1c0', 't', #group + 1, 'g', group), '17'), {}, {}
-  if entries[17] or stored_range('t\0\9w' .. worker, '1')[1] then return end
+  local entries, queues, keys = stored_range(pack('<Layout.GROUP_TURNS_PREFIX>', '<Key.TURNS>', #group + 1, '<Key.GROUP_LANE>', group), '17'), {}, {}
+  if entries[17] or stored_range('<Key.TURNS>\0\9<Key.WORKER_LANE>' .. worker, '1')[1] then return end
   if not entries[1] then return queues end
   local all, classes = {}, 0
   for at = 1, #entries do
     local entry = entries[at]
-    local mode, kind, version, turn, behind = read('>BI2c0I4I8', entry, #group + 5)
-    local class, tenant = sub(entry, 2, behind - 9), sub(entry, behind)
+    local mode, kind, version, turn, behind = read('<Layout.CLASS_END_AND_TURN>', entry, #group + <Offset.GROUP_IN_TURN_ENTRY>)
+    local class, tenant = sub(entry, <Offset.BEHIND_TAG>, behind - <Offset.BEHIND_U64>), sub(entry, behind)
     if at == 1 or class ~= all[at - 1].class then classes = classes + 1 end
     if mode > 0 or classes > <FEW_CLASSES> then return end
-    local key = pack('>c1c0I2c0', 'r', class, #tenant, tenant)
+    local key = pack('<Layout.QUEUE_KEY>', '<State.Ready>', class, #tenant, tenant)
     all[at] = { key = key, class = class, tenant = tenant, version = version, turn = turn, entry = entry, size = 0, taken = 0, page = false }
-    keys[2 * at - 1], keys[2 * at] = 'K' .. worker .. kind, key
+    keys[2 * at - 1], keys[2 * at] = '<Key.SERVED>' .. worker .. kind, key
   end
   local records = call('HMGET', RECORDS, unpack(keys))
   for at = 1, #all do
@@ -75,7 +75,7 @@ local function next_queue(queues, room)
     local queue = queues[at]
     if queue.size > 0 and queue.tenant == first.tenant then
       queue.page = queue.page or stored_range(queue.key, min(room, CLAIMS + 1))
-      local rank = read('>I8', queue.page[queue.taken + 1], #queue.key + 1)
+      local rank = read('<Layout.U64>', queue.page[queue.taken + 1], #queue.key + 1)
       if not best or rank < lowest then best, lowest = queue, rank end
     end
   end
@@ -89,7 +89,7 @@ local function choose_tasks(queues, room)
   while queue and count < CLAIMS do
     count, queue.taken, queue.size = count + 1, queue.taken + 1, queue.size - 1
     local entry = queue.page[queue.taken]
-    ids[count], fences[count], removes[#removes + 1] = sub(entry, #queue.key + 9), stamp(), entry
+    ids[count], fences[count], removes[#removes + 1] = sub(entry, #queue.key + <Offset.BEHIND_U64>), stamp(), entry
     for at = 1, #queues do
       local each = queues[at]
       if each.size > 0 and each.tenant == queue.tenant then each.turn = stamp() end
@@ -98,7 +98,7 @@ local function choose_tasks(queues, room)
   end
   for at = 1, #queues do
     local each = queues[at]
-    local entry = each.size > 0 and pack('>c1c0I8c0', 't', each.class, each.turn, each.tenant)
+    local entry = each.size > 0 and pack('<Layout.TURN_ENTRY>', '<Key.TURNS>', each.class, each.turn, each.tenant)
     if entry ~= each.entry then
       removes[#removes + 1] = each.entry
       if entry then
@@ -115,36 +115,36 @@ end
 
 -- Returns the reply, with room for its first part.
 local function plan_starts(ids, fences, worker)
-  local out, keys, prefix, bytes = { '' }, {}, 'u' .. worker, 0
+  local out, keys, prefix, bytes = { '' }, {}, '<State.Running>' .. worker, 0
   if not ids[1] then return out end
-  for at = 1, #ids do keys[at] = 'j' .. ids[at] end
+  for at = 1, #ids do keys[at] = '<Key.HEAD>' .. ids[at] end
   local heads = call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     local id, head, fence = ids[at], heads[at], fences[at]
     local state, _, order, since, _, _, deadline, size, runs, failures, behind = read(HEAD_START, head)
     local rest = sub(head, behind)
     local shape = shapes[rest] or new_shape(rest)
-    if not shape or state ~= READY or deadline > 0 or bytes + size >= 1048576 then return end
+    if not shape or state ~= READY or deadline > 0 or bytes + size >= <MAX_CLAIMED_BYTES> then return end
     head = pack(HEAD, RUNNING, now, order, since, fence, worker, 0, size, min(runs + 1, 4294967295), failures, rest)
     set(keys[at], head)
-    insert(pack('>c0I8c0', prefix, fence, id))
-    heads[at], keys[at], bytes, shape.claimed = head, 'b' .. id, bytes + size, shape.claimed + 1
+    insert(pack('<Layout.ENTRY>', prefix, fence, id))
+    heads[at], keys[at], bytes, shape.claimed = head, '<Key.BODY>' .. id, bytes + size, shape.claimed + 1
   end
   local bodies = call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     local id, head, body = ids[at], heads[at], bodies[at] or ''
-    out[2 * at], out[2 * at + 1] = pack('>I2c0I4c0I4', #id, id, #head, head, #body), body
+    out[2 * at], out[2 * at + 1] = pack('<Layout.CLAIMED_BEFORE_BODY>', #id, id, #head, head, #body), body
   end
   return out
 end
 
 function plan()
   local command = ARGV[3]
-  local worker, serial, confirmed, _, _, recovers, free, suspects, _, running, weight, _, ends, at = read('<Sync>', command, 2)
-  local stored = not ARGV[4] and recovers == 0 and call('HMGET', RECORDS, 'H', 'X', '#', '=', 'w' .. worker)
+  local worker, serial, confirmed, _, _, recovers, free, suspects, _, running, weight, _, ends, at = read('<Sync>', command, <Offset.BEHIND_TAG>)
+  local stored = not ARGV[4] and recovers == 0 and call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>', '<Key.SESSION>' .. worker)
   if not stored or not load_header(unpack(stored)) or header.due <= now then return end
   local last, draining, last_suspects, group, idle = read(SESSION, stored[5])
-  if last < confirmed or serial <= last or draining == 1 or stored_range('s' .. worker, '1')[1] then return end
+  if last < confirmed or serial <= last or draining == 1 or stored_range('<Key.SIGNALS>' .. worker, '1')[1] then return end
   local queues = served_queues(worker, group)
   if not queues or (ends > 0 and not plan_ends(command, at, ends, worker)) then return end
   local ids, fences, more = choose_tasks(queues, free)
@@ -154,14 +154,14 @@ function plan()
   if idle ~= '' then removes[#removes + 1], idle = idle, '' end
   if #ids < free and not more then
     local load = floor((running + #ids) * 1000 / max(weight, 1))
-    idle, last_suspects = pack('>c1I2c0I8I8c8', 'i', #group, group, load, stamp(), worker), suspects
+    idle, last_suspects = pack('<Layout.IDLE_ENTRY>', '<Key.IDLE>', #group, group, load, stamp(), worker), suspects
     insert(idle)
   end
-  set('w' .. worker, pack(SESSION, serial, 0, last_suspects, #group, group, #idle, idle))
+  set('<Key.SESSION>' .. worker, pack(SESSION, serial, 0, last_suspects, #group, group, #idle, idle))
   if header.timekeeper == NOBODY then header.timekeeper = worker end
-  out[1] = '\3' .. pack('<Synced>', header.stamp, 0, header.due, header.members, header.routed, header.done, header.dead,
+  out[1] = '<Reply.Synced>' .. pack('<Synced>', header.stamp, 0, header.due, header.members, header.routed, header.done, header.dead,
     header.timekeeper == worker and 1 or 0, 0, more and 1 or 0, #ids)
   -- No signals, overdue tasks, schedules or tasks that were given up.
-  out[#out + 1] = sub(CLEAR, 1, 16)
+  out[#out + 1] = sub(CLEAR, 1, <Size.EMPTY_SYNCED_END>)
   return { concat(out) }
 end

@@ -1,0 +1,55 @@
+//! Limits and periods of the state machine. The scripts use them by the same names.
+
+macro_rules! constants {
+    ($($(#[$doc:meta])* $name:ident: $type:ty = $value:expr;)*) => {
+        $($(#[$doc])* pub(super) const $name: $type = $value;)*
+
+        /// All of them by name.
+        pub(super) const ALL: &[(&str, u64)] = &[$((stringify!($name), $name as u64),)*];
+    };
+}
+
+constants! {
+    /// How many entries a step handles of a list that may be long.
+    PAGE_ENTRIES: usize = 24;
+    /// How many times a step may look at a class or hold a queue.
+    EFFORT_PER_STEP: i64 = 512;
+    /// How long after a write of 0.2.0 a call may shut that release out, if format 4 only makes it better.
+    OPTIONAL_UPGRADE_DELAY_MS: u64 = 86_400_000;
+    /// How much waiting one level of priority is worth, in microseconds. So a low priority does not starve.
+    PRIORITY_AGEING_MICROS: u64 = 30_000_000;
+    /// How many failed attempts of a task are kept.
+    MAX_ATTEMPTS_KEPT: usize = 20;
+    /// About how many bytes they may have.
+    MAX_ATTEMPTS_BYTES: usize = 32 << 10;
+    /// About the most bytes of the tasks in one reply.
+    MAX_CLAIMED_BYTES: usize = 1 << 20;
+    /// A resident that has run for this long was healthy: earlier crashes are forgotten.
+    HEALTHY_RESIDENT_MS: u64 = 300_000;
+    /// From this size on, followers share one copy of a result.
+    MIN_SHARED_RESULT_BYTES: usize = 16 << 10;
+    /// How long a limit is reserved for a worker that was woken.
+    LIMIT_RESERVATION_MS: u64 = 25;
+    /// How many queues, classes or tasks a limit releases at once.
+    MAX_RELEASED_ENTRIES: usize = 16;
+    /// How long after a write of 0.2.0 classes are merged again.
+    MERGE_DELAY_MS: u64 = 10_000;
+    /// How long classes stay merged at least, so that bursts do not build them again and again.
+    MIN_MERGED_MS: u64 = 60_000;
+    /// How many entries of the ready queues are read at once to fill a merged class.
+    FILL_PAGE_ENTRIES: usize = 32;
+    /// How long the own id of a merged call is known while no worker has declared a retention.
+    MERGED_ID_RETENTION_MS: u64 = 600_000;
+    /// How many messages may wait for a resident.
+    MAX_INBOX_MESSAGES: u64 = 10_000;
+    /// How many bytes they may have.
+    MAX_INBOX_BYTES: u64 = 16 << 20;
+    /// The most messages to a resident in one reply.
+    MAX_RECEIVED_MESSAGES: usize = 256;
+    /// About the most bytes of those messages.
+    MAX_RECEIVED_BYTES: usize = 1 << 20;
+    /// How long a worker has for a job that only a client can do, before another one gets it.
+    CHORE_TIMEOUT_MS: u64 = 1_000;
+    /// How late a timer may be before another worker becomes the timekeeper.
+    MAX_TIMER_DELAY_MS: u64 = 200;
+}

@@ -1,0 +1,78 @@
+//! Tags, keys and limits, by the names that they have in Rust.
+
+use super::Value;
+use crate::pool::checkpoint::{self, CheckpointKind, CheckpointState};
+use crate::pool::command::{Command, Ending, Notice, OnTaken, Reply};
+use crate::pool::keys::{self, Timer, letter, merged, part};
+use crate::pool::records::{self, Cause, Hold, InBatch, KeyLimit, Routing, State};
+use crate::pool::store::{self, Table};
+use crate::pool::wire::Wire;
+use crate::pool::{self, constants, history, log, machine, task};
+
+/// Pairs of a constant's name and its value.
+macro_rules! by_name {
+    ($module:ident: $($name:ident)*) => { &[$((stringify!($name), $module::$name),)*] };
+}
+
+macro_rules! enums {
+    ($($name:ident)*) => { [$((stringify!($name), $name::TAGS),)*] };
+}
+
+/// Constants whose names in a script have a common first word.
+type Group<T> = (&'static str, &'static [(&'static str, T)]);
+
+const SINGLE_BYTES: &[Group<u8>] = &[
+    ("Key", letter::ALL),
+    ("Key", by_name!(keys: SEPARATOR)),
+    ("MergedKey", by_name!(merged: FRONTS PROFILE QUEUE RESUMING SEAT SHARES STATE SUSPENDED TURNS)),
+    ("Mode", by_name!(keys: MERGED RESIDENT)),
+    ("Spec", by_name!(records: OWN_ID)),
+    // It is never stored, so it is not among the tags that are read.
+    ("State", &[("New", State::New as u8)]),
+    ("Task", &[("NEWS", task::NEWS as u8), ("SHADOW_MARK", task::SHADOW_MARK as u8)]),
+];
+
+const BYTE_STRINGS: &[Group<&[u8]>] = &[
+    ("History", by_name!(history: COPY KEY)),
+    ("Key", by_name!(keys: AGE_CURSORS EXTENSION HEADER LAST MEMBERS NOTES OTHER_RETENTION POOL PRIORITIES)),
+    ("Key", by_name!(keys: RESIDENTS ROUTED SCHEDULES SETTINGS SUSPENDED TIMERS)),
+    ("Part", by_name!(part: CHECKPOINT CHILD DECLINED ERROR FAILURES INBOX INPUT KEPT LOG MESSAGE PLACE)),
+    ("Part", by_name!(part: PROGRESS SHARED_INPUT STEP SUMMARY TRANSIENT)),
+    ("Task", &[("DEFAULT_GROUP", task::DEFAULT_GROUP.as_bytes())]),
+];
+
+/// Those that other crates use too. The others are in `constants.rs`.
+const PUBLIC_NUMBERS: &[(&str, u64)] = &[
+    ("BASE_FORMAT", pool::BASE_FORMAT as u64),
+    ("FORMAT", pool::FORMAT as u64),
+    ("FEW_CLASSES", machine::FEW_CLASSES as u64),
+    ("LOG_BYTES", log::LOG_BYTES as u64),
+    ("MAX_BYTES", checkpoint::MAX_BYTES as u64),
+    ("MAX_CHECKPOINTS", checkpoint::MAX_CHECKPOINTS as u64),
+    ("QUIET", machine::QUIET),
+    ("SUSPECTS", records::SUSPECTS as u64),
+    ("SWEPT", machine::SWEPT as u64),
+    ("TASKS_PER_SYNC", store::TASKS_PER_SYNC as u64),
+    ("NEVER_EXPONENT", pool::NEVER.ilog2() as u64),
+];
+
+pub(super) fn all() -> Vec<(String, Value)> {
+    let enums = enums! {
+        Cause CheckpointKind CheckpointState Command Ending Hold InBatch KeyLimit Notice OnTaken Reply Routing State Table Timer
+    };
+    let mut names = Vec::new();
+    for (group, members) in enums.iter().chain(SINGLE_BYTES) {
+        for (name, byte) in *members {
+            names.push((format!("{group}.{name}"), Value::Bytes(vec![*byte])));
+        }
+    }
+    for (group, members) in BYTE_STRINGS {
+        for (name, bytes) in *members {
+            names.push((format!("{group}.{name}"), Value::Bytes(bytes.to_vec())));
+        }
+    }
+    for (name, number) in constants::ALL.iter().chain(PUBLIC_NUMBERS) {
+        names.push(((*name).to_owned(), Value::Number(*number)));
+    }
+    names
+}
